@@ -272,9 +272,10 @@ class Client:
                     name, data = "", ""
 
     def wait(self, council: str | None, look: Callable[[], T | None], seconds: float | None) -> T:
-        """Call `look` now and after every change, and return its first result that is not None.
+        """Call `look` now and after every change on the node, and return its first result that is not None.
 
-        council: the id of the council whose changes matter, or None for all. Raise `TimeoutError` after `seconds`.
+        council: the id of the council whose changes matter, or None for all.
+        seconds: the time after which `TimeoutError` is raised, or None for no limit.
         """
         with closing(self.events(council, seconds, brief=True)) as events:
             for event in events:

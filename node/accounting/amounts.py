@@ -135,9 +135,10 @@ def guess_currency(asked: str) -> str:
 def find_usual_currency(council: Council, me: bytes | None = None, place: bytes | None = None) -> str | None:
     """Return the currency to assume where none is given, or None if there are no accounting entries yet.
 
-    That is the one that `me` uses most, so that one bill on a holiday does not change it. Members with few entries get
-    the one that is most common in all entries.
+    It is the currency that the member uses most, so that one bill on a holiday does not change it. Members with few
+    entries get the currency that is most common in all entries.
 
+    me: the member's membership; None to count the entries of all members.
     place: a place where money is kept, such as the bank. If it has any entries, only those count.
     """
     there = None if place is None else _count_currencies(_count_by_place(council), place)

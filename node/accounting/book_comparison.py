@@ -11,10 +11,12 @@ _MAX_DAYS_APART: Final = 3
 
 
 class HelpRecord(NamedTuple):
-    """An entry about help between us and others, in one of two sets of accounts that are compared.
+    """An accounting entry about working time that one of two councils gave the other.
 
-    minutes: above 0 if the others helped us, below 0 if we helped them.
-    copied_from: the entry in the other accounts from which this one was copied.
+    Both councils record such help in their own accounts, which are then compared.
+
+    minutes: above 0 if the other council helped ours, below 0 if ours helped the other.
+    copied_from: the id of the entry in the other council's accounts from which this one was copied.
     """
 
     day: str
@@ -26,10 +28,11 @@ class HelpRecord(NamedTuple):
 def list_unmatched(
     ours: Iterable[HelpRecord], theirs: Iterable[HelpRecord]
 ) -> tuple[list[HelpRecord], list[HelpRecord]]:
-    """Return the entries about help that only our accounts have, and those that only the others' accounts have, sorted
-    by day.
+    """Compare two councils' records of the working time that they gave each other, and return the unmatched ones.
 
-    An entry matches the one that it was copied from. Otherwise it matches one of about the same day, preferably of the
+    The result is `(only in ours, only in theirs)`, each sorted by day.
+
+    A record matches the one that it was copied from. Otherwise it matches one of about the same day, preferably of the
     same length: two people wrote it down, and may remember the length differently.
     """
     here, there = sorted(ours), sorted(theirs)

@@ -4,12 +4,14 @@ from typing import Final, NamedTuple
 
 
 class ColumnTitles(NamedTuple):
-    """The column titles of exported tables in one language.
+    """The column titles and other fixed words of an exported table of accounting entries, in one language.
 
+    what, heading, sort: the titles for an entry's description, its category, and the type of account.
     member, ours, place, home, way, seat: names for the types of accounts: of a member, of the whole council, of a place
         where money is kept, of a household, for money in transit, and of another council.
     point: the decimal separator.
-    unconfirmed: the title and the value of a column that only exists if some entries count because no one objected.
+    unconfirmed: the title and the value of a column that marks entries which count only because no one objected. The
+        column is left out if there are no such entries.
     """
 
     day: str

@@ -24,14 +24,14 @@ _SUMS: "WeakKeyDictionary[Council, dict[Callable[..., Any], CachedValue[Any]]]" 
 
 
 def cached_by_entry(work_out: _EntryFunction[T]) -> Callable[[Council], list[T]]:
-    """Cache what a function derives from each entry.
+    """Decorate a function so that its result is cached for each accounting entry of a council.
+
+    The decorated function takes a council and returns the results for all entries, in the order of the log. The list is
+    shared: do not change it.
 
     work_out: takes the book (all accounting entries of a council) and one entry, and returns a value, or None for no
-    value. It may only use what the book says about this entry: whether it counts, who says so, and what it is a part
-    of.
-
-    The decorated function takes a council and returns all values in the order of the log. The list is shared: do not
-    change it.
+        value. It may only use what the book says about this entry: whether it counts, who says so, and what it is a
+        part of.
     """
 
     @wraps(work_out)
@@ -47,7 +47,7 @@ def _get_entry_values(council: Council, work_out: _EntryFunction[T]) -> "_EntryV
 
 
 def precompute_values(council: Council) -> Iterator[None]:
-    """Derive all values before anyone asks for them. Yields after every few milliseconds of work."""
+    """Fill the caches of all `cached_by_entry` functions for a council. Yields after every few milliseconds of work."""
     for work_out in _CACHED_FUNCTIONS:
         while _get_entry_values(council, work_out).compute_new_entries(council.book, work_out, _ENTRIES_PER_STEP):
             yield

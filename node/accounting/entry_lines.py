@@ -1,15 +1,15 @@
-"""Accounting entries with the names and texts that people read outside of the program."""
+"""Types for exported accounting entries, which have readable names and texts in place of ids."""
 
 from dataclasses import dataclass
 from typing import NamedTuple
 
 
 class NamedAccount(NamedTuple):
-    """An account, with a name that people can read.
+    """An account in an export, with a name that people can read.
 
-    sort: its type, such as `member` or `place`.
-    key: its name in signed entries, such as a membership.
-    name: what people call it, empty for the common account.
+    sort: its type, such as `member` or `place` (where money is kept, such as the bank).
+    key: identifies the account in signed accounting entries; for a member, it is the id of the membership.
+    name: its display name; empty for the account of the whole council.
     """
 
     sort: str

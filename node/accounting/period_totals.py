@@ -19,9 +19,9 @@ DEPOSIT_HEADING: Final = "held"
 
 
 class CashFlow(NamedTuple):
-    """Money that came to the places where money is kept, and money that left them.
+    """The money that entered and left a council's cash boxes and bank accounts, by category.
 
-    Keys are headings, or the purpose if there is no heading, or an empty string if there is neither.
+    The key is an accounting entry's heading, or else its purpose (such as `kitchen`), or else an empty string.
     """
 
     incoming: dict[str, int]

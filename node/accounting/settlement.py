@@ -10,7 +10,7 @@ _BLOCK_SIZE: Final = 500
 
 
 class Transfer(NamedTuple):
-    """An amount that `who` gave to `whom`."""
+    """An amount that the person `who` gave to the person `whom`, or paid on their behalf."""
 
     who: bytes
     whom: bytes
@@ -22,9 +22,9 @@ class Transfer(NamedTuple):
 
 
 class Debts(NamedTuple):
-    """Open debts, as (debtor, creditor) -> amount.
+    """The unpaid debts between members, in two dicts of `(debtor, creditor) -> amount`.
 
-    fixed: the open part of the payments that members recorded to settle everything.
+    fixed: what is still owed under a settlement plan, a list of payments that members recorded to settle all debts.
     pairs: all other debts.
     """
 
@@ -80,9 +80,10 @@ def merge_household_debts(owed: Debts, homes: Collection[Household]) -> dict[tup
 
 
 def list_fewest_payments(owed: Debts, gone: Collection[bytes] = ()) -> list[Transfer]:
-    """Return a few payments that settle all debts.
+    """Return a short list of payments that settle all debts between members.
 
-    These are the open part of the payments that members recorded for that, and new ones for all other debts.
+    The unpaid part of a settlement plan that members recorded earlier is kept, and payments for all other debts are
+    added.
 
     gone: members who have left. Debts to and from them stay as they are, so that no one else depends on whether they
         are ever paid.
@@ -131,7 +132,10 @@ class _Tally:
 
 
 class TallyCache:
-    """Cached totals of a growing list of transfers. After a change, only the part from there on is added up again."""
+    """Caches the running totals of a growing list of transfers between people.
+
+    If the list changes, only the transfers from the first changed block on are added up again.
+    """
 
     def __init__(self) -> None:
         self._seen: list[Transfer] = []
@@ -143,12 +147,12 @@ class TallyCache:
         while same < whole and given[_get_block(same)] == self._seen[_get_block(same)]:
             same += 1
         del self._sums[same + 1 :]
-        self._seen, sum = given, self._sums[-1].copy()
+        self._seen, tally = given, self._sums[-1].copy()
         for step in range(same, len(given) // _BLOCK_SIZE):
-            sum.add(given[_get_block(step)])
-            self._sums.append(sum.copy())
-        sum.add(given[_get_block(len(given) // _BLOCK_SIZE)])
-        return sum
+            tally.add(given[_get_block(step)])
+            self._sums.append(tally.copy())
+        tally.add(given[_get_block(len(given) // _BLOCK_SIZE)])
+        return tally
 
 
 def _get_block(step: int) -> slice:
@@ -175,16 +179,16 @@ def compute_debts(
     for one in fixed:
         left[one[:2]] += one.amount
     if fixed:
-        # Keep what came to count only later, or was unknown when the payments were fixed.
+        # Keep the debts from transfers that began to count after the plan was recorded, or were unknown then.
         given = [Transfer(one.whom, one.who, one.amount) for one in settle_balances(sum_balances([*given, *fixed]))]
-    sum = (tallies or TallyCache()).get_tally(list(given))
-    pairs = sum.pairs
+    tally = (tallies or TallyCache()).get_tally(list(given))
+    pairs = tally.pairs
     for one in since:
         pair = one[:2]
         counts = count_for_fixed(one, left[pair], pairs[pair] - pairs[pair[::-1]])
         left[pair] -= counts
         if one.amount > counts:
-            sum.add([one._replace(amount=one.amount - counts)])
+            tally.add([one._replace(amount=one.amount - counts)])
     rest = {pair: amount - pairs.get(pair[::-1], 0) for pair, amount in sorted(pairs.items())}
     return Debts({pair: amount for pair, amount in rest.items() if amount > 0}, dict(+left))
 

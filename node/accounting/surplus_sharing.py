@@ -1,6 +1,7 @@
-"""Share out a surplus by hours and how hard they were, and write and read the text that members agree to.
+"""Divide a council's surplus money among its members by the length and difficulty of their work.
 
-Payments follow from this text alone, so it is parsed the way people read it.
+The shares are written as a text for the members to agree to. Payments follow from that text alone, so it is parsed the
+way people read it.
 """
 
 import re
@@ -22,9 +23,9 @@ _PERIOD_LINE: Final = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2} \N{EN DASH} ([0-9]
 
 
 class SurplusShares(NamedTuple):
-    """The shares of a surplus that a text lists.
+    """Each person's share of a council's surplus money, as parsed from the text that members agree to.
 
-    parts: name in the text -> amount in the smallest coin of `unit`.
+    parts: person's name in the text -> amount in the smallest coin of `unit`.
     """
 
     unit: str
@@ -32,13 +33,13 @@ class SurplusShares(NamedTuple):
 
 
 def split_by_effort(amount: int, hours: Mapping[str, Mapping[str, int]], marks: Mapping[str, int]) -> dict[str, int]:
-    """Return each person's share of an amount, in proportion to minutes times marks.
+    """Divide `amount` among people in proportion to their effort: the minutes that they worked, weighted by task.
 
-    The shares add up to the whole amount, or are all 0 if no one did a task with a mark. More effort never earns less;
-    with equal effort, some can get one coin more.
+    The shares add up to the whole amount, or are all 0 if no one did a task that has a weight. More effort never earns
+    less; with equal effort, some can get one coin more.
 
-    hours: who -> task -> minutes.
-    marks: task -> how hard a minute of it is.
+    hours: person -> task -> minutes.
+    marks: task -> its weight, which is higher for harder work.
     """
     effort = {who: sum(minutes * marks.get(task, 0) for task, minutes in done.items()) for who, done in hours.items()}
     together = sum(effort.values())

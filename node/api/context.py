@@ -60,7 +60,10 @@ class Network(Protocol):
 
 
 class TellerInterface(Protocol):
-    """The node's teller, as the API uses it; `node.tellers.teller.Teller` implements it."""
+    """The API's view of the node's teller, the component that counts votes and signs a council's decisions.
+
+    `node.tellers.teller.Teller` implements it.
+    """
 
     clocks: PeerClocks
 
@@ -80,10 +83,13 @@ class TellerInterface(Protocol):
         """Return whether the teller counts nothing in a council until the administrator has checked this computer."""
 
     def received(self, operation: bytes) -> int | None:
-        """Return when an operation first arrived here, in ms. None if that is not known."""
+        """Return when an operation first arrived on this node, in ms since 1970. None if that is not known."""
 
     def resume_signing(self, council: bytes) -> None:
-        """Let the teller resume signing, once a person has confirmed that none of its operations are missing."""
+        """Let a paused teller sign for a council again.
+
+        Call this once a person has confirmed that the database has every operation that the teller signed before.
+        """
 
     def find_possible_sources(self, council: bytes) -> frozenset[bytes] | None:
         """Return the nodes that may hold operations which this node's teller signed after its backup was made.
@@ -118,9 +124,9 @@ class CarrierInterface(Protocol):
     """
 
     async def carry_now(self, council: bytes) -> None:
-        """Write what the member councils have decided into this council's log now.
+        """Copy the latest decisions of a council's member councils into its log immediately.
 
-        This is done before someone takes the log elsewhere, for example on a USB stick.
+        Call this before the log is exported, for example to a USB stick.
         """
 
 
@@ -132,11 +138,11 @@ class SignInInterface(Protocol):
 
     @property
     def origin(self) -> str:
-        """The address of the pages for this computer's own browser. Empty if there are no pages."""
+        """The URL of the members' web pages for this computer's own browser. Empty if the node serves no pages."""
 
     @property
     def outside(self) -> str:
-        """The address of the pages for phones. The same as `origin` while phones cannot open the pages."""
+        """The URL of the members' web pages for phones, or the local URL (`origin`) while phones cannot connect."""
 
     @property
     def why(self) -> str:
@@ -194,7 +200,13 @@ class Lease(NamedTuple):
 
 
 class HostedCouncilStatus(NamedTuple):
-    """A council that this computer hosts, as in `node.api.schemas.hosting.HostedCouncil`."""
+    """The status of a council that this server hosts, for the server's administrator.
+
+    since, used: when the council was started, and the day on which a member last used it, in ms.
+    people: 0 if it is not founded yet, 1 if it has one member, 2 if it has more.
+    awake: whether its process is running.
+    reason, until: why it was closed or blocked, and when it will be deleted (ms).
+    """
 
     address: str
     since: int
@@ -219,7 +231,7 @@ class HostInterface(Protocol):
 
     @property
     def most(self) -> int:
-        """The highest number of councils that this computer hosts."""
+        """The maximum number of councils that this server will host."""
 
     def find_problems(self) -> list[str]:
         """Return the problems that the administrator has to solve, one sentence for each."""
@@ -258,7 +270,10 @@ class HostInterface(Protocol):
         """
 
     async def confirm_clock(self, shown: int) -> None:
-        """Let councils count again, since a person has read the time `shown` (ms) and says that it is right."""
+        """Let the hosted councils resume counting votes, because the administrator has confirmed the system clock.
+
+        shown: the time that the administrator saw and confirmed, in ms.
+        """
 
 
 class GateInterface(Protocol):

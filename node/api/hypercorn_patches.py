@@ -74,9 +74,9 @@ def _without_upgrade(request: h11.Request) -> h11.Request:
 
 class _Http2(H2Protocol):
     async def _handle_events(self, events: list[h2.events.Event]) -> None:
-        """Ignore the rest of a body whose request was already answered.
+        """Handle HTTP/2 events, but ignore body data for a request that was already answered.
 
-        Hypercorn itself ends the connection with a KeyError.
+        Unpatched, Hypercorn ends the connection with a KeyError on such data.
         """
         for event in events:
             if isinstance(event, h2.events.DataReceived) and event.stream_id not in self.streams:
@@ -113,10 +113,9 @@ class _SafeStream:
 
 
 class _IdleTimeout:
-    """Closes an idle connection, with one task for its whole life.
+    """A timeout that closes an idle HTTP connection.
 
-    Hypercorn's own version starts a task after each response.
-
+    It runs a single task for the connection's whole life, while Hypercorn's own version starts one after each response.
     It uses the computer's clock, as clients do to decide whether the connection still exists.
     """
 

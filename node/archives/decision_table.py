@@ -31,13 +31,13 @@ _DATE_SHARE: Final = 0.5
 
 
 def read_decisions(name: str, rows: Sequence[Row]) -> list[ArchiveEntry]:
-    """Return an archive entry for each decision in a table.
-
-    name: that of the file and the sheet.
-    rows: the rows of the table. Raises `Malformed` if there are only headings.
+    """Return an archive entry for each row of a table of past decisions.
 
     Rows above the headings, such as a title, are skipped. If dates are ascending or descending, a row without one has
-    the date of the row above it, since people enter the date of a meeting once.
+    the date of the row above it, since people enter the date of a meeting once. Raises `Malformed` if there are only
+    headings.
+
+    name: the name of the file and the sheet.
     """
     dates = DateReader(cell for _, row in rows for cell in row)
     width = max(len(row) for _, row in rows)
@@ -76,9 +76,10 @@ def read_decisions(name: str, rows: Sequence[Row]) -> list[ArchiveEntry]:
 
 
 def _find_headings(rows: Sequence[Row], dates: DateReader) -> Row | None:
-    """Return the row with the headings: the first with several cells, unless one of them is a date or a number.
+    """Return a table's header row, or None if it has none.
 
-    If that row only groups the headings in the next one, it is the next one.
+    The header is the first row with several filled cells, unless that row looks like data (it has a date or a number).
+    If that row only has group titles above the real headings, the next row is returned.
     """
     number, row = next((one for one in rows if sum(map(bool, one[1])) > 1), rows[0])
     below = next((one for one in rows if one[0] > number), None)
@@ -95,7 +96,10 @@ def _has_only_headings(row: Sequence[str]) -> bool:
 
 
 def _read_day_number(heading: str, cell: str) -> date | None:
-    """Return the day in a cell that has lost its format, such as `44259`, if the heading says that it is one."""
+    """Convert a spreadsheet's serial day number, such as `44259`, to a date.
+
+    Return None unless the cell is such a number and the column's `heading` has a word for a date.
+    """
     if not (len(cell) == 5 and cell.isdecimal() and int(cell) in _DAY_NUMBERS):
         return None
     return None if _DATES.isdisjoint(normalize_words(heading).split()) else _DAY_ZERO + timedelta(int(cell))

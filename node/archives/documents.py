@@ -87,7 +87,7 @@ def find_day(name: str, text: str) -> str | None:
 
 
 def _read_office_document(data: bytes) -> str | None:
-    """Return the text of a .docx or .odt file. None for other files in a ZIP, such as presentations."""
+    """Return the text of a .docx or .odt file. None for other ZIP-based formats, such as .pptx."""
     large = Malformed("archive.size", "The document is too large.")
     try:
         with ZipFile(BytesIO(data)) as archive:

@@ -37,9 +37,9 @@ class ArchivedPost(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class ArchiveEntry(msgspec.Struct, frozen=True, omit_defaults=True):
-    """A discussion or a document, or one page of it.
+    """An imported discussion or document in a council's archive, or one page of a long one.
 
-    source: identifies the entry where it comes from, so that a newer copy replaces it.
+    source: its identifier in the program or file that it came from, so that importing a newer copy replaces it.
     """
 
     title: str

@@ -127,7 +127,7 @@ class _TextParser(HTMLParser):
         self._is_in_cell = False
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Begin an element."""
+        """Write the plain text for an opening tag, such as a line break or a list bullet, and track lists and links."""
         given = {name: value or "" for name, value in attrs}
         if tag in _BLOCKS:
             self._break_line(apart=tag in _APART)
@@ -153,7 +153,7 @@ class _TextParser(HTMLParser):
             self._is_first_cell, self._is_in_cell = False, True
 
     def handle_endtag(self, tag: str) -> None:
-        """End an element."""
+        """Handle a closing tag: end the line after a block, or add a link's address to its text."""
         if tag in ("ul", "ol") and self._lists:
             self._lists.pop()
         elif tag == "pre":

@@ -98,7 +98,7 @@ def _decode_items(data: bytes) -> Iterator[Any]:
 
 
 def build_threads(records: Records) -> Source:
-    """Return the discussions and polls in these records, by group. Raises `Malformed` if there are none."""
+    """Return the discussions and polls in a Loomio export's records, by group. Raises `Malformed` if it has none."""
     return _Threads(records).build()
 
 
@@ -154,7 +154,10 @@ class _Threads:
         }
 
     def _is_deleted(self, key: _Key, record: Record) -> bool:
-        """Return whether a record was deleted in Loomio, and note it. Its text may still be in the export."""
+        """Return whether a record was deleted in Loomio, and if so add its key to `_deleted`.
+
+        The export may still contain the text of such a record.
+        """
         topic = self._topics.get(_text(record, "topic_id"), {})
         if record.get("discarded_at") or topic.get("discarded_at"):
             self._deleted.add(key)
@@ -355,7 +358,7 @@ class _Threads:
             left += [(one, below) for one in sorted(answers, key=lambda one: self._order[one], reverse=True)]
 
     def _list_people(self) -> list[str]:
-        """Return the names of the present members."""
+        """Return the names of the current members in the Loomio export, without bots and deactivated users."""
         names: dict[str, None] = {}
         for one in self._records.get("memberships", ()):
             user = self._users.get(_text(one, "user_id"), {})
@@ -399,7 +402,7 @@ def _format_time(text: str) -> str:
 
 
 def _format_option(option: Record) -> str:
-    """Return the name of an option. Those of Loomio's own polls are keywords, such as `agree`."""
+    """Return the display name of a Loomio poll option. Built-in keywords such as `agree` become `Agree`."""
     name = " ".join(_text(option, "name").split())
     return name.replace("_", " ").capitalize() if re.fullmatch(r"[a-z_]+", name) else _format_time_option(name)
 

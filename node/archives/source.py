@@ -1,4 +1,4 @@
-"""The types in which every reader returns what a file contains that can be added to an archive."""
+"""Types for the discussions and documents that were read from imported files, before they are added to an archive."""
 
 from collections import Counter
 from dataclasses import dataclass, field
@@ -8,9 +8,9 @@ from .entry import ArchiveEntry
 
 @dataclass(slots=True)
 class SourceGroup:
-    """Entries that the same people could read, such as those of one group in another program.
+    """Imported discussions or documents that had the same audience, such as those of one Loomio group.
 
-    is_closed: whether not everyone in the file's main group could read them.
+    is_closed: True if some members of the export's main group could not read them.
     """
 
     name: str

@@ -25,7 +25,7 @@ _BAR_HEIGHT = 22.0
 
 
 def draw_bars(counted: CountedElection) -> Drawing:
-    """Draw an approval, score or majority judgement count, with the best candidate at the top.
+    """Draw a bar chart of an approval, score or majority judgement election, with the best candidate at the top.
 
     counted: the election with its result.
     """

@@ -29,9 +29,12 @@ _BAR_HEIGHT = 20.0
 
 @dataclass(frozen=True, slots=True)
 class ProjectLine:
-    """The data to show about one project. ``covered`` is how much of its cost its supporters could pay, as an amount.
+    """One project in the chart of a vote on how to divide a budget.
 
-    ``said`` explains in a few words why it was bought or not.
+    project: the project's index.
+    bought: whether the project is funded.
+    covered: the amount of its cost that its supporters could pay.
+    said: a few words on why it was funded or not.
     """
 
     project: int

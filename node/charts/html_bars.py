@@ -233,7 +233,10 @@ def _build_final_round_rows(question: BallotQuestion, result: Mapping[str, Any])
 
 
 def _build_budget_rows(question: BallotQuestion, result: Mapping[str, Any]) -> list[BarRow]:
-    """Return the projects that are bought, then how much of their cost the supporters of the others had."""
+    """Return a chart row for each project in a budget vote, the funded ones first.
+
+    The bar of an unfunded project shows what share of its cost its supporters could pay.
+    """
     costs, elected = question.settings["costs"], result["elected"]
     had = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
     share = {place: _compute_share(had.get(place, Fraction(0)), Fraction(cost)) for place, cost in enumerate(costs)}

@@ -1,4 +1,4 @@
-"""Prepare the stages of a count with transfers for drawing: who has how many votes, and which ones move."""
+"""Prepare chart data for ranked-choice counts: each candidate's votes at each stage, and the votes transferred."""
 
 from __future__ import annotations
 
@@ -11,11 +11,13 @@ from protocol.counting.stv import VOTE_UNIT, Stage
 
 @dataclass(frozen=True, slots=True)
 class CountStage:
-    """One stage or round. Its votes are floats, for drawing only and never for counting.
+    """One stage (round) of a ranked-choice count. Votes are floats, for drawing only and never for counting.
 
-    ``votes`` are those of each candidate at its end, and ``gone`` those that count for no candidate any more. ``moves``
-    are the votes that the candidate ``source`` passed on at its start, by receiving candidate. ``elected`` are the
-    candidates who are elected at its end.
+    source: the candidate whose votes are transferred at the start of the stage, if any.
+    votes: each candidate's votes at the end of the stage.
+    gone: the votes that no longer count for any candidate.
+    moves: the transferred votes, as `(receiving candidate, votes)`.
+    elected: the candidates who are elected at the end of the stage.
     """
 
     title: str

@@ -90,7 +90,11 @@ class Drawing:
     def ribbon(
         self, left: tuple[float, float], right: tuple[float, float], width: float, colour: str, opacity: float
     ) -> None:
-        """Draw a band of constant ``width`` from the upper corner ``left`` to the upper corner ``right``."""
+        """Draw a curved band between two points, as in a Sankey diagram.
+
+        left, right: the ``(x, y)`` of the band's upper edge at each end.
+        width: its vertical thickness.
+        """
         (x1, y1), (x2, y2) = left, right
         middle = (x1 + x2) / 2
         d = (
@@ -166,7 +170,10 @@ def format_coordinate(value: float) -> str:
 
 
 def estimate_width(text: str, size: float) -> float:
-    """Return the approximate width of ``text``. Fonts cannot be measured here, so there is room for bold letters."""
+    """Estimate the width of ``text`` at the font size ``size``.
+
+    Font metrics are not available, so the estimate is generous enough for bold letters.
+    """
     return sum(map(_estimate_letter_width, text)) * size
 
 

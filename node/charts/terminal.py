@@ -90,9 +90,9 @@ def _draw_stages(counted: CountedElection, width: int) -> str:
 
 
 def _draw_matrix(counted: CountedElection, round: SchulzeRound, width: int) -> str:
-    """Draw how many voters prefer each candidate to each other one, as a matrix sorted by place.
+    """Draw how many voters prefer each candidate to each other one, as a matrix sorted by rank.
 
-    The number above a column is that of its row.
+    Rows show the candidates' numbers and names, and columns only their numbers.
     """
     order = [c for tier in counted.result.ranking for c in tier]
     cells = [[str(round.pairwise[a][b]) for b in order] for a in order]

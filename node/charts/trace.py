@@ -72,11 +72,12 @@ def draw_trace(told: TraceSummary) -> Drawing:
 
 
 def _draw_card(drawing: Drawing, y: float, step: TraceSummaryStep, below: str | None) -> float:
-    """Draw one council, and return the x position of the line to the council or vote below it.
+    """Draw the box with one council's decision, and return the x position of the line that leads down from it.
 
-    y: the upper edge.
-    below: how that council or person voted here, which selects the dot to mark; None if nothing is drawn below.
-    step: that council's decision.
+    y: the box's upper edge.
+    step: the council's decision.
+    below: the answer of the member council or person drawn below the box, which selects the voter's dot to mark; None
+        if nothing is drawn below.
     """
     drawing.rect(_MARGIN - 16, y, _WIDTH - 2 * _MARGIN + 32, _CARD_HEIGHT - 8, mix_colour(LINE_COLOUR, 0.35), round=10)
     drawing.text(_MARGIN, y + 30, shorten_to_width(step.name, 20, _NAME_WIDTH), size=20, bold=True)

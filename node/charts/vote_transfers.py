@@ -28,7 +28,7 @@ _SMALL_SIZE = 12.0
 
 
 def draw_transfers(counted: CountedElection) -> Drawing:
-    """Draw a count by transferable vote or an instant run-off.
+    """Draw how votes move between candidates in a single transferable vote or instant run-off election.
 
     counted: the election with its result.
     """
@@ -177,7 +177,7 @@ class _TransferChart:
                 )
 
     def _draw_names(self) -> None:
-        """Draw everyone's name and first preferences, left of the first column."""
+        """Draw each candidate's name and number of first-preference votes, left of the chart's first column."""
         step, tops, x = self._steps[0], self._tops[0], self._get_column_position(0) - 12
         for candidate in self._order:
             votes = step.votes[candidate]

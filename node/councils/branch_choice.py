@@ -61,17 +61,14 @@ class PeerBranches:
         self._refusing_peers.get(council, set()).discard(peer)
 
     def note_refusal(self, council: bytes, peer: bytes) -> None:
-        """Store that a peer refuses to exchange data about a council, although the council lists that peer.
+        """Record that a peer refuses to sync a council, although the council lists it as one of its nodes.
 
         Usually the peer does not have the council yet.
         """
         self._refusing_peers.setdefault(council, set()).add(peer)
 
     def list_refusing_peers(self, council: bytes) -> Set[bytes]:
-        """Return the peers that refused to exchange data about a council at the last contact, although it lists them.
-
-        These are their node keys.
-        """
+        """Return the keys of a council's listed nodes that refused to sync it at the last contact."""
         return self._refusing_peers.get(council, set())
 
     def get_branches(self, council: bytes) -> Mapping[bytes, PeerBranch | None]:

@@ -99,9 +99,10 @@ class CouncilReader:
         return self._stored[council].load_envelopes(operations, with_texts=with_texts)
 
     def can_read_texts(self, council: bytes, node: bytes) -> bool:
-        """Return whether a node with access to a council's log may also get the texts in it.
+        """Return whether a node with access to a council's log may also get the texts that members wrote.
 
-        A node gets only what it needs for counting if its last owner was removed from the council or revoked it.
+        It may not if its last owner was removed from the council, or revoked the node. The node then gets only what it
+        needs to count votes.
         """
         held = self._councils.get(council)
         return held is None or not is_only_counting(held.head, held.branch.links, node)

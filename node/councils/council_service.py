@@ -126,8 +126,9 @@ class CouncilService(CouncilReader):
     # Branches
 
     def find_baseless_epoch(self, council: bytes) -> int | None:
-        """Return the number of a state (epoch) that the tellers signed although this node's log does not justify it, or
-        None.
+        """Return the number of an epoch (signed state) that the tellers signed but that does not follow from the log.
+
+        None if this node has seen no such epoch, or if the council has reached that number since.
         """
         number = self._validator.baseless_epochs.get(council, 0)
         return number if number > self._stored[council].council.head.number else None
@@ -361,9 +362,11 @@ class CouncilService(CouncilReader):
             raise self.disk.record_failure(failed) from fault
 
     def set_receipt_timer(self, timed: ReceiptTimer) -> None:
-        """Set the function that chooses the arrival times to save with new operations.
+        """Set the callback that decides which arrival times to save with new operations.
 
-        It takes a council's id and the ids of its new operations. This node's teller needs these times to count votes.
+        This node's teller needs these times to count votes.
+
+        timed: takes a council's id and the ids of its new operations, and returns `(operation id, time in ms)` pairs.
         """
         self._validator.receipt_timer = timed
 
@@ -389,7 +392,7 @@ class CouncilService(CouncilReader):
         self._settle_join_requests(change.changed)
 
     def _settle_join_requests(self, councils: Iterable[bytes]) -> None:
-        """Close the requests to join these councils that have been granted."""
+        """Mark this node's pending requests to join `councils` as admitted if the councils have granted them."""
         for council in councils:
             self._join_requests.settle_granted(self._councils[council], self.node)
 

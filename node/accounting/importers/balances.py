@@ -34,11 +34,11 @@ def find_currency(text: str) -> str | None:
 
 
 class RunningBalances:
-    """The balances of the people in a list, while it is read.
+    """Adds up each person's balance while an imported list of shared expenses is read.
 
-    unit: used if the list names none.
-    others: people who share the expenses for everyone, but are not in the list.
-    known: names of members.
+    unit: the currency to use if the list names none, or `MINUTES` for a list of hours.
+    others: people who share the expenses that are for everyone, but are not named in the list.
+    known: the names of the council's members.
     """
 
     def __init__(self, unit: str | None, others: Collection[str] = (), known: Collection[str] = ()) -> None:
@@ -63,9 +63,11 @@ class RunningBalances:
         return [self.resolve_name(one) for one in _NAME_SEPARATOR.split(cell) if one.strip()]
 
     def get_unit(self, line: int, *cells: str | None) -> str:
-        """Return the currency that the first of these cells names, or the default.
+        """Return the first currency that any of `cells` names, or else the default unit of the imported list.
 
-        Raises `Malformed` if there is none.
+        For a list of hours, always return `MINUTES`. Raises `Malformed` if there is neither a currency nor a default.
+
+        line: the line number for the error message.
         """
         if self.unit == MINUTES:
             return MINUTES
@@ -117,10 +119,12 @@ def _normalize_name(name: str) -> str:
 
 
 def _round_balances(left: Mapping[str, Fraction], unit: str) -> dict[str, int]:
-    """Round balances to the last cent so that they add up to 0.
+    """Round people's balances to whole cents so that they add up to 0. Balances of 0 are left out.
 
-    What is left over goes to those whose balance it changes least. Raises `Malformed` if it is more than one cent for
-    each.
+    The rounding difference goes to those whose balance it distorts least. Raises `Malformed` if it is more than one
+    cent per person.
+
+    left: person -> exact balance, in cents.
     """
     found = {who: round(amount) for who, amount in sorted(left.items())}
     over = sum(found.values())

@@ -1,4 +1,4 @@
-"""Read the payments in a bank's file, and mark each of them so that overlapping files add none twice.
+"""Read the payments in a bank statement file, and hash them so that overlapping files do not import any twice.
 
 Supported are the tables of banks in many countries, and the formats CAMT.053, MT940, OFX and QIF.
 """
@@ -37,13 +37,13 @@ _HTML_STARTS: Final = (b"<html", b"<table", b"<!doctype html", b"<workbook", b"<
 
 
 def read_bank_file(data: bytes, unit: str | None = None, meant: str | None = None, now: date = date.max) -> Statement:
-    """Return the payments that the bank has booked, in the order of the file.
-
-    unit: the currency, if the file names none.
-    meant: the `layout_text` of one of the `choices`, if the user chose one.
-    now: no payment can be later.
+    """Parse a bank statement file, and return the payments that the bank has booked, in the order of the file.
 
     Raises `Malformed`, with the line and what to do about it.
+
+    unit: the currency, if the file names none.
+    meant: for an ambiguous file, the `layout_text` of the reading that the user picked from `Statement.choices`.
+    now: the latest date that a payment can have.
     """
     files = unpack_zip(data) if data.startswith(b"PK\x03\x04") else None
     if files is None:
@@ -128,7 +128,7 @@ def _read_markup(data: bytes, unit: str | None, layout_text: str | None, now: da
 
 
 def _count_known_headings(statement: Statement) -> int:
-    """Count the headings in a statement that are known from some bank."""
+    """Return how many column headings of a bank statement are among the known ones in `COLUMN_HEADINGS`."""
     return sum(any(one in called for called in COLUMN_HEADINGS.values()) for one in statement.layout_key.split("|"))
 
 

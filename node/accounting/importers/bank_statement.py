@@ -24,7 +24,10 @@ class Payment(NamedTuple):
 
 
 class Balance(NamedTuple):
-    """The balance at the end of a day."""
+    """The balance of a bank account at the end of a day.
+
+    amount: in the smallest part of the currency `unit`, such as cents.
+    """
 
     day: str
     unit: str
@@ -32,10 +35,10 @@ class Balance(NamedTuple):
 
 
 class StatedBalance(NamedTuple):
-    """A balance in a file.
+    """An opening or closing balance that a bank statement states for one bank account.
 
     account: the account's number.
-    is_closing: whether payments come before it, and not after it.
+    is_closing: True for the balance after the listed payments, False for the balance before them.
     """
 
     account: str
@@ -44,9 +47,12 @@ class StatedBalance(NamedTuple):
 
 
 class Reading(NamedTuple):
-    """One way to read a file, and the result. The other fields are those of `Statement`.
+    """One interpretation of a bank's table (its columns, signs and date order), with the payments that result.
 
-    layout_text: describes this way in one line, so that the bank's next file can be read in the same way.
+    layout_text: the interpretation in one line, so that the bank's next file can be read in the same way.
+    pending: how many payments are not booked yet.
+    balance: the closing balance, if the table has one.
+    missing: the part of the closing balance that the payments do not explain.
     """
 
     layout_text: str

@@ -34,10 +34,10 @@ class Table(NamedTuple):
 def find_table(
     rows: Sequence[Row], called: Mapping[str, Collection[str]], enough: Callable[[Collection[str]], bool]
 ) -> Table | None:
-    """Find the row of headings in a table, and return the table with the content of its columns. None if there is none.
+    """Find the header row among `rows`, and return a `Table` with the columns identified. None if there is none.
 
-    called: kind of content -> its possible headings.
-    enough: returns whether a row that has headings for these kinds of content is the one.
+    called: kind of content, such as `amount` -> its possible headings.
+    enough: takes the kinds of content whose headings a row has, and returns whether they make it the header row.
     """
     for place, (_, header) in enumerate(rows):
         columns = _find_columns(header, called)

@@ -23,10 +23,12 @@ from protocol.errors import Malformed
 
 
 class ImportedBalances(NamedTuple):
-    """The balances in a file.
+    """The balances of the people in an imported list of shared expenses.
 
-    balances: unit -> name in the file -> what they gave minus what they received, in the smallest part. They add up to
-    0. everybody: who shared expenses for which the file does not say who took part; empty if there are none.
+    balances: unit -> person's name in the file -> what they gave minus what they received, in the smallest part of the
+        unit, such as cents. The balances in each unit add up to 0.
+    everybody: the people who share the expenses for which the file names no participants; empty if there are no such
+        expenses.
     """
 
     balances: dict[str, dict[str, int]]

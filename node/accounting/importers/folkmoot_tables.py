@@ -1,4 +1,4 @@
-"""Import tables that Folkmoot exported, with what members owed each other in another council or before a new start."""
+"""Import debts between members from a table that Folkmoot itself exported, for example from an earlier council."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence

@@ -1,4 +1,7 @@
-"""Decide whether a table's headings are clear enough to use it without asking, though no balance proves it."""
+"""Decide whether a bank's table can be imported by its headings alone, without asking the user.
+
+This matters if the table has no balances that would confirm which columns have the amounts.
+"""
 
 import re
 from collections.abc import Sequence
@@ -55,9 +58,9 @@ def has_clear_headings(grid: PaymentGrid, way: AmountLayout) -> bool:
 
 
 def _fits_balances(grid: PaymentGrid, layout: AmountLayout) -> bool:
-    """Return whether the balances in a bank's table are compatible with the amounts.
+    """Return whether the running balances in a bank's table agree with the amounts as `layout` reads them.
 
-    A few lines may be missing, but not most.
+    Most balances have to follow from another one, so a few payments may be missing. True if there are no balances.
     """
     values = compute_amounts(grid, layout)
     for column, sums in grid.figures.items():
@@ -65,8 +68,8 @@ def _fits_balances(grid: PaymentGrid, layout: AmountLayout) -> bool:
             place for place, one in enumerate(sums) if one and values[place]
         ]  # Some banks state it once a day, in a separate row.
         if grid.has_heading(column, "after") and len({sums[place] for place in said}) > 1:
-            led = sum(sums[place] - values[place] in sums for place in said)
-            if led < _MIN_BALANCE_FIT * (len(said) - 1):
+            matches = sum(sums[place] - values[place] in sums for place in said)
+            if matches < _MIN_BALANCE_FIT * (len(said) - 1):
                 return False
     return True
 
@@ -83,9 +86,9 @@ def _has_in_and_out(grid: PaymentGrid, in_column: int, out_column: int) -> bool:
 
 
 def _matches_in_and_out(grid: PaymentGrid, amount: int) -> bool:
-    """Return whether two other columns, for incoming and outgoing payments, have the same amounts as this one.
+    """Return whether a column of signed amounts agrees with separate columns for incoming and outgoing payments.
 
-    amount: the index of this column.
+    amount: the index of the column of signed amounts.
     """
     came, went = (
         [one for one in grid.figures if one != amount and grid.has_heading(one, sort)] for sort in ("in", "out")
@@ -130,20 +133,29 @@ def _is_only_amount(grid: PaymentGrid, column: int, beside: int | None = None) -
 
 
 def _is_only_possible_amount(grid: PaymentGrid, amount: int) -> bool:
-    """Return whether no other column can be the amount, and outgoing amounts are negative."""
+    """Return whether the column with the index `amount` has a negative value, and is a table's only column of amounts.
+
+    Columns of balances and columns with the same values are ignored.
+    """
     values = grid.figures[amount]
     others = [one for one in grid.figures if one != amount and not grid.has_heading(one, "after")]
     return min(values) < 0 and all(grid.figures[one] == values for one in others)
 
 
 def _names_own_account(grid: PaymentGrid) -> bool:
-    """Return whether each row names the same bank account: that is the owner's, and it is not a card."""
+    """Return whether a column of a bank's table has the same IBAN in every row.
+
+    Such an IBAN is the owner's, which shows that the table is from a bank account and not from a credit card.
+    """
     columns = zip(*(row for _, row in grid.rows), strict=False)
     return any(len(set(cells)) == 1 and _IBAN.fullmatch(cells[0].replace(" ", "").strip("'")) for cells in columns)
 
 
 def _has_known_signs(cells: Sequence[str], incoming_word: str) -> bool:
-    """Return whether a column with these cells marks incoming and outgoing payments with known words."""
+    """Return whether a column marks both incoming and outgoing payments with known words, such as `Cr` and `Dr`.
+
+    incoming_word: the word in `cells` that is supposed to mark incoming payments.
+    """
     others = set(cells) - {incoming_word}
     return (
         incoming_word in cells and incoming_word in INCOMING_WORDS | {"k"} and bool(others) and others <= OUTGOING_WORDS

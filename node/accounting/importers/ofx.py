@@ -103,9 +103,9 @@ def _parse_payment(part: _Record, figures: AmountReader) -> Payment:
 
 
 def _list_balances(parts: Sequence[_Record]) -> list[StatedBalance]:
-    """Return the closing balance of each account.
+    """Return the closing balance of each account in the records of an OFX file.
 
-    Returns nothing if one of them is today's balance, and the payments end before.
+    The list is empty if any balance is incomplete, or is dated after the period that the payments cover.
     """
     ends = max((one.values.get("DTEND", "")[:8] for one in parts if one.name == "BANKTRANLIST"), default="")
     found = list[StatedBalance]()

@@ -20,10 +20,10 @@ _ABSENT_PREFIX: Final = b"gone "
 
 
 class OpeningDebt(NamedTuple):
-    """A debt that `who` owed `whom` before these accounts began.
+    """An imported debt that `who` owed `whom` before the council began to keep its accounts in Folkmoot.
 
     who, whom: a membership, or None for someone who is not a member.
-    names: their names in the file.
+    names: their names in the imported file.
     mark: a hash that is the same each time the same file is imported.
     """
 

@@ -50,7 +50,11 @@ def _convert_day_numbers(rows: Sequence[Row]) -> list[Row] | None:
 
 
 def _add_years(rows: Sequence[Row]) -> list[Row] | None:
-    """Add years to a column, if all its days lie between the dates around the table. Otherwise return None."""
+    """Return the rows of a table with the year added to a column of dates such as `03/04`.
+
+    The year is chosen so that each date lies between the complete dates in the other rows, such as the period in the
+    title. Return None if there is no such column, or if the dates remain ambiguous.
+    """
     for column in range(max(len(row) for _, row in rows)):
         cells = {line: row[column] for line, row in rows if column < len(row) and sum(map(bool, row)) >= _MIN_CELLS}
         bare = {line: match for line, cell in cells.items() if (match := _DATE_WITHOUT_YEAR.fullmatch(cell))}

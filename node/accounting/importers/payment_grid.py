@@ -70,11 +70,13 @@ _EMPTY_CELLS: Final = frozenset({"", "-", "–", "—", "--"})
 
 @dataclass(frozen=True, slots=True)
 class PaymentGrid:
-    """The rows of a bank's table that have a date, and the content of their columns.
+    """A bank's table, parsed with one date order and decimal separator: the rows that have a date, and their values.
 
-    days, figures, signs: the cells of `rows`, by column; figures in `PARTS_PER_UNIT`, 0 for an empty cell.
+    days: the date of each row.
+    figures: column index -> the amount in each row, in `PARTS_PER_UNIT`; 0 for an empty cell.
+    signs: column index -> the word in each row, for columns that may give the direction of a payment.
     surrounding_amounts: amounts above and below the rows, each with the words beside it.
-    undated_lines: lines between the rows that have an amount and no date.
+    undated_lines: the numbers of the lines between the rows that have an amount and no date.
     month_first: whether the month comes before the day in dates.
     point: the decimal separator.
     """
@@ -133,9 +135,9 @@ def check_amount_columns(grid: PaymentGrid) -> None:
 
 
 def check_ignored_columns(grid: PaymentGrid) -> None:
-    """Raise `Malformed` for a cell that was meant as an amount, in a column that is ignored because of it.
+    """Raise `Malformed` if a column with an amount heading was skipped because one of its amounts is garbled.
 
-    Otherwise its payment would be missing.
+    Without this check, the payment in that row would silently be missing.
     """
     cells = _CellParser()
     for column in range(len(grid.header)):
@@ -179,7 +181,7 @@ def check_day_column(rows: Sequence[Row]) -> None:
 
 
 def check_has_payments(rows: Sequence[Row]) -> None:
-    """Raise `Malformed` if there are no payments below the headings of a bank."""
+    """Raise `Malformed` if a table has the column headings of a bank statement, but no payments below them."""
     for place, (_, header) in enumerate(rows):
         words = {_strip_currency(cell) for cell in header}
         if words & COLUMN_HEADINGS["day"] and words & (
@@ -203,7 +205,7 @@ def _strip_currency(heading: str) -> str:
 
 
 def list_grids(rows: Sequence[Row]) -> Iterator[PaymentGrid]:
-    """Yield the table for each order of day and month and each decimal separator that fits, without duplicates."""
+    """Yield each distinct way to parse a bank's table: day or month first, with a decimal comma or point."""
     known, cells = set[tuple[object, ...]](), _CellParser()
     exact = {match[1] for _, row in rows for cell in row if (match := _CLEAR_DECIMALS.fullmatch(cell))}
     for month_first in (False, True):
@@ -417,7 +419,10 @@ class _GridReader:
 
 
 def _remove_total_rows(body: list[Row]) -> list[Row]:
-    """Remove rows that are marked as totals and have more amounts than a payment, such as incoming and outgoing."""
+    """Return the rows of a bank's table without those that contain totals.
+
+    Such a row has a word like `total` and more amounts than most rows, for example one incoming and one outgoing sum.
+    """
     many = [sum(_CENTS_ALONE.fullmatch(cell) is not None for cell in row) for _, row in body]
     usual = Counter(many).most_common(1)[0][0] if many else 0
     return [

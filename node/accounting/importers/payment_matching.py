@@ -1,6 +1,7 @@
-"""Find out to which account each payment in a bank's file belongs, by what was chosen the last time.
+"""Match the payments in a bank statement with the council's accounting entries and accounts.
 
-A name in the text is only a guess, which has to be confirmed.
+A payment goes to the account that the user last chose for the same counterparty. An account whose name occurs in the
+payment's text is generally only a guess, which the user has to confirm.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -18,9 +19,10 @@ _MAX_DAYS_APART: Final = 10
 
 
 class CounterAccount(NamedTuple):
-    """The account that a payment at the bank belongs to, and the heading under which the payment is recorded.
+    """The account in the council's bookkeeping, such as a household's, to which a bank payment is booked.
 
-    It is an account in the council's own accounts, such as that of a household.
+    sort, name: the account's type, and its name in signed accounting entries.
+    heading: the category of income or expenses under which the payment is recorded.
     """
 
     sort: str

@@ -1,4 +1,4 @@
-"""Read QIF, an older format for programs: the first letter of a line says what it contains, `^` ends a payment."""
+"""Read QIF (Quicken Interchange Format): the first letter of a line names its field, and `^` ends a payment."""
 
 import re
 from collections.abc import Sequence

@@ -68,13 +68,17 @@ def read_share_columns(
 
 
 def _count_shared_words(cells: Sequence[str]) -> int:
-    """Return how many words all headings begin with, such as `Share of`."""
+    """Return how many leading words the column headings in `cells` share: 2 for `Share of Ana` and `Share of Ben`."""
     words = zip(*(cell.split()[:-1] for cell in cells), strict=False)
     return sum(1 for _ in takewhile(lambda some: len(set(some)) == 1, words))
 
 
 def _read_shares(rows: Sequence[Row], place: int) -> list[Fraction] | None:
-    """Return the shares in a column, or None if a cell contains anything else."""
+    """Return one person's share of each expense, from the column with the index `place`.
+
+    A word for yes counts as 1, and a word for no as 0. Return None if a cell is neither such a word nor a number, or if
+    all shares are 0.
+    """
     cells = [row[place] if place < len(row) else "" for _, row in rows]
     figures = AmountReader(cells)
     found = []

@@ -91,7 +91,10 @@ def read_splitwise_table(rows: Sequence[Row], standing: RunningBalances) -> bool
 
 
 def _find_currency_column(row: Sequence[str]) -> int:
-    """Return the column with the currency, after which there are only amounts, or 0 if there is none."""
+    """Return the index of the currency cell in a row of a Splitwise export, or 0 if there is none.
+
+    The cell only counts if amounts follow it, and nothing else.
+    """
     for place in range(_FIRST_CURRENCY_COLUMN, len(row) - 1):
         if is_money(_normalize_currency(row[place])):
             after = [cell for cell in row[place + 1 :] if cell]
@@ -105,7 +108,11 @@ def _normalize_currency(cell: str) -> str:
 
 
 def _read_balance(figures: AmountReader, cell: str, line: int) -> Fraction:
-    """Return a balance. A hyphen means 0."""
+    """Parse a cell as a person's balance. A cell that is empty or has only a hyphen means 0.
+
+    figures: parses amounts in the table's number format.
+    line: the line number for error messages.
+    """
     return _read_amount(figures, cell if any(map(str.isalnum, cell)) else "", line) or Fraction()
 
 
@@ -225,7 +232,7 @@ def _check_costs(amounts: _Amounts, cost: int) -> None:
 
 
 def _adds_up(amounts: _Amounts) -> bool:
-    """Return whether the rows have balances, and not payments: then each row adds up to 0."""
+    """Return whether each row of a table adds up to 0, which shows that its amounts are balances, not payments."""
     sums = defaultdict[int, Fraction](Fraction)
     for line, _, _, amount in amounts:
         sums[line] += amount
@@ -233,9 +240,11 @@ def _adds_up(amounts: _Amounts) -> bool:
 
 
 def _remove_total_row(amounts: _Amounts, columns: Sequence[int]) -> _Amounts:
-    """Return the amounts without those in the last row, if it has the sums of all rows above.
+    """Return a table's amounts without those in its last row, if that row has the sum of each column.
 
-    No word has to say so, but the row must have fewer other cells than the one above.
+    The row needs no label such as `Total`, but it must have fewer filled cells outside `columns` than the row above.
+
+    columns: the indexes of the columns with amounts.
     """
     last = amounts[-1][0] if amounts else 0
     above = [one for one in amounts if one[0] != last]

@@ -127,7 +127,10 @@ def list_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
 
 
 def list_proofs(grid: PaymentGrid) -> list[Proof]:
-    """Return the layouts that the balances in the file prove. Those with the same payments are returned once."""
+    """Return the ways to read a bank's table in which the amounts add up to the balances that the table states.
+
+    Ways that result in the same payments are returned once.
+    """
     first, ways = grid.take_first_rows(), list(list_layouts(grid))
     found: dict[tuple[tuple[int, ...], tuple[int, ...]], Proof] = {}
     for way in ways:
@@ -165,16 +168,18 @@ def _is_fee_column(grid: PaymentGrid, layout: AmountLayout, column: int) -> bool
 
 
 def _fits_first_rows(grid: PaymentGrid, layout: AmountLayout, balance_column: int) -> bool:
-    """Return whether at least half of the first balances differ from the next one by the amount of a payment.
+    """Return whether at least half of the steps between consecutive balances equal the amount of a payment.
 
-    This quickly rules out most layouts.
+    This is a quick test on a table's first rows (`grid`), which rules out most wrong guesses about its columns.
+
+    layout: the guess about which columns have the amounts.
     """
     values, balances = compute_amounts(grid, layout), grid.figures[balance_column]
     rows = _list_balance_rows(grid, balance_column)
-    led = sum(
+    matches = sum(
         abs(balances[one] - balances[other]) in (abs(values[one]), abs(values[other])) for one, other in pairwise(rows)
     )
-    return len(rows) > 1 and led * 2 >= len(rows) - 1
+    return len(rows) > 1 and matches * 2 >= len(rows) - 1
 
 
 def measure_balance_fit(grid: PaymentGrid, way: AmountLayout) -> float:
@@ -190,15 +195,15 @@ def measure_balance_fit(grid: PaymentGrid, way: AmountLayout) -> float:
         if balance not in (way.amount, way.outgoing, way.fee) and len(rows) > 2:
             sums = grid.figures[balance]
             after = {sums[place] for place in rows}
-            led = sum(
+            matches = sum(
                 not after.isdisjoint((sums[one] - values[one], sums[one] + values[one])) for one in rows if values[one]
             )
-            best = max(best, led / (len(rows) - 1))
+            best = max(best, matches / (len(rows) - 1))
     return min(best, 1.0)
 
 
 def find_closing_balance(grid: PaymentGrid, way: AmountLayout, rows: Sequence[int]) -> tuple[int, int] | None:
-    """Return the last balance, and the part of it that the payments do not explain.
+    """Return `(last balance, the part of it that the payments do not explain)` for a bank's table.
 
     Returns None if most of the balances do not fit the payments.
 
@@ -217,8 +222,8 @@ def find_closing_balance(grid: PaymentGrid, way: AmountLayout, rows: Sequence[in
         if any(_group_by_account(grid, told)):
             return None  # the last balance is only that of one account
         there = set(sums)
-        led = [sum(sums[place] + sign * values[place] in there for place in told) for sign in (-1, 1)]
-        sums = _list_closing_balances(sums, values, led[1] > led[0])
+        matches = [sum(sums[place] + sign * values[place] in there for place in told) for sign in (-1, 1)]
+        sums = _list_closing_balances(sums, values, matches[1] > matches[0])
         down = grid.days[told[0]] > grid.days[told[-1]]
         last, first = (told[0], told[-1]) if down else (told[-1], told[0])
         moved = sum(values[place] for place in rows if told[0] <= place <= told[-1])  # some state it once a day
@@ -353,7 +358,10 @@ def contradicts_headings(grid: PaymentGrid, way: AmountLayout) -> bool:
 
 
 def _has_clear_direction(grid: PaymentGrid, layout: AmountLayout) -> bool:
-    """Return whether the direction of payments is clear. Totals also match if all signs are reversed."""
+    """Return whether the headings, words or minus signs in a bank's table show which payments are outgoing.
+
+    Totals alone cannot show that, because they also match if all signs are reversed.
+    """
     if layout.is_inverted:
         return False
     if layout.outgoing is not None:

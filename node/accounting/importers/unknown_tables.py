@@ -213,7 +213,7 @@ def _build_statement(first: Reading, known_by: str, grid: PaymentGrid, choices: 
 
 
 def _get_layout_key(grid: PaymentGrid) -> str:
-    """Return what all files of a bank have in common: the headings, or without them the types of the columns."""
+    """Return a key that is equal for all tables from one bank: the headings, or else the types of the columns."""
     if grid.header:
         return "|".join(map(normalize_words, grid.header))
     return f"{max(len(row) for _, row in grid.rows)}:{grid.day_columns}:{list(grid.figures)}"

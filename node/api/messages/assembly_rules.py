@@ -67,9 +67,9 @@ def format_span(seconds: int, language: Language) -> str:
 
 
 def describe_quorum(rules: AssemblyRules, people: int, language: Language) -> str:
-    """Describe how many members have to take part.
+    """Say how many members have to take part in a vote at a general assembly for the vote to count.
 
-    people: how many are asked.
+    people: the number of members who may vote.
     """
     quorum = rules.quorum
     if rules.of in ("shares", "both"):

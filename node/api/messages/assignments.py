@@ -38,7 +38,7 @@ def describe_assignment(answer: UndertakingAnswer | None, reader: Reader) -> str
 
 
 def describe_review(answer: UndertakingAnswer | None, reader: Reader) -> str:
-    """Say when the council looks at a decision again. Empty if no one chose a day."""
+    """Say on which day the council will reconsider a decision. Empty if no such day was set."""
     if answer is None or answer.again is None:
         return ""
     day = reader.language.format_calendar_day(answer.again, reader.now)

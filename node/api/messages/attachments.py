@@ -1,4 +1,4 @@
-"""Read what members wrote from attachments: texts, titles and files, and whether they are here."""
+"""Read the texts, titles and files that members attached to operations, and check whether this node has them."""
 
 from collections.abc import Sequence
 from typing import Literal
@@ -17,7 +17,7 @@ _MAX_TITLE_LENGTH = 200
 
 
 def attachment_text(service: CouncilService, council: Council, operation: bytes, index: int | None) -> str | None:
-    """Return an attachment as text. None if there is none, or if it is not here."""
+    """Return the attachment `index` of an operation as text. None if `index` is None, or if this node lacks it."""
     if index is None:
         return None
     content = service.find_attachment(council.id, operation, index)
@@ -25,14 +25,14 @@ def attachment_text(service: CouncilService, council: Council, operation: bytes,
 
 
 def signed_at(service: CouncilService, council: Council, operation: bytes) -> int:
-    """Return when an operation was signed, by its author's clock, in ms. 0 if it is not here."""
+    """Return when an operation was signed, by its author's clock, in ms. 0 if the operation is not on this node."""
     return council.time_of(operation)
 
 
 def content_state(
     service: CouncilService, council: Council, operation: bytes, index: int
 ) -> Literal["here", "fetching", "erased"]:
-    """Return whether an attachment is here, was erased, or has yet to be fetched from a peer."""
+    """Return whether an attachment is on this node (`here`), was erased, or has yet to be fetched from a peer."""
     if index in council.erased(operation):
         return "erased"
     return "fetching" if service.find_attachment(council.id, operation, index) is None else "here"
@@ -143,9 +143,9 @@ def version_number(proposal: Proposal, version: bytes) -> int:
 
 
 def describe_version(service: CouncilService, council: Council, version: bytes) -> str:
-    """Name a text within a sentence: `'Heat the hall'`.
+    """Return the name of a proposal's version for use within a sentence: `“Heat the hall”`.
 
-    At a terminal this is `version 2 of 'Heat the hall'` if there are several versions.
+    For a terminal, it is `version 2 of “Heat the hall”` if the proposal has several versions.
     """
     language, proposal = (
         audience_language(service),
@@ -158,16 +158,19 @@ def describe_version(service: CouncilService, council: Council, version: bytes) 
 
 
 def format_version_label(service: CouncilService, council: Council, version: bytes) -> str:
-    """Name a text in a list: by its title alone on a page, and like `describe_version` in a terminal."""
+    """Return the name of a proposal's version for use in a list.
+
+    Web pages get the bare title. A terminal gets it in quotation marks, with the version's number if there are several.
+    """
     return (describe_version if audience_language(service).is_precise else format_version_title)(
         service, council, version
     )
 
 
 def format_version_title(service: CouncilService, council: Council, version: bytes) -> str:
-    """Return the title of a text to show alone, without quotation marks.
+    """Return the title of a proposal's version, without quotation marks, and shortened if it is long.
 
-    version: the version of the proposal.
+    A placeholder such as `an untitled proposal` is returned if no title is available.
     """
     language, proposal = (
         audience_language(service),

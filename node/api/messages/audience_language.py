@@ -33,5 +33,5 @@ def without_petnames(service: CouncilService, language: Language | None = None) 
 
 
 def audience_language(service: CouncilService) -> Language:
-    """Return the language for texts that are made with this service."""
+    """Return the reader's language: that of the web visitor if `service` was made for one, or else the terminal's."""
     return service.say if isinstance(service, _VisitorService) else TERMINAL_LANGUAGE

@@ -163,7 +163,10 @@ def _describe_drawing(ballot: BallotAnswer | BallotLine, reader: Reader, off: bo
 
 
 def _describe_open(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
-    """Describe an open vote. Members who have voted read where their vote is, and others until when they can vote."""
+    """Describe the status of an open ballot for its reader.
+
+    Members who have voted learn whether their vote was received, and the others until when they can vote.
+    """
     language = reader.language
     if not isinstance(ballot, BallotAnswer) or ballot.endorsement is not None:
         extended = _describe_extension(ballot, reader)

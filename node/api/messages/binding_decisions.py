@@ -1,4 +1,4 @@
-"""Sentences about the member councils' answers to a text of their parent, and whether it is in force."""
+"""Describe whether member councils agreed to a text that their parent council adopted, and whether it is in force."""
 
 from collections.abc import Sequence
 

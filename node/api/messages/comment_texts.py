@@ -1,4 +1,4 @@
-"""What comments say now, after their authors edited them, and what they said before."""
+"""Read the current text of a comment, which its author may have edited, and its earlier texts."""
 
 from typing import NamedTuple
 
@@ -13,10 +13,10 @@ from protocol.council.discussion.annotations import Annotation
 
 
 class CommentVersion(NamedTuple):
-    """A text that a comment has or had.
+    """The current text of a comment, or one that it had before an edit.
 
-    time: when it was written, ms.
-    text: None if it is not here.
+    time: when the text was written, in ms.
+    text: None if the text is not on this node.
     """
 
     time: int

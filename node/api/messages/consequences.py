@@ -1,4 +1,4 @@
-"""Warnings for members before they leave, are away, remove someone, or withdraw something."""
+"""Warnings to show before a member leaves, goes away for a while, removes someone, or withdraws something."""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -106,7 +106,10 @@ def list_absence_consequences(
 
 
 def _list_opener_consequences(council: Council, names: PeopleNames, membership: bytes) -> list[ConsequenceAnswer]:
-    """Warn if no one but this member can ask for a vote."""
+    """Return a warning if no one could start a ballot while this member is away, or else an empty list.
+
+    That happens if the charter reserves this right for an office, and the member is its only holder who is not away.
+    """
     head, office = council.head, council.charter.ballots.openers
     holders = head.offices.get(office, ()) if office else ()
     others = [member for member in holders if member != membership and not head.members[member].absent]
@@ -140,9 +143,12 @@ def list_quorum_warnings(council: Council, names: PeopleNames) -> list[Consequen
 def list_withdrawal_consequences(
     service: CouncilService, council: Council, names: PeopleNames, operation: bytes, *, erased: bool = False
 ) -> list[ConsequenceAnswer]:
-    """List the votes that would lose their effect if a proposal or an invitation were withdrawn.
+    """Return a warning for each undecided ballot that depends on a proposal or an invitation about to be withdrawn.
 
-    erased: whether a text is erased instead.
+    The warning says whether the ballot would have no result, or would go on anyway.
+
+    operation: the id of the proposal or the invitation, or of the text to erase.
+    erased: True if a text is to be erased, and not withdrawn.
     """
     now = council.pending()
     later = replace(now, own_erased=now.own_erased | {(operation, 0)}) if erased else _remove_operation(now, operation)

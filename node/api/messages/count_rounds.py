@@ -1,7 +1,7 @@
-"""Explain how a vote was counted, in the reader's language: what counts, and what happened in each round.
+"""Explain in the reader's language how a ballot was counted: the counting rule, and what happened in each round.
 
-`node.documents.result_explanation` says the same in English, with every figure. Both read it from what the tellers
-signed.
+`node.documents.result_explanation` gives the same explanation in English, with every figure. Both are based on the
+result that the tellers signed.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -324,7 +324,7 @@ _DESCRIBERS: Final[dict[type, Callable[[QuestionAnswer, Data, Language], Iterato
 
 
 def _describe_lots(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
-    """List the lots that decided ties, and say why they can be trusted."""
+    """Yield a sentence for each tie that was broken by drawing lots, and one on how anyone can check the draw."""
     lots = (result.get("ties") or {"lots": []})["lots"]
     drawn = COUNTING_RULES[question.rule].takes is Pool
     if not lots and not drawn:

@@ -28,7 +28,7 @@ def describe_participants(names: Sequence[str], language: Language) -> str:
 
 
 def describe_no_debts(language: Language) -> str:
-    """Say that there are no debts between members that are not recorded already."""
+    """Say that an imported list has no debts between members other than those already recorded."""
     return language.gettext("No one here owes anyone here anything that is not already recorded.")
 
 

@@ -112,7 +112,10 @@ REASONS: Final = {
 
 
 def describe_failure(reason: str | None, language: Language = TERMINAL_LANGUAGE) -> str:
-    """Translate a reason from the log why something had no effect. The result follows a colon."""
+    """Translate the English `reason` why an operation or a decision had no effect.
+
+    The result is a clause to put after a colon, such as `it no longer applies`.
+    """
     reason = reason or ""
     known = REASONS.get(reason) or REASONS.get(reason.partition(":")[0])
     if known is None:

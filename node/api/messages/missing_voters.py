@@ -1,4 +1,4 @@
-"""Voters who have not voted yet."""
+"""Find the members and member councils that have not yet voted in a ballot."""
 
 from node.api.schemas.ballots import BallotAnswer, VoterAnswer
 

@@ -45,9 +45,11 @@ def preview_assent_count(council: Council, effect: Any) -> MotionCount:
 
 
 def format_motion_question(council: Council, names: PeopleNames, effect: Any, language: Language) -> str | None:
-    """Return what a motion asks the members, as a question for a heading.
+    """Return a motion as a question for a heading, such as `Should we allow secret votes?`
 
-    effect: the change that the motion proposes. None for kinds of changes that other modules describe.
+    Return None for the kinds of motions that other modules describe.
+
+    effect: the change that the motion proposes.
     """
     match effect:
         case Remove(membership):
@@ -109,11 +111,12 @@ def format_motion_question(council: Council, names: PeopleNames, effect: Any, la
 
 
 def format_short_question(council: Council, names: PeopleNames, effect: Any, language: Language) -> str | None:
-    """Return the question of a motion for lists and notifications, which do not show the details.
+    """Return a motion as a question for lists and notifications, which do not show the details.
 
-    If the motion is about a new charter, the question includes the first changed rules.
+    For a new charter, the first changed rules follow the question. Return None for the kinds of motions that other
+    modules describe.
 
-    effect: the change that the motion proposes. None for kinds of changes that other modules describe.
+    effect: the change that the motion proposes.
     """
     question = format_motion_question(council, names, effect, language)
     if question is None or not isinstance(effect, CharterChange):
@@ -375,10 +378,10 @@ _AFTER_VALUE: Final = re.compile(_VALUE_MARK + r"([^\w \n]*).*", re.DOTALL)
 def describe_rule_changes(
     old: Mapping[str, Any], new: Mapping[str, Any], members: int, language: Language, *, done: bool = False
 ) -> list[str]:
-    """Describe the changes to a charter, one sentence for each rule.
+    """Describe the differences between an old and a new charter, one sentence for each changed rule.
 
-    members: how many there are.
-    done: it is decided, so the previous values are left out.
+    members: the number of the council's members.
+    done: True to leave out the old values, as for a change that is already decided.
     """
     told = describe_assembly_change(old.get("assembly"), new.get("assembly"), members, language)
     old, new = _without_assemblies(old), _without_assemblies(new)
@@ -456,7 +459,7 @@ def _without_assemblies(charter: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _allows_assemblies(old: Mapping[str, Any], new: Mapping[str, Any]) -> bool:
-    """Return whether the only change is that assemblies can decide."""
+    """Return whether two charters differ only in that the new one lets general assemblies make decisions."""
     is_new = old.get("assembly") is None and new.get("assembly") is not None
     return is_new and _without_assemblies(old) == _without_assemblies(new)
 

@@ -113,9 +113,9 @@ def describe_motion(
 
 
 def format_shares(names: PeopleNames, shares: Iterable[Sequence[Any]]) -> str:
-    """List members with their shares, such as `Ada 250 and Ben 0`.
+    """List members with the number of voting shares that each holds, such as `Ada 250 and Ben 0`.
 
-    shares: pairs of a membership and a number.
+    shares: pairs of a membership and a number of shares.
     """
     language = names.language
     return language.format_list([f"{names.person(who).name} {language.number(number)}" for who, number in shares])

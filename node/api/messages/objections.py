@@ -67,10 +67,10 @@ def _load_objections(service: CouncilService, council: Council) -> dict[bytes, l
 
 
 def has_objected(service: CouncilService, council: Council, who: bytes, on: bytes) -> bool:
-    """Return whether a member objects to an operation.
+    """Return whether a member has written an objection (a comment that begins with `✗`) to an operation.
 
-    who: the membership.
-    on: the id of the operation.
+    who: the member's membership.
+    on: the id of the operation, such as a motion.
     """
     return who in list_objections(service, council, [on])
 

@@ -31,10 +31,10 @@ def describe_delegate(answer: MandateAnswer, person: str, reader: Reader) -> str
 
 
 def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = False, unseen: bool = False) -> str:
-    """Describe how this council decided to vote in its parent council, how its delegate voted, and which vote counts.
+    """Describe how a council decided to vote in its parent council, how its delegate voted, and which vote counts.
 
-    runs: the vote is still open.
-    unseen: its votes are hidden until the end.
+    runs: whether the parent's ballot is still open.
+    unseen: whether the votes in that ballot are hidden until it ends.
     """
     if runs and unseen:
         return _describe_hidden_vote(answer, language)
@@ -82,5 +82,5 @@ def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
 
 
 def describe_endorser(answer: EndorserAnswer, language: Language) -> str:
-    """Describe what one council says about a text that needs its endorsement."""
+    """Say in one sentence whether a member council has agreed to (endorsed) a text that its parent council adopted."""
     return language.gettext(_ENDORSER_TEXTS[answer.state], council=answer.name)

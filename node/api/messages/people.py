@@ -117,7 +117,10 @@ def _decode_name(content: Content | None) -> str | None:
 
 
 class PeopleNames:
-    """The names of one council's people. Create one for each answer: it remembers what it has looked up."""
+    """Looks up the display names of a council's members, and of related councils and computers.
+
+    Lookups are cached, so create a new instance for each API response.
+    """
 
     def __init__(self, service: CouncilService, council: Council) -> None:
         self._service = service
@@ -159,7 +162,7 @@ class PeopleNames:
         return self._name_counts[_normalize_appearance(name)] > 0 or _normalize_appearance(name) in asking
 
     def own_name(self, membership: bytes) -> str | None:
-        """Return the name that a member chose when founding or asking to join, if it is here."""
+        """Return the name that a member chose when founding or asking to join. None if this node does not have it."""
         if membership not in self._own_names:
             self._own_names[membership] = self._read_own_name(membership)
         return self._own_names[membership]
@@ -227,7 +230,7 @@ class PeopleNames:
         return asked | {link.council: seat for seat, link in self._council.head.seats.items()}
 
     def council(self, id: bytes) -> str:
-        """Return another council's own name, if it is known here, or else a short form of its id."""
+        """Return the name of the council with this id, or a short form of the id if the name is not known."""
         here = self._service.councils.get(id)
         if id in self._applications:
             seat = self._applications[id]
@@ -277,7 +280,7 @@ class PeopleNames:
         return self.language.format_list(sorted(names, key=str.casefold)) or None
 
     def computer(self, node: bytes) -> str:
-        """Return the name of a node's computer: the host name in its addresses, or else whose it is."""
+        """Return a name for the computer that runs a node: its host name, or else a phrase such as `Ana's computer`."""
         head = self._council.head
         addresses = [address for teller in head.tellers if teller.node == node for address in teller.addresses]
         for member in head.members.values():

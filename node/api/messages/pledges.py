@@ -1,4 +1,4 @@
-"""Sentences about the amounts that members can give towards something that is needed."""
+"""Sentences about pledge rounds: ballots in which members say how much money or time they can give towards a need."""
 
 from collections.abc import Sequence
 from typing import Any, Final
@@ -47,9 +47,11 @@ def format_amounts(asked: PledgeQuestion, chosen: Sequence[Any], language: Langu
 
 
 def describe_needs(asked: PledgeQuestion, people: int, language: Language) -> list[str]:
-    """Describe each need of a pledge round, and the amount per member if all give the same.
+    """Return a sentence for each thing that members are asked to contribute to, such as money or hours.
 
-    `macros.html` has the same text.
+    An example is `We need 600. If each of us gives 50, that is enough.` `macros.html` has the same text.
+
+    people: the number of members who are asked.
     """
     found = []
     for need in asked.needs:
@@ -205,7 +207,7 @@ def suggest_proposal_texts(result: ResultLine, each: AmountsByName, language: La
 
 
 def is_nearly_enough(given: Sequence[GivenLine]) -> bool:
-    """Return whether so little is missing that members can add it voluntarily, without another round.
+    """Return whether members' pledges fall so little short that volunteers can add the rest, without another ballot.
 
     given: the pledges, one entry for each thing that is needed.
     """

@@ -1,4 +1,4 @@
-"""The reader of a text, and the status texts with the actions that a reader can take."""
+"""Types and helpers for status messages: who reads a message, what it says, and which actions it offers."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -68,7 +68,7 @@ Such a motion is not decided until one more member agrees.
 
 
 class StatusText(NamedTuple):
-    """The status of a vote, a proposal, a council or the like, in words."""
+    """A status message about a ballot, a proposal or a council, with the actions that its reader can take."""
 
     name: str
     """The name of the state, for programs and tests."""

@@ -1,4 +1,4 @@
-"""Descriptions of reviews: one council's questions about the texts of another, and their outcome."""
+"""Describe reviews, in which one council examines another's adopted texts and asks questions about them."""
 
 from collections.abc import Mapping
 from typing import Any, Final

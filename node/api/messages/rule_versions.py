@@ -6,7 +6,7 @@ from node.api.schemas.nodes import ListedNode
 
 
 def list_outdated_nodes(nodes: Sequence[ListedNode], rules: Sequence[str]) -> list[ListedNode]:
-    """List the nodes whose programs reported that they lack one of these rules."""
+    """List the nodes that reported that they do not support one of `rules`, protocol versions like `folkmoot/5`."""
     return [node for node in nodes if node.rules is not None and not set(rules) <= set(node.rules)]
 
 

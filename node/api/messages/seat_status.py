@@ -1,4 +1,4 @@
-"""The status of a ballot for delegates who vote for their own council."""
+"""Describe the status of a parent council's ballot to a delegate, who votes in it on behalf of a member council."""
 
 from node.api.messages.reader_context import Reader, StatusText
 from node.api.messages.vote_counts import ANSWER_LABELS

@@ -38,9 +38,9 @@ def list_teller_administrators(names: PeopleNames, epoch: BranchEpoch, tellers: 
 
 
 def format_administrators(openers: Sequence[str], language: Language) -> str:
-    """Name the administrators of the computers that open secret votes.
+    """Join the names of the people who run the computers that decrypt secret votes: `Ana (2 computers) and Ben`.
 
-    openers: a name for each computer, empty if no one has listed it.
+    openers: the name of each computer's administrator, or an empty string if it is not known.
     """
     computers = Counter(name for name in openers if name)
     names = [
@@ -103,10 +103,10 @@ def describe_web_voting_risk(language: Language, host: str | None = None) -> str
 
 
 def describe_vote_secrecy(openers: Sequence[str], needed: int, language: Language) -> str:
-    """Say who could see how a member voted.
+    """Say who could find out how a member voted in a secret ballot.
 
-    openers: as for `format_administrators`.
-    needed: how many of the computers it takes.
+    openers: for each computer that decrypts the votes, the name of its administrator; empty if it is not known.
+    needed: how many of these computers it takes to decrypt them.
     """
     if (who := find_sole_observer(openers, needed)) is not None:
         return language.ngettext(
@@ -133,7 +133,11 @@ def describe_vote_secrecy(openers: Sequence[str], needed: int, language: Languag
 
 
 def summarize_secrecy(openers: Sequence[str], needed: int, language: Language, question: QuestionAnswer) -> list[str]:
-    """Say in one sentence who could see how a member voted. Add a warning if that person is a candidate."""
+    """Say in one sentence who could see how a member voted in a secret ballot, and warn if that person is a candidate.
+
+    openers: for each computer that decrypts the votes, the name of its administrator.
+    needed: how many of these computers it takes to decrypt them.
+    """
     who = find_sole_observer(openers, needed)
     if who is not None:
         said = [language.gettext("Only %(who)s, whose computer does the counting, could see how you voted.", who=who)]
@@ -152,8 +156,10 @@ def _warn_of_candidates(who: str, language: Language, question: QuestionAnswer) 
 def list_main_secrecy_notes(
     openers: Sequence[str], needed: int, people: int, language: Language, question: QuestionAnswer | None = None
 ) -> list[str]:
-    """List the most important things for a voter to know about a secret ballot.
+    """List the most important things for a voter to know about a secret ballot, such as who could see their vote.
 
+    openers: for each computer that decrypts the votes, the name of its administrator.
+    needed: how many of these computers it takes to decrypt them.
     people: how many may vote.
     question: what they are asked, if that is known.
     """
@@ -169,7 +175,12 @@ def list_main_secrecy_notes(
 def list_secrecy_notes(
     openers: Sequence[str], needed: int, people: int, language: Language, question: QuestionAnswer | None = None
 ) -> list[str]:
-    """List everything a voter should know about a secret ballot, starting with `list_main_secrecy_notes`."""
+    """List all warnings about the limits of a ballot's secrecy, starting with those of `list_main_secrecy_notes`.
+
+    openers: for each computer that decrypts the votes, the name of its administrator.
+    needed: how many of these computers it takes to decrypt them.
+    people: how many may vote.
+    """
     said = list_main_secrecy_notes(openers, needed, people, language, question)
     if people < _SMALL_GROUP:
         said.append(

@@ -28,7 +28,10 @@ def describe_objection_time(answer: SilenceAnswer, whose: PersonAnswer | None, r
 
 
 def describe_unconfirmed(whose: Sequence[PersonAnswer], reader: Reader) -> str:
-    """Describe who has not confirmed an accounting entry that counts. Empty if there is no one."""
+    """Say who did not confirm an accounting entry that counts anyway, because no one objected to it.
+
+    whose: the people who did not confirm it. If there are none, the result is empty.
+    """
     language = reader.language
     names = [one.name for one in whose if one.membership != reader.me]
     if len(names) < len(whose):

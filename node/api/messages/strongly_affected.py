@@ -1,6 +1,7 @@
-"""Texts about members who are strongly affected by something.
+"""Sentences about members who have declared that a proposal or a ballot strongly affects them.
 
-They never show a number, a ranking, or how often someone said so: everyone has one vote, and reads before voting.
+The sentences never show a count, a ranking, or how often someone declared that. The declarations are meant to be read
+before voting, and everyone still has one vote.
 """
 
 from collections.abc import Sequence
@@ -27,9 +28,9 @@ _VOTE_TEXTS: Final = {
 
 
 def describe_affected(said: Sequence[TouchAnswer], reader: Reader) -> str:
-    """Say in one sentence whom something strongly affects. Empty if no one said so.
+    """Name the members who declared that a proposal or a ballot strongly affects them: `This strongly affects Ana.`
 
-    Their own words are shown below it.
+    said: their declarations, whose texts the caller shows separately. If there are none, the result is empty.
     """
     language = reader.language
     others = [one.member.name for one in said if one.member.membership != reader.me]

@@ -1,4 +1,4 @@
-"""Tellers in words: their names, whom to ask if they are off, and which of them belong to no present member."""
+"""Describe tellers, the computers that count a council's votes: who runs them, and whether they are online."""
 
 from collections.abc import Iterable
 from typing import Final
@@ -18,9 +18,9 @@ def format_administrator(teller: TellerAnswer) -> str:
 
 
 def describe_teller(teller: TellerAnswer, *, only: bool) -> str:
-    """Say which computer counts, and whether it is on.
+    """Say which computer counts a council's votes, and whether it can be reached at the moment.
 
-    only: whether it is the only one.
+    only: whether it is the council's only teller, so that decisions have to wait while it is offline.
     """
     which = "This computer" if teller.here else f"{teller.computer[:1].upper()}{teller.computer[1:]}"
     if teller.connected or teller.here:
@@ -61,7 +61,10 @@ def describe_teller_quorum(profile: str) -> str | None:
 
 
 def describe_unreachable_tellers(council: CouncilAnswer) -> str | None:
-    """Say whom to ask to switch on their computer. None if enough tellers can be reached."""
+    """Warn that too few tellers (computers that count votes) are online, and say whom to ask to start one.
+
+    None if enough tellers can be reached.
+    """
     away = [teller for teller in council.tellers if not (teller.connected or teller.here)]
     if len(council.tellers) - len(away) >= council.quorum:
         return None

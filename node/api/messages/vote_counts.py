@@ -1,4 +1,4 @@
-"""A vote and a count in words: what a member chose, and the sentence above the chart of the count."""
+"""Format a member's choice in a ballot, and the caption for the chart of a ballot's result."""
 
 from collections.abc import Mapping, Sequence
 from fractions import Fraction

@@ -38,11 +38,12 @@ _BATCH_SIZE: Final = 500
 async def export_accounts(
     service: CouncilService, council: Council, names: PeopleNames, file: str, language: Language | None = None
 ) -> tuple[bytes, str]:
-    """Export the accounts. Returns the file's contents and its media type.
+    """Export a council's accounts, and return the file's contents and its media type.
+
+    The node keeps answering other requests during the export.
 
     file: `hours` or `money`, with the extension of the format, such as `hours.xlsx`.
-
-    language: the language of the column headings; None for English. The node answers other requests meanwhile.
+    language: the language of the column headings; None for English.
     """
     form = get_export_format(file)
     sort = file.removesuffix(form)

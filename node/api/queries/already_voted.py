@@ -1,4 +1,4 @@
-"""Answers that members have already given in votes, so that they are not asked the same thing again."""
+"""Find the members who have already voted on a proposed change, so that they are not asked about it again."""
 
 from collections import defaultdict
 from typing import Any

@@ -71,7 +71,7 @@ def build_assent_plan(
 
 
 def _list_equal_motions(council: Council, motion: bytes) -> list[GoverningOperation]:
-    """Return the motion, and every open motion with the same effect."""
+    """Return a motion and, if it is open, all other open motions that propose the same change."""
     pending = council.pending().motions
     if motion not in pending:
         return [council.motions[motion]]

@@ -29,9 +29,9 @@ def get_assignment(council: Council, decision: bytes) -> Assignment:
 def build_assignment_answer(
     service: CouncilService, council: Council, names: PeopleNames, decision: bytes
 ) -> UndertakingAnswer | None:
-    """Build the API's answer about an assignment.
+    """Build the API's answer about who carries out a decision, by when, and how far they are.
 
-    Returns None if no one has said anything about it, or if the decision is not in force.
+    Returns None if no one has taken on the work or reported on it, or if the decision is not in force.
     """
     if not _is_in_force(council, decision):
         return None
@@ -68,7 +68,10 @@ def list_assigned_decisions(council: Council) -> list[bytes]:
 
 
 def _is_in_force(council: Council, decision: bytes) -> bool:
-    """Return whether a ballot or a version decided something that is in force now."""
+    """Return whether a decision is in force now.
+
+    decision: the id of a ballot, or of a version of a proposal.
+    """
     ballot, head = council.box.ballots.get(decision), council.head
     version = decision if ballot is None else ballot.adopts
     if version is None:

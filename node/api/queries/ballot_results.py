@@ -177,7 +177,7 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
 
 
 def is_decision_in_force(council: Council, ballot: Ballot) -> bool:
-    """Return whether a ballot decided something that was not set aside, so that someone can carry it out."""
+    """Return whether a ballot approved something, and the decision has neither been withdrawn nor lapsed."""
     certified = find_certificate(ballot)
     if certified is None or ballot.withdrawn() or not is_decision_adopted(_get_record_fields(certified)):
         return False
@@ -185,7 +185,7 @@ def is_decision_in_force(council: Council, ballot: Ballot) -> bool:
 
 
 def is_voted_down(ballot: Ballot) -> bool:
-    """Return whether enough members voted, but too few were in favour."""
+    """Return whether a ballot rejected its question: enough members voted, but too few were in favour."""
     certified = None if ballot.withdrawn() else find_certificate(ballot)
     if certified is None:
         return False
@@ -212,7 +212,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         adopted=is_decision_adopted(fields),
         answers={str(answer): str(number) for answer, number in rounds[0].get("answers", ())},
         elected=elected,
-        persons=_has_people_options(names, ballot, elected),
+        persons=_elects_people(names, ballot, elected),
         tied=list_tied_options(question, data),
         against=[name for name, _, _, theirs in fields.get("classes", []) if not theirs["elected"]],
         voted=fields["voted"],
@@ -317,8 +317,11 @@ def _get_quorum(ballot: Ballot, people: int) -> int:
     return max(ballot.quorum.needed(people), MIN_VOTES if ballot.secret else 0)
 
 
-def _has_people_options(names: PeopleNames, ballot: Ballot, elected: list[str]) -> bool:
-    """Return whether people were elected: for an office or a seat, or because the options have the names of members."""
+def _elects_people(names: PeopleNames, ballot: Ballot, elected: list[str]) -> bool:
+    """Return whether a ballot elects people: it chooses office holders or delegates, or its winners are voters' names.
+
+    elected: the names of the winning options.
+    """
     if isinstance(read_effect(ballot.body.effect), Elect | ElectDelegates):
         return True
     called = {names.person(member).name.casefold() for member in ballot.roll} if elected else set()

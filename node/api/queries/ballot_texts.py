@@ -9,7 +9,10 @@ from protocol.ids import format_operation_id
 
 
 def build_pinned_texts(service: CouncilService, council: Council, ballot: Ballot) -> list[PinnedText]:
-    """Return the full texts that are voted on. If the ballot names none, that is the latest version of its proposal."""
+    """Return the full text of each proposal version that a ballot decides on.
+
+    If the ballot names a proposal but no version, the latest version is used.
+    """
     talk, about = council.talk, council.talk.proposals.get(ballot.body.proposal or b"")
     versions = ballot.body.pins or ([list_latest_versions(council, about)[-1].id] if about is not None else [])
     found = [(id, talk.proposals[talk.proposal_of[id]].versions[id]) for id in versions if id in talk.proposal_of]

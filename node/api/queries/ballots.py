@@ -230,9 +230,9 @@ def _build_sorted_lines(service: CouncilService, council: Council, some: Iterabl
 
 
 def build_question(question: BallotQuestion, people: int) -> QuestionAnswer:
-    """Build the API's answer about a question.
+    """Build the API's answer about a ballot's question: its options, its counting rule, and how to answer it.
 
-    people: how many are asked.
+    people: the number of voters.
     """
     rule = get_rule(question)
     return QuestionAnswer(
@@ -396,10 +396,12 @@ def list_supporters(service: CouncilService, council: Council, proposal: bytes) 
 
 
 def build_vote_draft(service: CouncilService, council: Council, ballot: Ballot, voter: bytes, choice: Any) -> CastDraft:
-    """Return the fields that a member's vote must have in addition to the choice. Raises `Refused` if it could not count.
+    """Return the fields, other than the choice, that a member's vote needs, such as the vote that it replaces.
 
-    voter: the membership.
-    choice: the choice to check, or None if it is not to be checked.
+    Raises `Refused` if the vote could not count, for example because the ballot is closed.
+
+    voter: the member's membership.
+    choice: the choice to validate, or None to skip that check.
     """
     state = _get_state(ballot, service.earliest_clock())
     if state in ("closed", "certified"):

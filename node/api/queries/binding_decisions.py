@@ -1,4 +1,4 @@
-"""Texts that parent councils adopted: whether they are in force here."""
+"""Find out whether the texts that a council's parent councils adopted are in force in that council."""
 
 from collections.abc import Iterator
 

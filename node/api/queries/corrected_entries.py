@@ -9,7 +9,7 @@ from protocol.council.operations.accounts import Entry
 
 
 def is_entry_active(book: Book, entry: SignedEntry[Entry]) -> bool:
-    """Return whether an accounting entry counts or can still be confirmed. It can until its author withdraws it."""
+    """Return whether an accounting entry counts, or can still be confirmed since its author has not withdrawn it."""
     return book.counts(entry.id) or entry.author not in book.said(entry.id, no=True)
 
 

@@ -67,7 +67,8 @@ def has_failed_endorsement(council: Council, epoch: int, effect: Mapping[str, An
 def _find_text_end_reason(council: Council, language: Language, epoch: int, effect: Mapping[str, Any]) -> str | None:
     """Return why a decision about a text, the charter, a committee or another council no longer holds, or None.
 
-    epoch, effect: as in `find_end_reason`.
+    epoch: the number of the council's signed state that put the decision into effect.
+    effect: the change that the decision made, as plain data.
     """
     head = council.head
     match effect["kind"]:
@@ -119,9 +120,10 @@ def _describe_departures(names: PeopleNames, left: Sequence[bytes]) -> str:
 
 
 def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effect: Mapping[str, Any]) -> str | None:
-    """Return why a decision that gave someone a role no longer holds. None if it does.
+    """Return why a decision about a person's membership or role, or about the tellers, no longer holds, or None.
 
-    epoch, effect: as in `find_end_reason`.
+    epoch: the number of the council's signed state that put the decision into effect.
+    effect: the change that the decision made, as plain data.
     """
     head, language = council.head, names.language
     match effect["kind"]:

@@ -42,11 +42,12 @@ def list_decisions(
     above: bool = False,
     until: int | None = None,
 ) -> list[DecidedAnswer]:
-    """List the decisions after `since` (ms), at most `most` of them; None for all. One that cannot be read is left out.
+    """List a council's decisions, the newest first. A decision that cannot be read is left out.
 
-    above: include texts and votes of the parent councils.
-
-    until: only decisions up to this time (ms). Use it without `most`.
+    since: only decisions after this time (ms).
+    most: the maximum number to return; None for all.
+    above: whether to include the texts and votes of the parent councils.
+    until: only decisions up to this time (ms). Do not combine it with `most`.
     """
     names = PeopleNames(service, council)
     motions = _list_assented_decisions(service, council, names, since, most, until)
@@ -160,7 +161,11 @@ def _build_endorsement_result(
 def _list_assented_decisions(
     service: CouncilService, council: Council, names: PeopleNames, since: int, most: int | None, until: int | None
 ) -> Iterator[DecidedAnswer]:
-    """Yield what members decided by agreeing to motions, and what followed from the answers of the member councils."""
+    """Yield the decisions that members made by agreeing to motions, or that followed from member councils' answers.
+
+    since, until: only decisions after and up to these times (ms).
+    most: stop after about this many of the newest; None for all.
+    """
     count, links = 0, council.branch.links
     for number, effects in reversed(_list_assented_effects(council)):
         operation = links[number].operation

@@ -25,8 +25,8 @@ from protocol.tellers.ballot_close import CastVote, choose_casts
 class DelegateVote(NamedTuple):
     """The vote of one member council in a ballot: its own decision, its delegate's vote, and the vote that counts.
 
-    In a hidden ballot, `choice` of these votes must not be shown, except for that of `counted` once the ballot has a
-    result.
+    If the ballot hides votes until it ends, callers must not show the `choice` of any vote in these fields. The
+    exception is `counted`, once the ballot has a result.
     """
 
     seat: Membership
@@ -53,7 +53,7 @@ class DelegateVote(NamedTuple):
 
     @property
     def is_overruled(self) -> bool:
-        """True if the delegate's vote has no effect because it contradicts the instruction."""
+        """True if the delegate's vote has no effect because it contradicts how their council decided to vote."""
         if self.instruction is None or self.own is None:
             return False
         if self.instruction.allowed:
@@ -85,13 +85,14 @@ def list_delegate_votes(council: Council, ballot: Ballot) -> list[DelegateVote]:
 
 
 class _BallotVotes(NamedTuple):
-    """A ballot with the values that are computed once for all member councils.
+    """A ballot with its voters and votes, computed once and reused for each member council that votes in it.
 
-    roll: the members whom it asks.
-    opening: the members as they were when it was opened, and those who came later.
+    roll: the members who may vote.
+    opening: the members as they were when the ballot was opened, and those who came later.
+    obedience: for each member council, the comparison of its delegate's vote with its own decision.
     casts: all votes, by voter.
     counted: the vote that counts, by voter; None until the ballot has a result.
-    void: the voters and devices whose votes the tellers leave out.
+    void: the `(voter, device)` pairs whose votes the tellers leave out.
     """
 
     ballot: Ballot
@@ -207,10 +208,10 @@ def _get_delegate(council: Council, state: EpochLink | None) -> bytes | None:
 
 
 def _is_replaced(council: Council, ballot: Ballot, member: Member, device: bytes | None) -> bool:
-    """Return whether a member council's delegate at the opening of a ballot has lost that role in it.
+    """Return whether the delegate who represented a member council when a ballot opened can no longer vote for it.
 
-    member: the council at that time.
-    device: the key of the delegate who has the role now. A new key of the same person is no change.
+    member: the member council as it was when the ballot opened.
+    device: the key of its current delegate, or None if it has none. A new key of the same person is no change.
     """
     first = _get_voting_key(ballot, member)
     if first is None or first == device:

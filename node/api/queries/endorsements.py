@@ -1,5 +1,6 @@
-"""Texts that only take effect once the member councils agree to them (endorse them), and what this council is asked by
-its parent councils.
+"""Queries about endorsements: some adopted texts only take effect once enough member councils agree to them.
+
+This covers a council's own texts, and those that its parent councils ask it to endorse.
 """
 
 from collections.abc import Sequence
@@ -81,9 +82,9 @@ def build_endorsements(service: CouncilService, council: Council) -> Endorsement
 
 
 def find_proposal_endorsement(service: CouncilService, council: Council, proposal: bytes) -> EndorsementAnswer | None:
-    """Return how the adopted version of a proposal is being endorsed, without its text.
+    """Return the status of the member councils' agreement to (endorsement of) a proposal's adopted version.
 
-    None if nothing was adopted, or if no one has to endorse it.
+    The answer omits the full text. None if no version was adopted, or if it needs no endorsement.
     """
     found = _find_adopted_subject(service, council, proposal)
     return None if found is None else _build_answer(service, council, found, _find_ballot(council, found))
@@ -312,9 +313,9 @@ def _build_answer(
 def _find_subject_review(
     service: CouncilService, council: Council, subject: _EndorsementSubject
 ) -> ReviewAnswer | None:
-    """Return the review of a text in the council that adopted it.
+    """Return another council's review of an adopted text, as recorded in the log of the council that adopted the text.
 
-    None if that council's log is not here, or if no one reviews its texts.
+    None if that log is not on this node, or if no one reviews that council's texts.
     """
     if subject.passes is None:
         return find_review(service, council, subject.id)

@@ -74,9 +74,11 @@ def list_future_endorsers(service: CouncilService, council: Council, matter: str
 
 
 def build_endorser(service: CouncilService, council: Council, ballot: Ballot, seat: Membership) -> EndorserAnswer:
-    """Return a member council's answer in a ballot, and how far its decision is if its log is on this node.
+    """Return whether a member council agrees to (endorses) the text in a ballot.
 
-    seat: the council's membership.
+    If that council's log is on this node, the answer also says how far the council is in deciding.
+
+    seat: the member council's membership.
     """
     return _build_endorser_answer(service, council, _EndorsingBallot.from_ballot(service, council, ballot), seat)
 

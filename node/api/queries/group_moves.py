@@ -20,10 +20,10 @@ _FACT_NAME: Final = "groups move to"
 
 
 class PlannedMove(msgspec.Struct, frozen=True):
-    """A hosted council's move.
+    """The planned move of a council from the server that hosts it to a computer of its own.
 
     node: the key of the new computer.
-    until: when it stops waiting for groups (ms).
+    until: when the council stops waiting for its private groups to say whether they move too (ms).
     """
 
     council: bytes
@@ -32,11 +32,11 @@ class PlannedMove(msgspec.Struct, frozen=True):
 
 
 class GroupsStatus(NamedTuple):
-    """The reasons why a hosted council cannot move to its own computer yet: it waits for its groups, or their votes.
+    """The reasons why a hosted council cannot move to its own computer yet: it waits for its members' private groups.
 
     until: when it stops waiting for groups that have not answered or are being copied (ms), or None if it waits for
         none.
-    has_votes: whether a vote is open in a group that moves along.
+    has_votes: whether a ballot is open in a group that moves with the council.
     """
 
     until: int | None = None
@@ -71,7 +71,10 @@ def find_planned_move(service: CouncilService) -> PlannedMove | None:
 
 
 def is_moving_along(group: Council, move: PlannedMove) -> bool:
-    """Return whether a council is a group that lists the new computer, which therefore gets a copy of it."""
+    """Return whether `group` is a private group that moves with its hosted council to a new computer.
+
+    It does if it lists that computer among its nodes, which lets the computer copy its log.
+    """
     return group.charter.chooses and move.node in group.head.listed()
 
 
@@ -81,12 +84,15 @@ def get_staying_fact(move: PlannedMove, member: Membership) -> str:
 
 
 def has_answered(service: CouncilService, move: PlannedMove, group: Council, member: Membership) -> bool:
-    """Return whether a group moves along, or this member of it has said that it should not."""
+    """Return whether a member of a private group need not be asked if the group moves to its council's new computer.
+
+    That is the case if the group is already set to move, or if this member has declined.
+    """
     return is_moving_along(group, move) or service.load_fact(get_staying_fact(move, member)) is not None
 
 
 def get_groups_status(local: NodeContext) -> GroupsStatus:
-    """Return what a hosted council has to wait for in its groups before it moves."""
+    """Return whether a hosted council's move to its own computer still waits for its members' private groups."""
     service = local.service
     move = find_planned_move(service)
     if move is None:
@@ -121,8 +127,8 @@ def skips_groups(service: CouncilService, council: Council, tellers: set[bytes])
 
 
 def has_lost_its_server(service: CouncilService, group: Council) -> bool:
-    """Return whether a group has moved to this node with its council, and still needs a computer that counts its votes.
+    """Return whether a private group needs a new computer to count its votes, after moving here with its council.
 
-    The server that counted them never answers again.
+    That is the case if all its tellers are on the former hosting server, which will never answer again.
     """
     return group.charter.chooses and {one.node for one in group.head.tellers} <= group_move.list_former_servers(service)

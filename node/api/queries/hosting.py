@@ -5,11 +5,11 @@ from node.api.schemas.hosting import HostAnswer, HostedCouncil
 
 
 def build_host_answer(host: HostInterface) -> HostAnswer:
-    """Return everything that an administrator sees of a host."""
+    """Build the API's answer about a server that hosts councils: its sign-up link, limit, problems and councils."""
     councils = [build_hosted_council(one) for one in host.list_councils()]
     return HostAnswer(link=host.link, most=host.most, problems=host.find_problems(), councils=councils)
 
 
 def build_hosted_council(status: HostedCouncilStatus) -> HostedCouncil:
-    """Return what an administrator sees of a council."""
+    """Convert the status of a council that this server hosts to the API's type, for the server's administrator."""
     return HostedCouncil(**status._asdict())

@@ -1,4 +1,4 @@
-"""Operations without effect: the reason, for people who hand one in, perhaps long after it was signed."""
+"""Explain why an operation has no effect to the person who submits it, perhaps long after it was signed."""
 
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import find_counted_votes

@@ -12,10 +12,10 @@ from protocol.council.operations.kinds import REQUEST_KINDS
 
 
 class SentInvitation(NamedTuple):
-    """An invitation to join the council.
+    """An invitation to join a council, with its state and the people who have used it.
 
-    uses: how many people it admits.
-    joined, asked: who joined with it, and who waits to be admitted.
+    uses: how many people it can admit.
+    joined, asked: who has joined with it, and who waits to be admitted.
     """
 
     invitation: bytes

@@ -54,7 +54,7 @@ def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> l
 
 
 def _is_version_open(council: Council, proposal: Proposal, version: bytes) -> bool:
-    """Return whether members are still asked about a version: it was neither replaced nor adopted nor withdrawn."""
+    """Return whether members can still agree to a version of a proposal: it was not replaced, adopted or withdrawn."""
     latest, adopted = {one.id for one in list_latest_versions(council, proposal)}, council.head.adopted.get(proposal.id)
     return (
         version in latest and not council.withdrawn(proposal.id) and (adopted is None or adopted.version not in latest)

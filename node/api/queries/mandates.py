@@ -152,7 +152,7 @@ def list_delegates(council: Council, parent: bytes) -> list[Delegate]:
 
 
 def list_substitutes(council: Council, parent: bytes) -> list[Delegate]:
-    """List the substitutes for the delegate, as `list_delegates` does."""
+    """List the substitutes for a council's delegate in a parent council, in the order in which they take over."""
     return list_delegates(council, parent)[1:]
 
 
@@ -236,9 +236,9 @@ def _get_delegate_state(
 def list_delegate_seats(
     service: CouncilService, council: Council, me: bytes | None
 ) -> Iterator[tuple[Council, Membership]]:
-    """Yield the parent councils in which a member currently represents this council, with its membership there.
+    """Yield `(parent council, the council's membership in it)` wherever a member is currently the council's delegate.
 
-    Only those whose logs are on this node.
+    Parent councils whose logs are not on this node are skipped.
 
     me: the member's membership; None yields nothing.
     """

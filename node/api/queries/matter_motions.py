@@ -19,10 +19,10 @@ MAX_MATTER_LENGTH: Final = 80
 
 
 class MatterDraft(msgspec.Struct, frozen=True):
-    """The draft of a request to hand a subject up or take it back.
+    """The draft of a motion to let a parent council decide on a subject, such as transport, or to take it back.
 
-    matter: its name, in the spelling that is in use.
-    motion: an open motion for the same, to which the member agrees instead of starting one.
+    matter: the subject's name, in the spelling that is already in use.
+    motion: the id of an open motion for the same change, to which the member agrees instead of starting one.
     """
 
     matter: str
@@ -30,9 +30,10 @@ class MatterDraft(msgspec.Struct, frozen=True):
 
 
 def list_matter_motions(council: Council, parent: bytes) -> list[Motion]:
-    """List the open motions about subjects for a parent council that someone supports, the most supported first.
+    """List the open motions to let a parent council decide on a subject (matter), or to take a subject back.
 
-    Of several motions for the same change, only the first is listed.
+    The one with the most support comes first, and those without support are left out. Of several motions for the same
+    change, only the first is listed.
     """
     motions = [
         one

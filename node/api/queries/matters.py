@@ -27,7 +27,10 @@ class MatterPeriod(NamedTuple):
 
 @cached_by_epochs
 def list_matter_periods(council: Council) -> list[MatterPeriod]:
-    """List each time that a council handed up a subject, the earliest first. Leaving a parent takes all of them back."""
+    """List the periods during which a council let a parent council decide on a subject (matter), the earliest first.
+
+    Leaving a parent council ends all periods with that parent.
+    """
     periods: list[MatterPeriod] = []
     lasting: dict[tuple[bytes, str], int] = {}  # (parent, matter) -> index in `periods`
     for link in council.branch.links:
@@ -47,7 +50,10 @@ def list_matter_periods(council: Council) -> list[MatterPeriod]:
 
 @cached_by_epochs
 def group_seats_by_matter(council: Council) -> Mapping[str, list[bytes]]:
-    """Map the subjects that were handed up to a council, in alphabetical order, to the councils that did so, by id."""
+    """Map each subject (matter) on which member councils let this council decide to the ids of those councils.
+
+    The subjects are in alphabetical order.
+    """
     found: dict[str, list[bytes]] = {}
     for link in council.head.seats.values():
         for parent, matter in link.matters:
@@ -58,7 +64,10 @@ def group_seats_by_matter(council: Council) -> Mapping[str, list[bytes]]:
 
 @cached_by_epochs
 def group_texts_by_matter(council: Council) -> Mapping[str, list[bytes]]:
-    """Map subjects to the versions of the council's texts that are in force on them, the latest first."""
+    """Map each subject (matter), such as `transport`, to the council's texts in force on it.
+
+    Each text is given as the id of its adopted version, the latest first.
+    """
     texts = [text for text in map(council.head.in_force, council.head.adopted) if text is not None and text.matter]
     found: dict[str, list[bytes]] = {}
     for text in sorted(texts, key=lambda text: (-text.epoch, text.version)):

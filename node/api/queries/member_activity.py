@@ -33,7 +33,10 @@ class Contribution(NamedTuple):
 
 
 def list_contributions(service: CouncilService, council: Council, membership: bytes, most: int) -> list[Contribution]:
-    """List a member's latest contributions, by their own clocks. Withdrawn, erased and hidden ones are left out."""
+    """List up to `most` of a member's proposals, questions and comments, the latest first by their timestamps.
+
+    Withdrawn, erased and hidden ones are left out.
+    """
     return list(islice(_iterate_contributions(service, council, membership), most))
 
 

@@ -135,7 +135,10 @@ def _list_replies(
 
 
 def _find_author(council: Council, operation: bytes) -> bytes | None:
-    """Return the author of an operation. None for the council itself, whose id is that of its founding."""
+    """Return the membership of an operation's author.
+
+    None for the founding operation, whose id stands for the council as a whole.
+    """
     return None if operation == council.id else council.membership_of(operation)
 
 

@@ -1,4 +1,4 @@
-"""The hours that members pledged for a period, from which its list of shifts is made."""
+"""Read how many hours of work members pledged for a period, which is the basis for planning that period's shifts."""
 
 from collections.abc import Mapping
 from datetime import date

@@ -1,4 +1,4 @@
-"""Pledges between councils: what a council's members can give is what it pledges in its parent council."""
+"""Add up what a council's members pledged, so that the council can pledge that total in its parent council."""
 
 from node.api.messages.people import PeopleNames
 from node.api.messages.pledges import list_current_pledges

@@ -21,12 +21,12 @@ from protocol.ids import Membership, format_operation_id
 
 
 class ProposalTally(NamedTuple):
-    """The support for the latest versions of a proposal.
+    """The number of members who support the latest versions of a proposal, and the number needed.
 
-    best: the count of the motion with the most support, if any.
-    earlier: who agrees to earlier versions.
+    best: the assents to the best-supported motion to adopt a latest version, if there is such a motion.
+    earlier: the members who agree to earlier versions.
     needed: how many members have to agree.
-    ballot: the running vote about the proposal, if any.
+    ballot: the running ballot about the proposal, if any.
     """
 
     best: MotionCount | None
@@ -112,7 +112,7 @@ class ProposalStatuses:
         return ProposalTally(best, earlier, needed, self._ballots.get(proposal.id))
 
     def list_active(self) -> set[bytes]:
-        """Return the proposals that someone agrees to, or about which there is a vote."""
+        """Return the ids of the proposals for which a motion to adopt them or a ballot is open."""
         pending = self._council.pending().motions.values()
         return {motion.effect.proposal for motion in pending if isinstance(motion.effect, Adopt)} | self._ballots.keys()
 

@@ -75,7 +75,7 @@ def build_proposal_line(
 
 
 def is_erased(council: Council, proposal: Proposal) -> bool:
-    """Return whether all latest versions were erased, so that no one can agree to them any more."""
+    """Return whether the latest versions of a proposal were all erased, so that no one can agree to it any more."""
     if not council.talk.erasures and not council.head.erased:
         return False
     return all(council.erased(one.id) for one in list_latest_versions(council, proposal))
@@ -93,9 +93,10 @@ def list_open_proposals(council: Council) -> list[Proposal]:
 
 @cached_by_texts
 def _list_unadopted(council: Council) -> tuple[list[Proposal], list[Proposal]]:
-    """Return the proposals that were not adopted, the latest first, in two lists.
+    """Return the proposals that were not adopted as two lists, `(untouched, others)`, each with the latest first.
 
-    The first has those of which nothing was withdrawn or erased. The second has the others, which may still be open.
+    untouched: the proposals with no withdrawal and no erased version.
+    others: the rest, some of which may still be open.
     """
     erased = council.talk.erasures.keys() | {operation for operation, _ in council.head.erased}
     every = sorted(

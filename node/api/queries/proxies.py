@@ -78,12 +78,12 @@ def find_replaced_proxy_vote(ballot: ItemBallot, owner: Membership, proxy: Membe
 
 
 def list_own_votes(council: Council, ballot: ItemBallot, member: Membership) -> list[CastVote]:
-    """List a present member's own votes on an item, without those from revoked phones."""
+    """List the votes that a member cast personally on an assembly's agenda item, except from revoked devices."""
     return [one for one in ballot.own(member) if one.device in council.head.members[member].devices]
 
 
 def list_current_votes(council: Council, ballot: ItemBallot) -> dict[Membership, CastVote]:
-    """Return the vote that would count for each present member if the vote on an item ended now."""
+    """Map each current member to the vote that would count if the ballot on an assembly's agenda item ended now."""
     devices = {device for member in council.head.members.values() for device in member.devices}
     signed = {id for id in (*ballot.list_votes(), *ballot.proxies.kept) if ballot.cast(id).device in devices}
     asked = {ballot.place(who): member for who, member in ballot.roll.items()}
@@ -92,5 +92,5 @@ def list_current_votes(council: Council, ballot: ItemBallot) -> dict[Membership,
 
 
 def list_represented_voters(council: Council, ballot: ItemBallot) -> set[Membership]:
-    """Return the members for whom the vote of the person whom they named counts."""
+    """Return the members whose counting vote on an assembly's agenda item was cast by their proxy."""
     return {member for member, vote in list_current_votes(council, ballot).items() if isinstance(vote, ProxyVote)}

@@ -1,4 +1,7 @@
-"""Decisions that are rules, and decisions that are something to do: `talk.rule` says which of the two they are."""
+"""Tell decisions that set a lasting rule from decisions that are tasks to carry out.
+
+Members classify a decision with the operation `talk.rule`.
+"""
 
 from collections.abc import Iterator
 
@@ -22,7 +25,7 @@ def find_subject(council: Council, decision: bytes) -> bytes:
 
 
 def is_rule(council: Council, subject: bytes) -> bool | None:
-    """Return whether a proposal or a ballot is about a rule (True) or something to do (False). None if no one said.
+    """Return True if members marked a proposal or a ballot as a lasting rule, False if as a task, and otherwise None.
 
     subject: the id of the proposal or the ballot.
     """

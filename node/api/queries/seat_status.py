@@ -1,4 +1,4 @@
-"""How a council votes in its parents, and these in theirs, and whether delegates vote as their councils decided."""
+"""List how a council votes in ballots of the councils above it, and whether each delegate votes as instructed."""
 
 from collections.abc import Iterator
 

@@ -176,7 +176,13 @@ def find_delegate_key(
 def _describe_counted_vote(
     ballot: Ballot, seat: Membership, obeys: InstructionCompliance | None, casts: list[CastVote], device: bytes | None
 ) -> str | None:
-    """Describe the vote that counts for a member council. None if there is none."""
+    """Return the choice that counts for a member council in a ballot, in words. None if no vote counts.
+
+    seat: the member council's membership.
+    obeys: the comparison of its delegates' votes with its own decision.
+    casts: all votes cast for it.
+    device: its current delegate's key.
+    """
     counting = find_counted_votes(ballot)
     if counting is not None:
         vote = next((cast for cast in counting.values() if cast.voter == seat), None)

@@ -126,11 +126,11 @@ def _list_refused_carriages(
 
 
 def _list_delegate_names(service: CouncilService, parent: Council, link: EpochLink) -> list[str]:
-    """Return the delegates of a council, by the names that its own members use if its log is here.
+    """Return the names of a member council's delegates in `parent`. Empty if they can no longer vote.
 
-    Empty if they can no longer vote.
+    The names are those used in the member council itself, if its log is on this node.
 
-    link: what the parent council knows about this council.
+    link: the member council's latest signed state that the parent has.
     """
     mandate = link.mandates.get(parent.id)
     seat = find_seat(parent, link.council)
@@ -140,7 +140,7 @@ def _list_delegate_names(service: CouncilService, parent: Council, link: EpochLi
 
 
 def is_common_council(council: Council) -> bool:
-    """Return whether a council consists of councils, or is meant to. It then invites councils instead of people."""
+    """Return whether a council has, or is meant to have, councils as members. It then invites councils, not people."""
     return bool(council.head.seats) or council.charter.template == "federation"
 
 
@@ -307,5 +307,5 @@ def _is_suspended(parent: Council | None, child: bytes) -> bool:
 
 
 def _is_reviewer(parent: Council | None, child: bytes) -> bool:
-    """Return whether the parent's charter names this council to review what it adopts."""
+    """Return whether the charter of `parent` appoints the council `child` to review the texts that `parent` adopts."""
     return parent is not None and parent.charter.check is not None and parent.charter.check.id == child

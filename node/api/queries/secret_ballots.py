@@ -1,4 +1,4 @@
-"""Data for secret ballots: the keys to name, the way in which votes are sealed, and the people who could read them."""
+"""Queries about secret ballots: the keys and the format for encrypting votes, and who could read the votes."""
 
 from math import comb
 from typing import Final
@@ -38,7 +38,7 @@ def build_secrecy_answer(service: CouncilService, council: Council, language: La
 
 
 def list_openers(names: PeopleNames, council: Council, ballot: Ballot) -> list[str]:
-    """Return the names of those who run the computers that open a secret ballot's votes, one for each computer.
+    """Return the name of the administrator of each computer that decrypts the votes of a secret ballot.
 
     A name is empty if no member has listed the computer. The list is empty for other ballots.
     """

@@ -1,4 +1,4 @@
-"""Members who say that a text or a vote strongly affects them, and who voted before reading that."""
+"""Find members who declare that a proposal or a ballot strongly affects them, and declarations that a voter missed."""
 
 from collections.abc import Collection, Iterable
 

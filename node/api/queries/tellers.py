@@ -13,9 +13,9 @@ from protocol.ids import format_did_key, format_node_key
 
 
 def find_former_administrator(council: Council, node: bytes) -> FormerOwner | None:
-    """Return the former administrator of a teller that no one looks after any more.
+    """Return the former administrator of a teller (a node that counts votes), if no current member runs it.
 
-    None for the tellers of member councils, which are the responsibility of those councils.
+    None if a member still runs it or none ever did, or if it belongs to a member council, which is responsible for it.
     """
     return None if node in council.head.carriers() else find_former_owner(council.branch.links, node)
 
@@ -29,9 +29,11 @@ def list_tellers(
     silent: str | None,
     astray: Mapping[bytes, str | None],
 ) -> list[TellerAnswer]:
-    """Build the API's answers about these tellers.
+    """Build the API's answer about each teller (a node that counts votes) in `some`.
 
-    connected, silent, astray: as in `build_council_answer`.
+    connected: the nodes that this node is connected to.
+    silent: why this node's teller is not signing; None if it is.
+    astray: a teller's key -> what is wrong with that teller's clock.
     """
     return [
         TellerAnswer(

@@ -22,8 +22,8 @@ async def saved(
 ) -> Response[bytes]:
     """Export the accounts as a file, such as `hours.xlsx` or `money.csv`.
 
-    file: `hours` or `money`, with the ending `.xlsx`, `.csv`, `.journal` (hledger) or `.beancount`. reads: the language
-    of the column headings.
+    file: `hours` or `money`, with the extension `.xlsx`, `.csv`, `.journal` (hledger) or `.beancount`.
+    reads: the language of the column headings.
     """
     found = local.get_council(council)
     data, kind = await export_accounts(

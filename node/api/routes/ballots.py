@@ -62,9 +62,11 @@ def secrecy(local: NodeDependency, council: FromPath[str]) -> SecrecyAnswer:
 
 @get(f"{_BASE}/settled", sync_to_thread=False)
 def is_settled(local: NodeDependency, council: FromPath[str], committee: FromQuery[str | None] = None) -> SettledAnswer:
-    """Return whether a ballot opened now would ask the present members. Otherwise its tellers decline it.
+    """Return whether a ballot can be opened now, because no change to its list of voters is waiting to take effect.
 
-    committee: the name of the committee whose members the ballot asks; by default, it asks all members.
+    While such a change is pending, the tellers decline new ballots.
+
+    committee: the name of the committee whose members would vote; by default, all members vote.
     """
     return SettledAnswer(settled=is_roll_settled(local.get_council(council), committee))
 

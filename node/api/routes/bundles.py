@@ -49,8 +49,10 @@ def heads(local: NodeDependency, council: FromPath[str]) -> HeadsAnswer:
 async def bundle(local: NodeDependency, council: FromPath[str], have: FromQuery[str | None] = None) -> Stream:
     """Return a council's log as a bundle: a file that people can carry to a node without a connection.
 
-    It includes the latest decisions of member councils whose logs are on this node. have: the ids of operations that
-    the other node has, separated by commas. These and all operations on which they build are left out.
+    It includes the latest decisions of member councils whose logs are on this node.
+
+    have: the ids of operations that the receiving node has, separated by commas. These and all operations on which they
+        build are left out.
     """
     here = local.get_council(council)
     await local.carrier.carry_now(here.id)
@@ -71,12 +73,12 @@ def slip(
     of: FromQuery[str],
     room: FromQuery[int] = bundles.MAX_SLIP_FILE_BYTES,
 ) -> Stream:
-    """Return selected operations as a slip: a bundle that is short enough to pass on as text.
+    """Return selected operations as a slip: a file of signed operations that is short enough to pass on as text.
 
     A request to join that was made on this node can be selected even before the node has the council's log.
 
-    of: the ids of the operations, separated by commas. room: the maximum size in bytes. Any remaining space is filled
-    with earlier operations that the recipient may lack.
+    of: the ids of the operations, separated by commas.
+    room: the maximum size in bytes. Any remaining space is filled with earlier operations that the recipient may lack.
     """
     named = [parse_operation_id(id) for id in _split_ids(of)]
     asked = [one.raw for one in local.service.list_pending_joins() if one.raw and one.request in named]
@@ -109,9 +111,9 @@ async def take(
     body: RawBody,
     prefer: PreferHeader = None,
 ) -> BundleTaken:
-    """Hand in several signed operations of one council: a list of envelopes as canonical CBOR, in `(depth, id)` order.
+    """Submit several signed operations of one council: a list of envelopes as canonical CBOR, in `(depth, id)` order.
 
-    New ones are on disk when this answers.
+    New operations are on disk before the response is sent.
 
     The council's log must be on this node, or the node must have asked to join or fetch the council.
     """

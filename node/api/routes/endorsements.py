@@ -22,9 +22,9 @@ def list_endorsements(local: NodeDependency, council: FromPath[str]) -> Endorsem
 
 @get(f"{_BASE}/{{subject:str}}", sync_to_thread=False)
 def one_endorsement(local: NodeDependency, council: FromPath[str], subject: FromPath[str]) -> EndorsementAnswer:
-    """Return one endorsement, given by the id of the text, a version or the ballot, or by a charter's digest.
+    """Return a text that needs the agreement (endorsement) of the member councils, with their answers so far.
 
-    subject: this id or digest.
+    subject: the id of the proposal, of its version or of the ballot, or the digest of a charter.
     """
     id = bytes.fromhex(subject) if _DIGEST.fullmatch(subject) else parse_operation_id(subject)
     return endorsements.get_endorsement(local.service, local.get_council(council), id)
@@ -32,7 +32,7 @@ def one_endorsement(local: NodeDependency, council: FromPath[str], subject: From
 
 @get("/v1/councils/{council:str}/matters", sync_to_thread=False)
 def list_matters(local: NodeDependency, council: FromPath[str]) -> MattersAnswer:
-    """Return the subjects on which parent councils may decide for this one, and this one for its member councils."""
+    """Return the subjects (matters) that a council delegated to its parents, and its member councils to it."""
     return matters.build_matters(local.service, local.get_council(council))
 
 

@@ -22,7 +22,7 @@ from node.errors import Refused
 
 @post("/v1/host/link", status_code=200, sync_to_thread=False)
 def replace_link(local: NodeDependency) -> StartLinkAnswer:
-    """Replace the link with which people start a council."""
+    """Replace the link with which people create a new council on this server, and return the new link."""
     return StartLinkAnswer(link=_get_host(local).replace_link())
 
 
@@ -69,7 +69,7 @@ def confirm_restored(local: NodeDependency) -> Accepted:
 
 @post("/v1/host/clock", status_code=200)
 async def confirm_clock(local: NodeDependency, data: JSONBody[ConfirmedTime]) -> Accepted:
-    """Confirm that the clock is right, so that councils count votes again."""
+    """Confirm that this server's clock is right, so that the hosted councils resume counting votes."""
     await _get_host(local).confirm_clock(data.shown)
     return Accepted()
 

@@ -94,8 +94,8 @@ def called(
 ) -> NameAnswer:
     """Check whether a name is free for a new member.
 
-    apart: words that distinguish the person from others with that name, such as `from flat 4`. person: the person's
-    key, if it is known.
+    apart: words that distinguish the person from others with that name, such as `from flat 4`.
+    person: the person's key, if it is known.
     """
     found, key = local.get_council(council), None if person is None else parse_did_key(person)
     return check_name(local.service, found, name, apart, audience_language(local.service), key)

@@ -149,9 +149,9 @@ def resolve(
 
     Returns at most 20.
 
-    what: the beginning of an id, a title or a part of one, or `last` for the latest operation. kind: `proposal` or
-    `ballot`, to find only those; `proposal.open` and `ballot.open` mean the same. kinds: the kinds of operations that
-    `last` can find, separated by commas, such as `motion.move,proposal.open`.
+    what: the beginning of an id, a title or a part of one, or `last` for the latest operation.
+    kind: `proposal` or `ballot`, to find only those; `proposal.open` and `ballot.open` mean the same.
+    kinds: the kinds of operations that `last` can find, separated by commas, such as `motion.move,proposal.open`.
     """
     within = list(local.service.councils.values()) if council is None else [local.get_council(council)]
     among = () if kinds is None else kinds.split(",")
@@ -276,7 +276,8 @@ def events(
 async def close_events(messages: Any, source: AsyncGenerator[Any, None]) -> None:
     """Close the event stream of a client that has disconnected, which also ends its subscription.
 
-    messages: the body iterator of the response. source: the generator that produces its events.
+    messages: the body iterator of the response.
+    source: the generator that produces its events.
     """
     await messages.generator.aclose()
     await source.aclose()

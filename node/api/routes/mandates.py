@@ -40,8 +40,8 @@ def list_said(
 ) -> list[WordAnswer]:
     """List the choices that members proposed as this council's vote in a parent council's ballot.
 
-    ballot: the id of the parent council's ballot. membership: a member, whose own answer to each proposed choice is
-    then included.
+    ballot: the id of the parent council's ballot.
+    membership: a member whose own answer to each proposed choice is to be included.
     """
     me = None if membership is None else parse_operation_id(membership)
     return list_requested_instructions(local.service, local.get_council(council), parse_operation_id(ballot), me)

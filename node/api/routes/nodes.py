@@ -153,7 +153,7 @@ def petname(local: NodeDependency, person: FromPath[str], data: JSONBody[Petname
 
 @put("/v1/programs/{device:str}", sync_to_thread=False)
 def limit(local: NodeDependency, device: FromPath[str], data: JSONBody[ProgramAsked]) -> ProgramAnswer:
-    """Limit a program's key to some kinds of operations, for those that are handed in on this node.
+    """Restrict the kinds of operations that this node accepts from a program that signs with the key `device`.
 
     The limit can be narrowed later, but not lifted. It is for councils whose rules have no keys for programs (before
     `folkmoot/5`).

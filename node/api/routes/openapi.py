@@ -24,7 +24,11 @@ _REFUSED: Final = {
 
 
 def complete_schema(schema: dict[str, Any]) -> None:
-    """Complete the schema in place: this API's refusals instead of Litestar's, binary content, and distinct names."""
+    """Complete the OpenAPI schema in place.
+
+    This replaces Litestar's error responses with the API's own, describes binary bodies and the event stream, and gives
+    each type a unique title.
+    """
     for methods in schema["paths"].values():
         for operation in methods.values():
             operation["responses"].pop("400", None)

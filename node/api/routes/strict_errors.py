@@ -18,6 +18,6 @@ PreferHeader = Annotated[
 
 
 def prefers_strict(prefer: str | None) -> bool:
-    """Return whether a client asks for refusals as HTTP errors. prefer: its `Prefer` header."""
+    """Return whether the `Prefer` header has `handling=strict`, which asks for refusals as HTTP errors."""
     said = (one.partition(";")[0] for one in (prefer or "").split(","))
     return any(one.replace('"', "").replace(" ", "").lower() == "handling=strict" for one in said)

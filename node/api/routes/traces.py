@@ -22,8 +22,9 @@ def trace(
 ) -> Response[bytes]:
     """Return a trace: proof of how a result came about, from the ballot through member councils down to one vote.
 
-    It ends earlier if the logs on this node do not reach that far. person: the key of the voter. The format is in
-    docs/protocol.md, 15.5.
+    The trace ends earlier if the logs on this node do not reach that far. Its format is in docs/protocol.md, 15.5.
+
+    person: the key of the voter.
     """
     found = local.get_council(council)
     about = ballots.get_ballot(found, parse_operation_id(ballot))
@@ -62,9 +63,10 @@ def decided_above(local: NodeDependency) -> list[AboveLine]:
 
 @get("/v1/traces/{ballot:str}", sync_to_thread=False, media_type=_CBOR)
 def from_above(local: NodeDependency, ballot: FromPath[str], person: FromQuery[str | None] = None) -> Response[bytes]:
-    """Return the path from a decision in `GET /v1/traces` down to one vote, with its proof.
+    """Return the path from a parent council's decision down to one person's vote, with its proof.
 
-    ballot: the ballot with the decision. person: the key of the voter.
+    ballot: the id of the ballot that made the decision, as listed by `GET /v1/traces`.
+    person: the key of the voter.
     """
     made = traces.get_parent_decision(
         local.service, parse_operation_id(ballot), None if person is None else parse_did_key(person)

@@ -19,7 +19,7 @@ class SilenceAnswer(Answer, frozen=True):
 
 
 class MarksAnswer(Answer, frozen=True):
-    """The lines of imported files that are in the accounts already, so that none is recorded twice."""
+    """The hashes of the bank payments and old debts that were already imported, so that none is recorded twice."""
 
     marks: list[str]
     """The hashes that identify these lines, 64 hex digits each. Lines whose accounting entries were withdrawn are left
@@ -79,7 +79,7 @@ class BankChoiceAnswer(Answer, frozen=True):
 
 
 class LoneAnswer(Answer, frozen=True):
-    """An accounting entry about the bank account that no bank statement contains."""
+    """An accounting entry about the bank account for which no imported bank statement has a matching payment."""
 
     entry: str
     day: str
@@ -131,7 +131,7 @@ class BankAnswer(Answer, frozen=True, omit_defaults=True):
 
 
 class SumAnswer(Answer, frozen=True):
-    """One line in a report on the accounts: the total for a heading, a purpose, a place or a household."""
+    """One line in a financial report: the total for a category, purpose, cash box, bank account or household."""
 
     name: str
     """The heading, purpose, place or household. Empty for amounts without a heading, and for the whole council."""
@@ -140,7 +140,7 @@ class SumAnswer(Answer, frozen=True):
 
 
 class YearAnswer(Answer, frozen=True, omit_defaults=True):
-    """The totals of a period in one currency, without anyone's account."""
+    """A council's financial totals for one period and one currency, without the balances of individual members."""
 
     unit: str
     since: str | None
@@ -186,7 +186,7 @@ class YearAnswer(Answer, frozen=True, omit_defaults=True):
 
 
 class PeriodAnswer(Answer, frozen=True):
-    """A period that the council closed by adopting its report. It can no longer change."""
+    """An accounting period that the council closed by adopting a financial report. The period can no longer change."""
 
     version: str
     """The id of the report that the council adopted, which is a version of a proposal."""
@@ -213,7 +213,7 @@ class ClosingAnswer(Answer, frozen=True, omit_defaults=True):
 
 
 class DueAnswer(Answer, frozen=True):
-    """The latest contributions that households were asked to pay."""
+    """The amounts that each household was last asked to pay to the council."""
 
     unit: str | None
     day: str | None
@@ -224,7 +224,7 @@ class DueAnswer(Answer, frozen=True):
 
 
 class SampledAnswer(Answer, frozen=True):
-    """An accounting entry that was drawn by lot for the auditors."""
+    """An accounting entry that was picked at random for the auditors to check."""
 
     entry: str
     day: str

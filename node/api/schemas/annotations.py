@@ -16,7 +16,7 @@ class HideAnswer(Answer, frozen=True):
 
 
 class FoldingAnswer(Answer, frozen=True):
-    """The members' opinions on hiding a comment. Hidden ones are only shown to people who open them."""
+    """The members' requests to hide or show a comment. A hidden comment is collapsed until a reader expands it."""
 
     folded: bool
     """True if more members want the comment hidden than shown."""

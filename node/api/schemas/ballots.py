@@ -458,9 +458,9 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
 
 
 class SettledAnswer(Answer, frozen=True):
-    """Whether a ballot opened now would ask the present members.
+    """The answer to whether a ballot can be opened now: it can if no change to its list of voters is pending.
 
-    It would not if a change of the members is decided, but has not taken effect yet. Tellers then decline the ballot.
+    If a change of the members is decided but has not taken effect yet, the tellers decline new ballots.
     """
 
     settled: bool

@@ -4,4 +4,4 @@ import msgspec
 
 
 class Answer(msgspec.Struct, frozen=True, kw_only=True):
-    """The base of all answers."""
+    """The base class of the API's request and response types: an immutable msgspec struct."""

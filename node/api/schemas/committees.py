@@ -39,7 +39,7 @@ class CommitteeAnswer(Answer, frozen=True):
 
 
 class ComingAnswer(Answer, frozen=True):
-    """The parts of a council's state that members change, as they will be once all pending decisions have taken effect.
+    """A council's offices, committees and other settings, as they will be once all pending decisions have taken effect.
 
     New changes have to build on this state.
     """

@@ -208,9 +208,10 @@ class SidesAnswer(Answer, frozen=True):
 
 
 class TellerNamed(Answer, frozen=True):
-    """A teller that members want to appoint.
+    """A teller (a node that counts votes) that members want to appoint.
 
-    key, node: its key and that of its node, in hex. possession: the signature, in hex, that proves that it has its key.
+    key, node: the public keys of the teller and of its node, in hex.
+    possession: a signature, in hex, that proves that the teller holds its secret key.
     """
 
     key: str
@@ -232,7 +233,8 @@ class RecordAsked(Answer, frozen=True):
 class RecordAnswer(Answer, frozen=True):
     """The record (new state of the council) that members sign to appoint new tellers.
 
-    record: the encoded state, in base64. number, digest: its epoch number and its digest.
+    record: the encoded state, in base64.
+    number, digest: its epoch number and its digest.
     """
 
     record: bytes
@@ -249,7 +251,7 @@ class SignatureAnswer(Answer, frozen=True):
 
 
 class ReplacementAnswer(Answer, frozen=True):
-    """A replacement of the tellers that was offered to the members."""
+    """A proposal to replace the tellers (the nodes that count votes) without their help, and who has signed it."""
 
     offer: str
     by: PersonAnswer

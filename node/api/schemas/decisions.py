@@ -11,7 +11,11 @@ from node.api.schemas.people import PersonAnswer
 
 
 class InvitationAnswer(Answer, frozen=True):
-    """An invitation to join a council. uses: how many people it admits. used: how many it has admitted."""
+    """An invitation to join a council.
+
+    uses: how many people it can admit.
+    used: how many it has admitted.
+    """
 
     invitation: str
     inviter: PersonAnswer
@@ -174,7 +178,10 @@ class AdoptedAnswer(Answer, frozen=True):
 
 
 class CommentAnswer(Answer, frozen=True):
-    """A comment in a discussion. on: the operation that it comments on."""
+    """A comment in a discussion.
+
+    on: the id of the operation that it comments on.
+    """
 
     comment: str
     on: str

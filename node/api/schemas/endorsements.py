@@ -82,7 +82,7 @@ class EndorsementAnswer(Answer, frozen=True):
 
 
 class AskedAnswer(Answer, frozen=True):
-    """The request of a parent council that a council endorse a text, and the council's answer."""
+    """A parent council's request that a member council agree to (endorse) a text, with the member council's answer."""
 
     council: str
     council_name: str
@@ -110,7 +110,11 @@ class BindingAnswer(Answer, frozen=True):
 
 
 class EndorsementsAnswer(Answer, frozen=True):
-    """The texts that wait for endorsement by a council's member councils, and those that it is asked about itself."""
+    """The adopted texts that still need the agreement (endorsement) of member councils, as seen from one council.
+
+    waits: the council's own texts, which wait for its member councils.
+    asked: the texts of parent councils that the council itself is asked to endorse.
+    """
 
     waits: list[EndorsementAnswer]
     asked: list[AskedAnswer]
@@ -138,7 +142,11 @@ class MatterAnswer(Answer, frozen=True):
 
 
 class MattersAnswer(Answer, frozen=True):
-    """The subjects on which a council lets its parent councils decide, and those on which its member councils let it."""
+    """The subjects (matters), such as transport, on which decisions are delegated from or to a council.
+
+    handed: the subjects on which the council lets its parent councils decide.
+    here: the subjects on which its member councils let it decide.
+    """
 
     handed: list[HandedAnswer]
     here: list[MatterAnswer]

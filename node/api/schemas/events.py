@@ -40,9 +40,9 @@ class ErasedEvent(Answer, frozen=True):
 
 
 class ForgottenEvent(Answer, frozen=True):
-    """Event `forgotten`: nodes no longer exchange these operations, since no current member refers to them.
+    """Event `forgotten`: the listed operations are valid, but nodes no longer exchange them.
 
-    The operations are valid.
+    This happens if no current member's operations refer to them.
     """
 
     council: str

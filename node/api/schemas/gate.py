@@ -20,8 +20,9 @@ class NameLine(Answer, frozen=True):
 class GateAnswer(Answer, frozen=True):
     """The host names that this gateway lends to groups' web servers.
 
-    gate: whether this node is a gateway. trouble: why phones cannot connect, for people; empty if they can. host: the
-    councils that this computer runs itself, or null if it hosts none.
+    gate: whether this node is a gateway, a public server that forwards phones' connections.
+    trouble: a sentence that says why phones cannot connect; empty if they can.
+    host: the councils that this computer runs itself, or null if it hosts none.
     """
 
     gate: bool
@@ -33,7 +34,8 @@ class GateAnswer(Answer, frozen=True):
 class InviteAsked(Answer, frozen=True):
     """A request for an invitation with which a group's web server can use a host name of this gateway.
 
-    name: the host name. move: whether the web server has this name already, and moves to another computer.
+    name: the host name.
+    move: whether the web server has this name already, and moves to another computer.
     """
 
     name: str
@@ -43,8 +45,8 @@ class InviteAsked(Answer, frozen=True):
 class GateInvitation(Answer, frozen=True):
     """An invitation with which a group's web server can use a host name of this gateway.
 
-    text: the invitation as one word, to send to the group's administrator. address: the full address of the group's
-    pages.
+    text: the invitation as one word, to send to the group's administrator.
+    address: the full address of the group's pages.
     """
 
     text: str
@@ -58,9 +60,10 @@ class EndAsked(Answer, frozen=True):
 
 
 class UseAsked(Answer, frozen=True):
-    """A request to use the host name in an invitation for this node's web pages.
+    """A request to serve this node's web pages under the host name that a gateway's invitation offers.
 
-    text: the invitation. instead: whether the new name replaces the present one.
+    text: the invitation.
+    instead: whether the new name replaces the present one.
     """
 
     text: str
@@ -68,7 +71,7 @@ class UseAsked(Answer, frozen=True):
 
 
 class UsedAnswer(Answer, frozen=True):
-    """The addresses of the pages under the host name that a gateway lends."""
+    """The URLs of this node's web pages under the host name that a gateway (a public relay server) lends it."""
 
     url: str
     """The address at which phones open the pages."""

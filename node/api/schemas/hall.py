@@ -44,7 +44,7 @@ class KnockAsked(Answer, frozen=True):
 
 
 class KnockAnswer(Answer, frozen=True):
-    """The browser that opened an address from `DoorAnswer`.
+    """The public key of the browser that opened a sign-in link (`DoorAnswer`), with proof that the browser holds it.
 
     device: the browser's key; null if no browser has opened the address yet.
     """
@@ -55,10 +55,11 @@ class KnockAnswer(Answer, frozen=True):
 
 
 class ClaimAsked(Answer, frozen=True):
-    """A request to the web server, in which a person claims the phone that shows certain digits.
+    """A request with which a person tells the web server that the phone that shows the code `digits` is theirs.
 
-    person: their key. challenge: a random value from the web server. signature: the person's signature of the
-    challenge, in hex.
+    person: the person's key.
+    challenge: a random value from the web server.
+    signature: the person's signature of the challenge, in hex.
     """
 
     person: str
@@ -68,10 +69,11 @@ class ClaimAsked(Answer, frozen=True):
 
 
 class ClaimAnswer(Answer, frozen=True):
-    """The phone that a person has claimed.
+    """The phone that a person has identified as theirs by the code on its screen, in order to sign in on it.
 
-    device: its key. proofs: membership -> the signature, in hex, with which the phone proves its key; empty until the
-    person has pressed the button on the phone.
+    device: the phone's key.
+    proofs: membership -> the signature, in hex, with which the phone proves its key; empty until the person has pressed
+        the button on the phone.
     """
 
     device: str

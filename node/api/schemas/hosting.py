@@ -29,10 +29,11 @@ class HostedCouncil(Answer, frozen=True):
 
 
 class HostAnswer(Answer, frozen=True):
-    """The councils that this computer hosts.
+    """The councils that this server hosts.
 
-    link: the address at which people start one. most: how many there can be. problems: what the administrator has to
-    look after, in sentences.
+    link: the address at which people create a new council.
+    most: the maximum number of councils.
+    problems: what the administrator has to fix, in sentences.
     """
 
     link: str
@@ -48,8 +49,9 @@ class HostedCouncilName(Answer, frozen=True):
 
 
 class MoveRequest(Answer, frozen=True):
-    """A request to let a hosted council move to a computer of the group's own. name: as in `HostedCouncilName`.
+    """A request to let a hosted council move to a computer of the group's own.
 
+    name: the council's address, or only the part before the host's domain.
     done: whether it has moved already, which a server that was restored from a backup does not know.
     """
 
@@ -58,19 +60,26 @@ class MoveRequest(Answer, frozen=True):
 
 
 class ShutRequest(Answer, frozen=True):
-    """A request to close or block a hosted council. name: as in `HostedCouncilName`. reason: for its members."""
+    """A request to close or block a council that this server hosts.
+
+    name: the council's address, or only the part before the host's domain.
+    reason: the explanation for its members.
+    """
 
     name: str
     reason: str
 
 
 class StartLinkAnswer(Answer, frozen=True):
-    """The address at which people start a council."""
+    """The link with which people create a new council on this server."""
 
     link: str
 
 
 class ConfirmedTime(Answer, frozen=True):
-    """The time that the clock showed when the administrator confirmed it, in ms."""
+    """A request with which the administrator confirms that the server's clock is right.
+
+    shown: the time that the administrator saw, in ms.
+    """
 
     shown: int

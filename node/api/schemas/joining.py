@@ -22,9 +22,11 @@ class JoinAsked(Answer, frozen=True):
 
 
 class ReturnAsked(Answer, frozen=True):
-    """A signed operation that ends a member's absence, which this node submits on a later day.
+    """A request to submit the signed operation that ends a member's absence on a later day.
 
-    It does not if the member returns earlier. envelope: the operation, in base64.
+    The node does not submit it if the member returns earlier.
+
+    envelope: the operation, in base64.
     """
 
     at: int
@@ -33,7 +35,10 @@ class ReturnAsked(Answer, frozen=True):
 
 
 class FollowAsked(Answer, frozen=True):
-    """A request to fetch the log of a council that lists this node already, or is public. nodes: where to fetch it."""
+    """A request to fetch the log of a council that lists this node already, or is public.
+
+    nodes: the nodes from which to fetch it.
+    """
 
     council: str
     nodes: list[JoinNode]

@@ -20,8 +20,9 @@ class DraftAsked(Answer, frozen=True):
 class DraftAnswer(Answer, frozen=True):
     """The header fields that place a new operation in a council's log, which a client needs before it signs.
 
-    deps: the ids of the operations that it depends on. depth: one more than the greatest depth among them. epoch: the
-    number of the council's latest signed state.
+    deps: the ids of the operations that it depends on.
+    depth: one more than the greatest depth among them.
+    epoch: the number of the council's latest signed state.
     """
 
     council: str
@@ -48,7 +49,7 @@ class Outcome(Answer, frozen=True):
 
 
 class ContentAnswer(Answer, frozen=True):
-    """Bytes that an operation names by their hash: an attachment, such as a text, or a part of the operation itself."""
+    """Content that an operation refers to by hash: an attachment, such as a text, or a part of the operation."""
 
     index: int
     sort: Literal["attachment", "part"]

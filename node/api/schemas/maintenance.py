@@ -20,7 +20,10 @@ class HeadsAnswer(Answer, frozen=True):
 
 
 class BundleTaken(Answer, frozen=True):
-    """The outcome of importing the operations of a bundle, or of a part of one."""
+    """The outcome of importing a bundle (a file of signed operations), or one part of it.
+
+    accepted, known: how many operations were newly stored, and how many this node had already.
+    """
 
     accepted: int
     known: int
@@ -47,7 +50,7 @@ class HealthAnswer(Answer, frozen=True):
 
 
 class Finding(Answer, frozen=True):
-    """One check of `moot doctor`."""
+    """The result of one check by the diagnostic command `moot doctor`."""
 
     check: str
     """The stable short name of the check."""

@@ -106,9 +106,9 @@ class WordAnswer(Answer, frozen=True):
 
 
 class TellingAnswer(Answer, frozen=True):
-    """The data for the operations with which a member says how their council should vote in its parent council.
+    """The data that a member signs to propose or support a choice as their council's vote in a parent council.
 
-    If enough members agree, the council votes like this, whatever its delegate thinks.
+    If enough members agree, that choice is the council's vote, whatever its delegate thinks.
     """
 
     assent: list[str]

@@ -42,7 +42,10 @@ class ListedNode(Answer, frozen=True):
 
 
 class AwayAsked(Answer, frozen=True):
-    """A request to block a peer. seconds: for how long; null to block it until someone unblocks it."""
+    """A request to block a peer.
+
+    seconds: for how long; null to block it until someone unblocks it.
+    """
 
     seconds: Annotated[float, msgspec.Meta(gt=0, le=1e9)] | None = None
 

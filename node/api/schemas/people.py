@@ -8,10 +8,11 @@ from node.api.schemas.base import Answer
 
 
 class PersonAnswer(Answer, frozen=True):
-    """A person, as shown to readers.
+    """A person's display name and identifiers.
 
-    petname: this node's own name for the person. own_name: the name that the person chose. name: the first of these
-    that exists, or a short form of the person's key.
+    name: the name to show: `petname`, or else `own_name`, or else a short form of the person's key.
+    petname: the name that this node's user gave the person.
+    own_name: the name that the person chose.
     """
 
     name: str
@@ -61,7 +62,8 @@ class ConsequenceAnswer(Answer, frozen=True):
 class IntentAsked(Answer, frozen=True):
     """A request for the warnings that a member should see before proposing a change.
 
-    effect: the change, as in `MotionAnswer`. by_vote: whether a ballot is to decide on it, and not a motion.
+    effect: the change as plain data, in the format of `MotionAnswer.effect`.
+    by_vote: True if a ballot is to decide on it, False if a motion is.
     """
 
     effect: dict[str, Any] | None = None
@@ -69,6 +71,9 @@ class IntentAsked(Answer, frozen=True):
 
 
 class PetnameAsked(Answer, frozen=True):
-    """A request to set this node's own name for a person. name: null removes it."""
+    """A request to set a petname: the name that this node's user gives a person.
+
+    name: the new name, or null to remove it.
+    """
 
     name: str | None

@@ -14,7 +14,7 @@ class SeatRival(Answer, frozen=True):
 
 
 class CarriageRefused(Answer, frozen=True):
-    """A member council's decisions that someone copied into this council's log, and that are not accepted here."""
+    """A rejected attempt to copy a member council's signed decisions into its parent council's log."""
 
     operation: str
     by: PersonAnswer
@@ -28,7 +28,7 @@ class CarriageRefused(Answer, frozen=True):
 
 
 class SeatAnswer(Answer, frozen=True):
-    """A member council, as in its latest signed state (epoch) that was accepted here."""
+    """A member council, according to its latest signed state (epoch) that the parent council has accepted."""
 
     seat: str
     """The id of the council's membership, which is that of its application."""
@@ -99,7 +99,10 @@ class ApplicationAnswer(Answer, frozen=True):
 
 
 class ArrivedAnswer(Answer, frozen=True):
-    """A council whose computer has handed in its application here. No member has presented it to the others yet."""
+    """A council whose application to join this council has reached this node, but is not in the log yet.
+
+    No member has presented the application to the others so far.
+    """
 
     council: str
     name: str

@@ -49,9 +49,10 @@ class EquivocationAnswer(Answer, frozen=True):
 
 
 class CastAsked(Answer, frozen=True):
-    """A question about whether a member may vote in a ballot now.
+    """A request to check that a member may vote in a ballot now, and for the data needed to sign the vote.
 
-    membership: the member's. choice: checked if it is given. Leave it out if votes are hidden or secret.
+    membership: the id of the member's membership.
+    choice: the choice to validate, if any. Leave it out if votes are hidden or secret.
     """
 
     membership: str
@@ -59,9 +60,9 @@ class CastAsked(Answer, frozen=True):
 
 
 class SealingAnswer(Answer, frozen=True):
-    """The data that the voter's own program needs to seal a secret vote.
+    """The keys and the format with which a voter's own program encrypts (seals) a secret vote.
 
-    The choice itself stays with the program (protocol, 17.4).
+    The unencrypted choice never leaves that program (docs/protocol.md, 17.4).
     """
 
     keys: list[str]
@@ -98,8 +99,9 @@ class SecrecyAnswer(Answer, frozen=True):
 class CastDraft(Answer, frozen=True):
     """The data that a voter's program needs to sign a vote: which earlier vote it replaces, and how to encrypt it.
 
-    revision: the number of this vote among the voter's votes in the ballot, from 0. replaces: the id of the earlier
-    vote; null if there is none. hidden: whether votes are hidden until the ballot closes.
+    revision: the number of this vote among the voter's votes in the ballot, from 0.
+    replaces: the id of the earlier vote; null if there is none.
+    hidden: whether votes are hidden until the ballot closes.
     """
 
     revision: int
