@@ -5,9 +5,9 @@ from pathlib import Path
 
 
 def measure_disk_use(folder: Path) -> float:
-    """Return the used fraction of the disk with a folder, like `df`.
+    """Return how full the disk that contains `folder` is, from 0 to 1, like `df`.
 
-    Disks reserve a part for root, which no one else can use. It counts as missing.
+    The space that is reserved for root is left out of the total, since no one else can use it.
     """
     disk = shutil.disk_usage(folder)
     return disk.used / (disk.used + disk.free)

@@ -15,7 +15,10 @@ The last value is None if the signature was not verified.
 
 
 def decode_incoming(envelopes: Sequence[bytes]) -> list[Envelope | Rejected]:
-    """Decode envelopes. The result has a `Rejected` with the reason in place of each invalid one."""
+    """Decode incoming envelopes (signed operations with their attachments), and return one item for each.
+
+    The item for an invalid envelope is a `Rejected` with the reason.
+    """
     return [
         Rejected(None, Refusal(item.rule, item.message)) if isinstance(item, Malformed) else item
         for item in decode_envelopes(envelopes)

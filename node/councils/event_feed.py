@@ -29,23 +29,23 @@ _MAX_WAITING_EVENTS: Final = 4096
 
 
 class CouncilEvent(msgspec.Struct, frozen=True, gc=False):
-    """One event of one council. Its cause is already on disk."""
+    """An event in a council, such as a new operation in its log. It is published only after the change is on disk."""
 
     council: bytes
     event: FeedEvent
 
     @property
     def subject(self) -> EventSubject:
-        """The kind of the operation that was added, or the type of any other event.
+        """The key by which subscriptions filter this event.
 
-        Subscriptions select events by it.
+        The key of a new operation is its kind, such as `comment.write`. That of any other event is the event's class.
         """
         return self.event.kind if type(self.event) is OperationAdded else type(self.event)
 
 
 @dataclass(frozen=True, slots=True)
 class MissedEvents:
-    """An item that a subscriber gets instead of events that were dropped. The subscriber has to read the whole state.
+    """A marker that tells a subscriber that events were dropped, so that it has to reload the councils' state.
 
     count: how many times something was dropped, usually because the subscriber was too slow.
     """
@@ -56,8 +56,10 @@ class MissedEvents:
 class Subscription:
     """An async iterator over the events of one council, or of all, with `MissedEvents` where some were dropped.
 
-    subjects: the kinds of operations and types of events to include; None for everything. Leaving its context ends the
-    subscription. The number of waiting events is limited, so a reader that stopped reading takes little memory.
+    It is also a context manager that ends the subscription on exit. Its queue is bounded, so a subscriber that has
+    stopped reading takes little memory.
+
+    subjects: the kinds of operations and types of events to include; None for everything.
     """
 
     def __init__(self, council: bytes | None, subjects: Set[EventSubject] | None = None) -> None:
@@ -88,7 +90,7 @@ class Subscription:
         self._wake.set()
 
     def mark_missed(self) -> None:
-        """Tell the subscriber to read the state of the councils again, as after lost events."""
+        """Queue a `MissedEvents` marker, which makes the subscriber reload the state of the councils."""
         self._missed += 1
         self._wake.set()
 
@@ -184,7 +186,7 @@ class EventFeed:
             subscription.add_events(news, subjects)
 
     def mark_missed(self) -> None:
-        """Tell all subscribers to read the state of the councils again, as after lost events."""
+        """Send every subscriber a `MissedEvents` marker, which makes it reload the state of the councils."""
         for subscription in list(self._subscriptions):
             subscription.mark_missed()
 

@@ -1,8 +1,9 @@
-"""The rules with which a group of friends begins, and the usual rules that replace them a day later, after a vote.
+"""The relaxed charter with which a group of friends starts its council, and the usual one that replaces it a day later.
 
-On the first evening people join one by one, and any member can let them in, so that no one has to wait. If that stayed,
-one member could admit invented people and outvote the rest. So the founding also opens a vote that ends it a day later,
-even if no one comes back. A ballot asks only those who were members when it began, so the founder's vote decides it.
+On the first evening people join one by one, and any member can admit them, so that no one has to wait. If that rule
+stayed, one member could admit invented people and outvote the rest. So founding the council also opens a ballot that
+switches to the usual charter a day later, even if no one comes back. Only those who were members when a ballot began
+can vote in it, so the founder's vote decides this one.
 """
 
 from typing import Any, Final
@@ -26,9 +27,9 @@ Only one is needed while there are at most `FOUNDING_PEOPLE`.
 
 
 def create_founding_charter(name: str, reason: str) -> Charter:
-    """Return the charter with which a group of friends begins.
+    """Return the initial charter (set of rules) for a group of friends, under which any member can admit newcomers.
 
-    reason: a sentence for its members that explains why the group may not have as many members as other councils.
+    reason: a sentence that explains the charter's limits on the number of members.
     """
     return create_charter(
         "commune",
@@ -47,9 +48,10 @@ def is_founding_charter(charter: Charter) -> bool:
 
 
 def build_usual_charter(founding: Charter) -> dict[str, Any]:
-    """Return the data of the charter that replaces a founding charter.
+    """Return, as plain data, the charter that replaces the relaxed one of a group's first day (`founding`).
 
-    It has the usual rules for newcomers, size and files. Everything else stays the same.
+    Admitting a newcomer then takes more than half of the members, and the limits on members and storage are those of an
+    established group. Everything else stays the same.
     """
     data = founding.data()
     return {

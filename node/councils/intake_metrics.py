@@ -14,7 +14,7 @@ _MAX_WAITING: Final = 4096
 
 
 class ArrivalCounts:
-    """The numbers of incoming operations since the node started."""
+    """Counters for monitoring: how many operations were saved, or arrived incomplete, since the node started."""
 
     def __init__(self) -> None:
         self.saved_from: Counter[str] = Counter()

@@ -23,9 +23,9 @@ OPEN_STATES: Final = ("waiting", "delivered")
 
 
 class JoinRequests:
-    """The requests of local users to join councils, and the councils to fetch.
+    """A persistent list of local users' requests to join councils, and of councils whose log this node should fetch.
 
-    changed: called after every change, which is on disk then.
+    changed: called after each change has been saved.
     """
 
     def __init__(self, store: Store, changed: Callable[[], None]) -> None:
@@ -122,10 +122,10 @@ class JoinRequests:
                 self._save(now)
 
     def settle_granted(self, council: Council, node: bytes) -> None:
-        """Mark the requests that a council has granted as admitted.
+        """Set the state of each request that `council` has granted to "admitted".
 
-        A request to join is granted once its author is a member. A request for the log is granted once `node` may read
-        it.
+        A request to join is granted once its author is a member. A request to fetch the council's log is granted once
+        the node with the key `node` may read the log.
         """
         for pending in self.list_all():
             if pending.council != council.id:
@@ -188,10 +188,10 @@ def _is_refused(pending: PendingJoin) -> bool:
 
 
 def _get_applicant(operation: Operation) -> Mapping[str, Any]:
-    """Return a mapping with the keys that identify the applicant of a request to join.
+    """Return the public keys of the applicant who signed a request to join, as a mapping.
 
-    This is the body of a `council.request`, with `person` and `device`, and `{"device": key of the author}` for any
-    other operation.
+    For a `council.request` this is the operation's body, which has `person` and `device`. For any other operation it is
+    `{"device": key of the author}`.
     """
     return operation.body if operation.kind == "council.request" else {"device": operation.author}
 

@@ -48,12 +48,13 @@ class OrphanedOperation(NamedTuple):
 
 
 def write_bundle(folder: Path, council: bytes, left: Iterable[OrphanedOperation], store: SalvageReader) -> int:
-    """Write operations (`left`) with their attachments to a bundle file in `folder`.
+    """Write operations whose dependencies are missing, with their attachments, to a bundle file in `folder`.
 
-    `move_bundles` later moves it to the data folder. Returns how many attachments were left out because they did not
-    match their signed hash. Raises `Refused` if the file cannot be written.
+    `move_bundles` later moves the file to the data folder. Returns how many attachments were left out because they did
+    not match their signed hash. Raises `Refused` if the file cannot be written.
 
-    store: the store that the operations come from.
+    left: the operations to write.
+    store: the database from which their attachments are read.
     """
     ordered = sorted(left, key=lambda orphan: (orphan.envelope.operation.depth, orphan.envelope.operation.id))
     try:
@@ -87,8 +88,9 @@ def _write(file: BinaryIO, council: bytes, ordered: Sequence[OrphanedOperation],
 
 
 def _load_attachments(orphan: OrphanedOperation, store: SalvageReader) -> tuple[dict[int, Content], int]:
-    """Return the intact attachments of an operation in `store` by index, and how many others did not match their signed
-    hash.
+    """Load an operation's attachments from `store`, and verify each against its signed hash.
+
+    Returns the intact attachments by index, and the number of damaged ones.
     """
     out, wrong = {}, 0
     for index, salt, data in store.list_attachments_of(orphan.row):
@@ -111,12 +113,12 @@ def move_bundles(folder: Path, home: Path) -> list[Path]:
 
 
 class OrphanSubmitter:
-    """Submits saved operations that build on missing ones again and again, until all of them were accepted.
+    """Retries submitting operations whose dependencies were missing, until all of them are accepted.
 
-    They are in bundle files in the data folder.
+    The operations wait in bundle files in the data folder. After a failed attempt, the submitter waits for a change in
+    the node's councils, and then pauses.
 
-    pause: the seconds to wait after an attempt and the next change in the node's councils. This time doubles after each
-    attempt without success, up to an hour.
+    pause: the length of the first pause, in seconds. It doubles after each failed attempt, up to an hour.
     """
 
     def __init__(self, service: CouncilService, home: Path, pause: float, faults: FaultCounter | None = None) -> None:
@@ -127,9 +129,9 @@ class OrphanSubmitter:
         self._unreadable: set[Path] = set()
 
     async def watch(self) -> None:
-        """Submit all bundles now and after each change, as long as the node runs, since `moot submit` can add more.
+        """Submit the waiting operations in the data folder's bundle files, now and after each change in a council.
 
-        A bundle is a file with operations.
+        This runs until the node stops, since `moot submit` can add more files at any time.
         """
         while True:
             changed = self._service.changed

@@ -1,7 +1,8 @@
-"""Limit what a program's key may sign for a member, in councils whose rules have no such limits.
+"""Restrict the kinds of operations that a program, such as a script, may sign on behalf of a member.
 
-Before `folkmoot/5`, a key can sign everything that its member can. So only this node enforces the limit, by refusing
-other operations from that key. A limit cannot be lifted here, since the program itself could request that.
+In councils whose rules are older than `folkmoot/5`, a program's key can sign everything that its member can. So only
+this node enforces the limit, by refusing other operations from that key. There is no function that lifts a limit, since
+the program itself could request that.
 """
 
 import msgspec
@@ -12,9 +13,10 @@ _FACT_PREFIX = "program "
 
 
 def limit_program(service: CouncilService, key: bytes, kinds: list[str]) -> list[str]:
-    """Accept only these kinds of operations from a program's key on this node, and return the kinds that are allowed.
+    """Restrict which kinds of operations this node accepts from a program that signs for a member with `key`.
 
-    The program signs for a member with that key. Earlier limits remain, so kinds that they exclude are left out.
+    Returns the kinds that are allowed from now on. A limit can only be narrowed: kinds that an earlier call excluded
+    stay excluded.
     """
     before = find_program_limit(service, key)
     allowed = sorted(set(kinds) if before is None else set(kinds) & set(before))

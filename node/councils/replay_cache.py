@@ -29,9 +29,11 @@ _HASH_BYTES: Final = 32
 
 
 class CachedChunk:
-    """The cached summaries for a chunk of one council's log: one for each run of comments and accounting entries.
+    """The cache for one chunk of a council's log, which saves decoding its operations again when the node starts.
 
-    known: the cached summaries, or None.
+    It has one summary for each run of consecutive comments and accounting entries.
+
+    known: the summaries from an earlier start, or None.
     fresh: the list to which new summaries are added, or None to create none.
     """
 
@@ -40,7 +42,10 @@ class CachedChunk:
         self._fresh = fresh
 
     def take_summary(self) -> ReplaySummary | None:
-        """Return the summary of the next run of operations, or None if the operations themselves have to be read."""
+        """Return the cached summary of the next run of comments and accounting entries in this chunk of the log.
+
+        Returns None if there is none, in which case the caller has to decode the operations.
+        """
         return next(self._known, None)
 
     def add_summary(self, council: Council, count: int) -> None:
@@ -50,7 +55,10 @@ class CachedChunk:
 
 
 class ReplayCache:
-    """The cached summaries of all logs in a store. Use each instance to read the logs once, from the beginning."""
+    """A cache that speeds up loading the councils' logs at startup, by summarizing comments and accounting entries.
+
+    Use each instance for a single pass over the logs, from their beginning.
+    """
 
     def __init__(self, store: Store) -> None:
         self._store = store
@@ -84,7 +92,7 @@ class ReplayCache:
         return CachedChunk(fresh=self._fresh[name][1])
 
     def save(self) -> None:
-        """Save the summaries of operations for which the store had none yet."""
+        """Write the summaries that were created while the logs were loaded to the database, for the next start."""
         if not self._fresh or self._store.read_only:
             return
         facts = {name: _encode_summaries(gists, past) for name, (past, gists) in self._fresh.items()}

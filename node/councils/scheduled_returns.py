@@ -1,4 +1,7 @@
-"""Submit the return of absent members on the day that they chose. They signed it when they left."""
+"""End members' absences automatically on the day that they chose.
+
+A member who goes away signs a `member.return` operation in advance. This node keeps it, and submits it on that day.
+"""
 
 import logging
 from collections.abc import Callable, Sequence
@@ -37,18 +40,16 @@ class ScheduledReturn(NamedTuple):
 
 
 def list_scheduled_returns(service: CouncilService) -> list[ScheduledReturn]:
-    """Return the scheduled returns of all absent members who use this node."""
+    """Return the signed `member.return` operations that this node will submit to end its members' absences."""
     noted = service.load_fact(_FACT_NAME)
     # Earlier programs saved a third value.
     return [] if noted is None else [ScheduledReturn(*one[:2]) for one in decode(noted, _MAX_BYTES)]
 
 
 def find_return_time(service: CouncilService, council: Council, who: Membership) -> int | None:
-    """Return when a member's absence will end by itself, in ms since 1970, or None if no return is scheduled here.
+    """Return when this node will end the absence of the member `who`, in ms since 1970, or None if that is not planned.
 
-    who: the member.
-
-    A return does not count if the device that signed it has been revoked.
+    A scheduled return is ignored if the device that signed it has been revoked.
     """
     member = council.head.members.get(who)
     devices = () if member is None else member.devices
@@ -61,10 +62,10 @@ def find_return_time(service: CouncilService, council: Council, who: Membership)
 
 
 def schedule_return(service: CouncilService, at: int, envelope: bytes) -> None:
-    """Save a signed `member.return` to submit it at the time `at`, in ms since 1970.
+    """Save a signed `member.return`, which ends a member's absence, to submit it at the time `at` (ms since 1970).
 
-    It is dropped if its author returns before. It replaces the one that the same device scheduled before in the same
-    council.
+    The operation is dropped if the member comes back earlier. It replaces any that the same device has scheduled in the
+    same council.
     """
     new = ScheduledReturn(at, envelope)
     said = new.operation
@@ -81,9 +82,10 @@ def _save_returns(service: CouncilService, all_of_them: Sequence[ScheduledReturn
 
 
 class ReturnScheduler:
-    """Submits the signed operations that end members' absences, on the days that they chose when they left.
+    """Ends members' absences on the day that they chose, by submitting the operation that each signed in advance.
 
-    `clock` returns ms since 1970. `doubt` returns why the clock may be wrong, or None if it seems right.
+    clock: returns the time in ms since 1970.
+    doubt: returns why the clock may be wrong, or None if it seems right. Nothing is submitted while it may be wrong.
     """
 
     def __init__(
@@ -101,9 +103,10 @@ class ReturnScheduler:
             await self.submit_due()
 
     async def submit_due(self) -> None:
-        """Submit the returns that are due, and delete those of members who have come back by themselves.
+        """Submit the scheduled `member.return` operations that are due, which ends their authors' absences.
 
-        A return is also deleted if its author has left again since: it only ends the absence for which it was signed.
+        The operation of a member who has come back early is deleted, even if the member has gone away again since: it
+        only ends the absence for which it was signed.
         """
         before = list_scheduled_returns(self._service)
         rest = []

@@ -42,10 +42,10 @@ def has_left(parent: Council, child: bytes, since: int = 0) -> bool:
 
 
 class SeatApplications:
-    """The applications for seats in this node's councils, in memory.
+    """An in-memory list of applications by other councils to become members of the councils on this node.
 
-    `node.federation.seat_applications` saves those that others have sent. A seat is a council's place in another
-    council.
+    Such a membership is called a seat. `node.federation.seat_applications` saves the applications that others have
+    sent.
 
     changed: called when the list changes.
     """

@@ -159,10 +159,10 @@ class SignaturePool:
         return verify_signatures(job.operations) if job.signed is None else job.signed
 
     async def distribute_jobs(self, *, away: bool = False) -> None:
-        """Let workers take jobs before this process is busy for a while.
+        """Yield to the event loop so that the worker processes get the queued jobs before this process blocks.
 
-        away: whether this process will do something other than verify signatures. If not, the workers leave the last
-        jobs to it.
+        away: whether this process is about to do something other than verify signatures. If False, the workers leave
+            the last jobs to this process.
         """
         self._is_busy = away
         self._jobs_changed.unpark_all()

@@ -95,10 +95,10 @@ def load_states(store: Store) -> Iterator[tuple[int, CachedState]]:
 
 
 def save_state(store: Store, stored: StoredCouncil, fresh: int) -> None:
-    """Save a council's state, if that saves more time at the next start than it takes now.
+    """Cache a council's state in a file for the next start, unless too few operations are new to make that worthwhile.
 
-    fresh: how many operations were read from the log at this start.
-    stored: the council with its operations on disk.
+    stored: the council, with the database rows of its operations.
+    fresh: how many operations had to be read from the log at this start.
     """
     if fresh < max(_MIN_OPERATIONS, len(stored.council.dag.ids) // _MIN_FRACTION):
         return
@@ -138,10 +138,7 @@ def _load_state(path: Path, past: bytes) -> tuple[Council, Sequence[int]] | None
 
 
 def pack_state(council: Council, rows: Sequence[int]) -> bytes:
-    """Return a council's state as bytes, with the numbers of the rows that its operations have in the node's database.
-
-    rows: these numbers.
-    """
+    """Pickle a council's in-memory state together with `rows`, the database row number of each of its operations."""
     return pickle.dumps((council, rows), pickle.HIGHEST_PROTOCOL)
 
 
@@ -180,9 +177,10 @@ _ALLOWED_METHODS: Final = {(dict, "get"), (list, "__getitem__")}
 
 
 def _hash_program(store: Store, council: bytes) -> bytes:
-    """Return a hash of everything except the log on which the cached state of a council depends.
+    """Return a hash of the inputs, other than the log, that determine whether a council's cached state is valid.
 
-    That is the program, and the branch (one of several conflicting histories of the council) that the user chose.
+    These are the code that interprets the log, and the branch (one of several conflicting histories of the council)
+    that the user chose.
     """
     chosen: Mapping[int, bytes] = branch_choice.load_choices(store, council)
     return sha256(_hash_rules() + repr((council, sorted(OPERATION_KINDS), sorted(chosen.items()))).encode()).digest()

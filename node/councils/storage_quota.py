@@ -66,18 +66,16 @@ class StorageQuota:
         return size > 0 and size > self.get_guaranteed_room() and size > self.get_author_room(operation.author)
 
     def get_guaranteed_room(self) -> int:
-        """Return the number of bytes for which there is still room, no matter who attaches them.
+        """Return how many more bytes can certainly be stored without any author exceeding the storage limit.
 
-        If it is 0 or less, the room of each author has to be checked.
+        If the result is 0 or less, the caller has to check each author's quota separately.
         """
         return 0 if self._is_complete else self._council.charter.limits.storage - self._taken() - self._used.total()
 
     def begin(self, row: int) -> None:
-        """Remember `row`, a position in the council's log, as that of the first new operation. Later calls change
-        nothing.
+        """Record that new operations start at position `row` in the council's log. Only the first call has an effect.
 
-        The sizes of operations from there on are counted as they arrive, and only those of older ones are read from the
-        disk.
+        The sizes of new operations are counted as they arrive, so only those of older ones are read from the disk.
         """
         if self._first_new_row is None:
             self._first_new_row = row
@@ -167,8 +165,9 @@ class StorageQuota:
         return self._get_owner(self._council.dag.standing[row])
 
     def _get_owner(self, right_number: int) -> bytes:
-        """Return the membership, or the key of a teller or an invitation, that holds the right to write with this
-        number.
+        """Return whose quota is charged for operations that are written under a right to write, given its number.
+
+        The owner is a membership id or, for a teller or an invitation, its key.
         """
         of = self._council.standings.all[right_number]
         return of.membership or of.key

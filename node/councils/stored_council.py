@@ -80,10 +80,10 @@ class StoredCouncil:
         """The row of each operation in the store, in the order in which the council numbers its operations."""
 
     def set_rows(self, row: int, saved: Sequence[int]) -> None:
-        """Set the store's rows for consecutive operations.
+        """Record in which database rows some consecutive operations of the council's log are stored.
 
-        row: the first operation's position in the council's log.
-        saved: the rows in the store.
+        row: the first operation's position in the log.
+        saved: the database row number of each operation.
         """
         self.rows[row:] = array("q", saved)
 
@@ -94,9 +94,9 @@ class StoredCouncil:
     # Reading
 
     def find_envelope(self, operation: bytes) -> Envelope | None:
-        """Return an operation with the attachments that are on this node and fit into its envelope, or None.
+        """Load an operation by its id, with its small attachments. Returns None if this node does not have it.
 
-        None means that the operation itself is missing.
+        Attachments that have not arrived, or are too large for an envelope, are left out.
         """
         saved = self._find_row(operation)
         return None if saved is None else self._load_envelope(saved)
@@ -334,7 +334,10 @@ class StoredCouncil:
                 yield rows[saved], size
 
     def apply_deletions(self, events: Sequence[operation_outcomes.LogEvent], batch: StoreBatch) -> None:
-        """Delete the attachments and operations that were erased or forgotten according to these events."""
+        """Add to `batch` the deletion of the attachments and operations that `events` report as erased or forgotten.
+
+        An operation is forgotten when it is removed from the log because no one needs it any more.
+        """
         for event in events:
             if isinstance(event, operation_outcomes.AttachmentsErased):
                 saved = self._find_row(event.operation)

@@ -15,8 +15,9 @@ from protocol.ids import OperationId
 
 
 class Accepted(msgspec.Struct, frozen=True, gc=False):
-    """The operation is valid and on disk. `epoch` is the number of the council's latest signed state on which it
-    builds.
+    """The outcome for a submitted operation that is new and valid, and has been saved.
+
+    epoch: the number of the council's latest signed state on which the operation builds.
     """
 
     id: OperationId
@@ -32,10 +33,13 @@ class AlreadyStored(msgspec.Struct, frozen=True, gc=False):
 
 
 class WaitingForDependencies(msgspec.Struct, frozen=True, gc=False):
-    """The operation builds on others that are missing. It is added when they have arrived, unless too many are waiting.
+    """The outcome for a submitted operation that depends on others which this node does not have yet.
 
-    missing: their ids. `rules` names versions (such as `folkmoot/5`) of the rules that this node does not know; then it
-    is added after an update.
+    It is added once they have arrived, unless too many operations are waiting.
+
+    missing: the ids of the missing operations.
+    rules: versions of the rules, such as `folkmoot/5`, that this node does not support. If it names any, the operation
+        is added after the program has been updated.
     """
 
     id: OperationId

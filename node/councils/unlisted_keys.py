@@ -1,4 +1,4 @@
-"""New devices and keys of members that are waiting on this node until another member enters them in the log."""
+"""Members' new devices and keys, which wait on this node until another member adds them to the council's log."""
 
 from typing import NamedTuple
 

@@ -53,8 +53,10 @@ The result has `(operation id, ms since 1970)` for each operation that needs a t
 
 @dataclass(slots=True)
 class UnsavedChange:
-    """Collects what inserting some operations has caused: rows to save in the database (`batch`), and the notifications
-    to send once they are saved (`events`, `arrivals`).
+    """The side effects of inserting operations into councils, collected so that the caller can apply them together.
+
+    batch: the rows to save in the database.
+    events, arrivals: the notifications to send once the rows are saved.
     """
 
     has_subscribers: bool = True

@@ -1,6 +1,7 @@
-"""Save which encrypted votes are valid, since verifying a hundred old ballots again would take a minute at each start.
+"""Cache which encrypted votes are valid, since verifying a hundred old ballots would take a minute at each start.
 
-This follows from the operations alone, like the validity of a signature, and is trusted in the same way.
+A vote's validity depends only on the operations in the log, like that of a signature, so the cached result is trusted
+in the same way.
 """
 
 from collections.abc import Iterable, Mapping

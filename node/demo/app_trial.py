@@ -1,4 +1,4 @@
-"""Try out an app: three neighbours, each with a computer and pages of their own, on which it can be used.
+"""Run a demonstration council of three neighbours, each with their own node and pages, in which to try out an app.
 
 An app is one HTML file that a member has attached to a proposal for everyone to use.
 """
@@ -99,9 +99,9 @@ class AppTrial:
         )
 
     def _add_app(self, batch: OperationBatch, title: str) -> None:
-        """Add a proposal with a placeholder for the app, which is one HTML file.
+        """Submit a proposal with an empty HTML page as a placeholder for the app that is being tried out.
 
-        The nodes read the real contents from that file.
+        The nodes serve the author's local file in place of this attachment.
         """
         batch.load_draft()
         body = {"title": 0, "text": 1, "files": [2]}
@@ -127,7 +127,7 @@ class AppTrial:
 
 
 def _enrol_browsers(sign_in: BrowserSignIn, address: str) -> None:
-    """Add each browser that opens `address` to one neighbour's devices, until the node ends."""
+    """Register each browser that opens `address` as a device of one demonstration member, until the node stops."""
     with contextlib.suppress(Refused, OSError):
         while True:
             sign_in.enrol_browser(address)

@@ -1,8 +1,8 @@
-"""Let this computer's own browser open the pages of hosted councils in a demonstration.
+"""An HTTP-to-HTTPS proxy that lets the local browser open the pages of hosted councils in a demonstration.
 
-The demonstration's server for councils runs on this computer too, and made its certificate itself. Browsers trust pages
-from `localhost`, and from every name below it, without a certificate. So this answers there by http, asks the server by
-https, and changes the addresses on the way.
+The demonstration's server runs on this computer with a self-signed certificate. Browsers trust pages from `localhost`
+and its subdomains without any certificate. So the proxy listens there over HTTP, forwards requests to the server over
+HTTPS, and rewrites the addresses on the way.
 """
 
 import gzip

@@ -24,7 +24,7 @@ _SPANS: Final = ("--notice", "0", "--discussion", "0", "--grace", "1s")
 
 @dataclass(slots=True)
 class Commonwealth:
-    """The councils of the demonstration by their names, with methods that let their people decide."""
+    """The councils of the federation demonstration, with methods that found them and play out their decisions."""
 
     village: Village
     telling: Narrator
@@ -50,7 +50,7 @@ class Commonwealth:
         self._federate()
 
     def hall(self, name: str) -> Home:
-        """Return the data folder and the node of a council's computer."""
+        """Return the node that the members of the council `name` share, with its data folder."""
         return self.village[name]
 
     def decide(self, name: str, *words: str) -> Any:

@@ -39,16 +39,16 @@ class FerryStory:
     def play(self) -> dict[str, Any]:
         """Play the demonstration, from empty data folders to a decision that is in force.
 
-        Return the results under the names that the documentation lists.
+        Return its results as plain data; `_collect_results` describes the keys.
         """
         self.councils.found()
-        self._rise()
+        self._propose()
         self._vote()
         self._endorse()
         self._trace()
         return self._collect_results()
 
-    def _rise(self) -> None:
+    def _propose(self) -> None:
         self.telling.chapter("A proposal from one commune")
         mill = self.village["Mill"]
         mill.moot_as("Cleo", "propose", TITLE, "--text", _TEXT, "-c", "Mill")
@@ -125,10 +125,7 @@ class FerryStory:
         )
 
     def _has_open_question(self) -> bool:
-        """Return whether the parent council has received a question that is not answered yet.
-
-        Communes that review the proposal asked it.
-        """
+        """Return whether the parent council still has to answer a question from the review of its proposal."""
         path = f"/v1/councils/{self.councils.ids[VALLEY]}/reviews"
         every = self.village["Mill"].client().get(path, list[ReviewAnswer])
         return any(question.state == "open" for review in every for question in review.questions)
@@ -159,7 +156,7 @@ class FerryStory:
         self.telling.show(self.village["Quay"].moot_text("endorse", "show", TITLE, "-c", VALLEY))
 
     def _trace(self) -> None:
-        """Show the proof that leads from the decision down to the vote that one person signed herself."""
+        """Narrate the last chapter: Cleo runs `moot trace` to follow the decision back to the vote that she signed."""
         self.telling.chapter("Can we trust this result?")
         words = ("--as", "Cleo", "trace", self.ballot)
         self.telling.say(

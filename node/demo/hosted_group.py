@@ -1,4 +1,4 @@
-"""A federation hosts groups on its server, and the first evening of one of them: eight phones, and a first question."""
+"""The demonstration of a hosted council's first evening: eight people with phones form a group and answer a poll."""
 
 import contextlib
 import json
@@ -54,7 +54,7 @@ class HostedGroup:
 
     @property
     def start_link(self) -> str:
-        """The address at which people start a group of their own."""
+        """The URL of the server's page on which people can start a hosted group of their own."""
         host = self.village["Server"].client().get("/v1/gate", GateAnswer).host
         assert host is not None
         return host.link

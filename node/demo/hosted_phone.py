@@ -41,7 +41,7 @@ class HostedPhone:
 
     @property
     def path(self) -> str:
-        """The path of the council's pages in their web address."""
+        """The URL path under which the council's pages are served, `/c/<council id>`."""
         return f"/c/{format_operation_id(self.council)}"
 
     def open_page(self, path: str) -> str:
@@ -182,7 +182,7 @@ class HostedPhone:
             answered.add(ask)
 
     def admit_applicants(self) -> int:
-        """Admit everyone who has asked to join, as far as the first page shows them, and return how many there were."""
+        """Sign a motion to admit each applicant whom the council's home page lists, and return their number."""
         found = re.search(r'data-requests="([^"]+)"', self.open_page(self.path))
         requests = [] if found is None else [parse_operation_id(one) for one in found[1].split()]
         for request in requests:

@@ -22,13 +22,13 @@ _HELPED: Final = (
 
 
 def record_demo_hours(there: OperationBatch, people: Mapping[str, Neighbour], who: Mapping[str, bytes]) -> None:
-    """Record in the time bank that neighbours helped each other.
+    """Add sample entries about neighbours helping each other to the demonstration's time bank.
 
-    One entry waits for Priya to confirm it, and one of Nina's for some of the others.
+    Two entries still need confirmation: one from Priya, and one, which Nina recorded, from other members.
 
-    there: collects the signed operations.
+    there: the batch that collects the signed operations.
     people: the neighbours by name.
-    who: their memberships by name.
+    who: their membership ids by name.
     """
     for wrote, gave, had, minutes, what, ago, confirmed in _HELPED:
         day = (datetime.now(UTC).astimezone() - timedelta(hours=ago)).date().isoformat()

@@ -1,4 +1,4 @@
-"""Mill Street, a lifelike council: 24 neighbours, what they decided, and four things that wait for Nina."""
+"""The Mill Street demonstration: a council of 24 neighbours with past decisions and four open items for Nina."""
 
 import secrets
 import time
@@ -55,9 +55,9 @@ class MillStreet:
         return self.village["Hall"]
 
     def play(self) -> str:
-        """Play the demonstration, from two empty data folders to decisions that wait for the neighbour Nina.
+        """Play the demonstration: start two nodes, found the council, and fill it with decisions and open questions.
 
-        Return the address of the pages.
+        Return the URL of the council's pages.
         """
         telling = Narrator(self.tell)
         telling.say(
@@ -87,7 +87,7 @@ class MillStreet:
         return self.hall.client().get("/v1/hall", HallAnswer).url
 
     def doorway(self) -> BrowserSignIn:
-        """Return the sign-in with which browsers can become devices of the neighbour Nina."""
+        """Return a `BrowserSignIn` that lets the user's browser act as Nina, one of the demonstration's members."""
         return BrowserSignIn(self.hall.client(), self.council, self.people["Nina"])
 
     # Members
@@ -141,7 +141,7 @@ class MillStreet:
         )
 
     def _admit_kofi(self, batch: OperationBatch) -> None:
-        """Admit Kofi, who joins later, so that more than half of the members have to agree."""
+        """Admit Kofi, who applies after the founding group and so needs the agreement of more than half of them."""
         self.people["Kofi"] = Neighbour("Kofi")
         (request,) = self._create_join_requests(batch, [self.people["Kofi"]])
         batch.load_draft(request)
@@ -340,7 +340,7 @@ class MillStreet:
 def get_next_evening(now: datetime, days: int = 0) -> int:
     """Return a deadline for a ballot at about 8 in the evening, at least an hour after `now`, in ms since 1970.
 
-    days: how many days later. Without it, the ballot ends within a day, and counts as urgent.
+    days: extra days to add. With 0, the ballot ends within a day, and so counts as urgent.
     """
     end = now.replace(hour=_EVENING, minute=0, second=0, microsecond=0)
     if end <= now:

@@ -44,10 +44,11 @@ class Neighbour:
         return sign(self.seed, ENROLMENT_DOMAIN, enrolment_message(context, derive_public_key(self.seed), device))
 
     def request(self, council: bytes, invitation: bytes, depth: int, secret: bytes) -> Envelope:
-        """Create a request to join a council by an invitation.
+        """Create this person's signed request to join a council with an invitation.
 
-        depth: that of the invitation, which is 1 more than that of the latest operation on which it builds.
-        secret: the secret that came with the invitation.
+        invitation: the id of the operation that created the invitation.
+        depth: the depth of that operation in the log, which is 1 more than that of its deepest dependency.
+        secret: the secret key that came with the invitation.
         """
         device = derive_public_key(self.phone)
         message = enrolment_message(invitation, derive_public_key(self.seed), device)
@@ -67,7 +68,7 @@ class Neighbour:
 
 
 def get_node_proofs(node: Client, context: bytes) -> OfferAnswer:
-    """Return the proofs that a node signs about its own keys.
+    """Ask a node for its public keys and for signatures that prove it holds them, to add it to a council.
 
     context: the nonce with which a council is founded, or the id of the membership to which the node will belong.
     """
@@ -123,9 +124,9 @@ class OperationBatch:
         return f"/v1/councils/{format_operation_id(self.council)}"
 
     def load_draft(self, *needs: bytes) -> None:
-        """Let the next operations build on everything that the node has in the council's log now.
+        """Fetch the current end of the council's log from the node, so that the next operations depend on it.
 
-        needs: the ids of the operations to which they will refer.
+        needs: the ids of earlier operations to which the next ones will refer.
         """
         asked = DraftAsked(needs=[format_operation_id(need) for need in needs])
         draft = self.client.post(f"{self.path}/draft", asked, DraftAnswer)
@@ -141,11 +142,11 @@ class OperationBatch:
         needs: Sequence[bytes] = (),
         ago: float = 0,
     ) -> bytes:
-        """Sign an operation, add it to those to submit, and return its id.
+        """Sign an operation as the person `who`, add it to the batch, and return its id.
 
-        texts: its attachments; needs: the ids of the operations to which the body refers; ago: how many hours before
-            now it is dated.
-        who: the person who signs.
+        texts: its attachments.
+        needs: the ids of the operations to which the body refers.
+        ago: by how many hours to backdate it.
         """
         when = time.time_ns() // 1_000_000 - round(ago * HOUR_MS)
         deps = tuple(sorted({*self._last, *needs}))
@@ -196,10 +197,10 @@ class BrowserSignIn:
     who: Neighbour
 
     def address(self, again: str | None = None) -> str:
-        """Return the address that the browser has to open.
+        """Return the sign-in URL that a browser has to open to become a device of the neighbour.
 
-        again: the address that an earlier call returned. Pass it for the next browser, and to use it for longer than a
-        quarter of an hour.
+        again: a URL from an earlier call, to renew it. A URL has to be renewed for each further browser, and to last
+            longer than a quarter of an hour.
         """
         asked = DoorAsked(person=self.who.person, name=self.who.name, again=again)
         return self.client.post("/v1/hall/doors", asked, DoorAnswer).url

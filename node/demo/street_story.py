@@ -1,4 +1,4 @@
-"""The story of a street that is cut in two, narrated while it happens."""
+"""The demonstration in which a street's network is cut in two, narrated while it runs."""
 
 import math
 import time
@@ -138,7 +138,7 @@ class StreetStory:
         self.facts["motion"] = motion["motion"]
 
     def _vote(self) -> None:
-        """Hold a ballot with a deadline. The teller counts it to one final result that anyone can check."""
+        """Play the chapter in which the neighbours vote in a ballot, and Ben verifies the signed result offline."""
         village = self.village
         cleo = village["Cleo"]
         begun = time.time()  # the clock by which ballots end

@@ -1,4 +1,5 @@
-"""Minutes, certificate files, and explanations of results, round by round.
+"""Documents about decisions: printable minutes, certificate files, and round-by-round explanations of results.
 
-Tellers are the computers that count a council's votes, and the record is the result that they sign. A committee's remit
-is what it may decide without the council."""
+In this package, tellers are the computers that count a council's votes, the record is the result that they sign, and a
+committee's remit is what it may decide without the council.
+"""

@@ -90,9 +90,9 @@ def _read_opening(certificate: Certificate) -> OpenBallot:
 
 
 def get_title_and_text(certificate: Certificate) -> tuple[str | None, str | None]:
-    """Return the ballot's title and text, as its opener signed them. What the file omits is None.
+    """Return the title and text of the ballot whose result a certificate proves. Each is None if the file omits it.
 
-    The title of an item of an assembly's agenda is in the call.
+    Both are as their author signed them. For an agenda item of an assembly, the title is read from the invitation.
     """
     envelope, body = decode_envelope(certificate.opening), _read_opening(certificate)
     place: int | None = body.title
@@ -203,10 +203,10 @@ def _describe_secret_votes(certificate: Certificate, body: OpenBallot, question:
 
 
 def _describe_casts(certificate: Certificate, question: BallotQuestion) -> list[dict[str, Any]] | None:
-    """Return all votes in a certificate, each with its voter according to the roll. None if it does not list them.
+    """Return the individual votes in a certificate, each as a dict with its voter. None if it does not list them.
 
-    A voter can appear several times. This function does not decide which of the votes counts. `owner` is there if the
-    voter voted for someone else.
+    A voter can appear several times; this function does not decide which of those votes counts. A vote by a proxy also
+    has the key `owner`, the member for whom it was cast.
     """
     if certificate.casts is None or certificate.roll is None:
         return None

@@ -28,11 +28,12 @@ class SheetPart(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class MeetingSheet:
-    """The content of a printed sheet about a meeting or something else that is not a decision. All texts are plain.
+    """The content of a printable sheet, such as a meeting's agenda or minutes. All texts are plain text.
 
-    purpose: that of the council.
-    headline: the most important line, such as the time.
-    signed: the people who sign it by hand, each on a separate line.
+    council, purpose: the council's name and its stated purpose.
+    headline: the most important line, such as the time of the meeting.
+    words: the lines of text above the parts.
+    signed: the people who sign the sheet by hand, each on a separate line.
     """
 
     council: str
@@ -45,7 +46,7 @@ class MeetingSheet:
 
     @property
     def adopted(self) -> bool:
-        """Always True, so that the sheet uses the colour of valid decisions."""
+        """Always True. The shared style sheet reads this to choose green (adopted) instead of red (rejected)."""
         return True
 
 

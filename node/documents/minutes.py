@@ -48,11 +48,11 @@ class Signature:
 
 @dataclass(frozen=True, slots=True)
 class Minutes:
-    """The contents of a sheet with the minutes of a ballot.
+    """The content of the printable minutes of a ballot: the question, the result, and the tellers' signatures.
 
-    Times are in ms; texts are plain.
+    Times are in ms, and texts are plain text.
 
-    purpose: that of the council.
+    council, purpose: the council's name and its stated purpose.
     terms: sentences on how votes are counted.
     equal: the figures with one vote for each person, if votes have different weights.
     """
@@ -119,7 +119,7 @@ class Minutes:
 
     @property
     def counted(self) -> str:
-        """The figures of the result, or an empty string if `outcome` contains figures already."""
+        """The vote counts to print after the outcome, such as `412-97`. Empty if the outcome has numbers already."""
         return (
             _format_decimals(self.figures)
             if re.search(r"\d", self.figures) and not re.search(r"\d", self.outcome)
@@ -141,12 +141,12 @@ class Minutes:
 
     @property
     def remit_intro(self) -> str:
-        """The fixed text on the sheet before the subject that a committee may decide. It ends with "can decide on"."""
+        """The fixed sentences that introduce a committee's remit (what it may decide) in the minutes of its ballot."""
         return "A committee's decisions do not change anything in the council itself. This one can decide on"
 
 
 def _format_decimals(figures: str) -> str:
-    """Replace fractions with decimals, which are easier to read beside a dash: `7.5-6` for `15/2-6`."""
+    """Replace fractions in vote counts with decimals, which are easier to read: `15/2-6` becomes `7.5-6`."""
     return re.sub(r"\d+/\d+", lambda found: f"{float(Fraction(found[0])):.2f}".rstrip("0").rstrip("."), figures)
 
 

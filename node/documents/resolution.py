@@ -7,12 +7,12 @@ from node.documents.minutes import format_heading, format_long_time, render_shee
 
 @dataclass(frozen=True, slots=True)
 class Resolution:
-    """The contents of a sheet about a decision that members made by signing a proposal, without a ballot.
+    """The content of the printable minutes of a decision that members made by signing a proposal, without a ballot.
 
-    Times are in ms; texts are plain.
+    Times are in ms, and texts are plain text.
 
-    purpose: that of the council.
-    mover, moved: who made that proposal, and when.
+    council, purpose: the council's name and its stated purpose.
+    mover, moved: who made the proposal, and when.
     assents: the names of those who agreed.
     entered: when the decision took effect.
     """
@@ -50,7 +50,10 @@ class Resolution:
 
     @property
     def headline(self) -> str:
-        """The sheet's main line: `Decided: ...`, or why it is no longer in force and `The decision was: ...`."""
+        """The sheet's main line, `Decided: ...`.
+
+        If the decision is no longer in force, the line gives the reason, followed by `The decision was: ...`.
+        """
         return f"Decided: {self.decided}." if self.ended is None else f"{self.ended}. The decision was: {self.decided}."
 
     @property

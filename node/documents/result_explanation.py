@@ -40,7 +40,10 @@ def list_winners(question: BallotQuestion, result: Data) -> list[str]:
 
 
 def list_tied_options(question: QuestionLike, result: Data) -> list[str]:
-    """Return the options between which a lot decided who won. If there were several lots, those of the last one."""
+    """Return the tied options among which the winner was drawn by lot. Empty if no lot decided the winner.
+
+    If several lots did, the options are those of the last one.
+    """
     lots = (result.get("ties") or {}).get("lots") or []
     last = next((lot for lot in reversed(lots) if _decides_winner(lot, result)), None)
     return [] if last is None else [question.options[number] for number in last["among"]]
@@ -53,9 +56,9 @@ def _decides_winner(lot: Data, result: Data) -> bool:
 
 
 def get_median_marks(question: BallotQuestion, result: Data) -> dict[str, str]:
-    """Return the median grade of each option, if the ballot only asked for grades and elected no one.
+    """Map each option to its median grade, for a ballot that only rates its options and elects no one.
 
-    Such a ballot has as many seats as options. For any other, the result is empty.
+    Such a ballot is recognized by having as many winners (`seats`) as options. For other ballots the dict is empty.
     """
     first = (result.get("rounds") or [{}])[0]
     if "medians" not in first or question.seats < len(question.options):
@@ -120,7 +123,12 @@ def describe_outcome(
 
 
 class ResultBar(NamedTuple):
-    """One line of a result: the name, its figure, its share of the highest figure from 0 to 1, and whether it won."""
+    """One bar in the chart of a ballot's result.
+
+    name: the answer or option.
+    figure: its number of votes or points, as text.
+    share: the length of the bar from 0 to 1, as a fraction of the highest figure.
+    """
 
     name: str
     figure: str
@@ -129,7 +137,7 @@ class ResultBar(NamedTuple):
 
 
 def _is_digest(items: Sequence[Data]) -> bool:
-    """Return whether the signed result has only a digest in place of these items, because they were too long."""
+    """Return whether a list in a ballot's signed result was replaced with its hash because it was too long."""
     return bool(items) and "digest" in items[0]
 
 

@@ -134,12 +134,10 @@ def _summarize_step(step: TraceStep, above: BallotQuestion | None) -> TraceSumma
 
 
 def _format_choices(question: BallotQuestion | None, parts: Sequence[tuple[Fraction, Any]]) -> str:
-    """Return a council's vote in words.
+    """Return a council's vote as text, such as `yes`.
 
-    parts: its choices, each with its share if the vote was split between several.
-
-    question: the ballot's question; None if members decided by signing a proposal, where each signature counts as a
-    yes.
+    question: the ballot's question; None if members decided by signing a proposal, which counts as a yes.
+    parts: (share, choice) pairs; there are several if the council split its vote.
     """
     if question is None or not parts or parts[0][1] is None:
         return "yes"
@@ -186,11 +184,12 @@ def _describe_step(step: TraceSummaryStep, above: TraceSummaryStep | None) -> st
 
 
 def list_unproven_claims(told: TraceSummary) -> list[str]:
-    """Return a warning for each council in a trace whose decision rests on trust that no signature can replace.
+    """Return warnings about the councils in a trace whose signatures do not fully prove their decision.
 
-    That is a council with a single teller, or one whose members replaced the tellers without their signatures.
+    A council gets a warning if it has had only one teller (computer that counts and signs results), or if its members
+    replaced the tellers without the tellers' signatures.
 
-    told: how a decision came about, council by council.
+    told: the trace, which shows how a decision came about, council by council.
     """
     out = [
         f"{step.name} has, or had, only one teller. Anyone with its key could sign false results in its name."

@@ -145,11 +145,11 @@ def _parse_ballot(number: int, line: str, count: int) -> tuple[Weight, Ranking]:
 
 
 def _parse_ranking(number: int, tokens: list[str], count: int) -> Ranking:
-    """Return the tiers of candidates. An empty tier is a preference that the voter skipped.
+    """Parse a ballot into tiers (groups of equally ranked candidates), the best first. A skipped rank is an empty tier.
 
-    tokens: the voter's preferences as written.
-    number: that of the line.
-    count: how many candidates there are.
+    number: the line number, for error messages.
+    tokens: the voter's preferences as written, such as `4`, `1=3` or `-`.
+    count: the number of candidates.
     """
     tiers: list[tuple[int, ...]] = []
     seen: set[int] = set()

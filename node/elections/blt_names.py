@@ -19,7 +19,12 @@ _MAX_REMARKS = 3
 
 
 class _Row(NamedTuple):
-    """The strings of a line, its number, and how many blank lines are above it."""
+    """A line in the part of a BLT file that names the candidates.
+
+    line: the line number.
+    strings: the strings on the line, such as a name and a party.
+    blank: how many blank lines precede it.
+    """
 
     line: int
     strings: list[str]

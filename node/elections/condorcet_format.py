@@ -177,7 +177,10 @@ def _parse_boolean(number: int, key: str, value: str) -> bool:
 
 
 def _split_weight(line_number: int, line: str, parameters: _Parameters) -> tuple[int, str]:
-    """Split a line into the vote's weight times its quantity, and its ranking as written."""
+    """Split a vote's line into the number of votes that it stands for, and the text of its ranking.
+
+    The number is the weight, if the file allows weights, times the quantity: `Ann > Bo ^7 * 2` gives 14.
+    """
     ranking = line.rpartition("||")[2].strip()
     first = _COUNT_FIRST.match(ranking)
     # A candidate's name can be "2: Electric".
@@ -271,10 +274,11 @@ def _get_sort_key(name: str) -> tuple[list[tuple[int, int, str]], str]:
 
 
 def _build_ranking(number: int, names: list[list[str]], index: dict[str, int]) -> Ranking:
-    """Return the tiers of candidates, which are groups with an equal place. Names that are not candidates are skipped,
-    as the format requires.
+    """Convert the names in a vote into tiers (groups with an equal rank) of candidate numbers.
 
-    number: that of the line.
+    Names that are not candidates are skipped, as the format requires.
+
+    number: the line number, for error messages.
     names: the names in each tier.
     index: the candidates' numbers by name.
     """

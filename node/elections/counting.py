@@ -51,12 +51,14 @@ _BUDGET_ROUNDS: dict[type, str] = {
 
 @dataclass(frozen=True, slots=True)
 class CountedElection:
-    """The result of a count, and the election in the form that was counted.
+    """The result of counting an election file, with the ballots in the form that the counting rule used.
 
-    ``names`` are those of the candidates or projects, by number. ``title`` is the file's title, or its name.
-    ``projects`` are those of a budget file, whatever form of its votes was counted. ``notes`` are sentences for the
-    user on how the rule interpreted the file. ``all_ties`` is true if every possible outcome of ties was computed, and
-    ``committee`` if a rule for budgets elected people.
+    names: the names of the candidates or projects, by number.
+    title: the file's title, or otherwise its name.
+    all_ties: whether every possible outcome of ties was computed.
+    committee: whether a rule for participatory budgets was used to elect people.
+    projects: the projects of a budget file, whichever form of its votes was counted.
+    notes: sentences for the user on how the rule interpreted the file.
     """
 
     election: RankedElection | ApprovalElection | ScoreElection | BudgetElection
@@ -76,7 +78,7 @@ class CountedElection:
 
     @property
     def is_budget(self) -> bool:
-        """True if projects were bought, and not people elected."""
+        """True if the count chose projects to fund from a budget, rather than electing people."""
         return isinstance(self.election, BudgetElection) and not self.committee
 
     def get_label(self, number: int) -> str:
@@ -179,10 +181,13 @@ def _list_rule_families() -> list[str]:
 def count_file(
     file: ElectionFile, rule: CountingRule, *, name: str = "", seats: int | None = None, all_ties: bool = False
 ) -> CountedElection:
-    """Count ``file``, called ``name``, by ``rule``. ``seats`` overrides what the file says.
+    """Count the ballots of an election file with a counting rule. Raises `Refused` if the rule does not fit them.
 
-    A rule for budgets also counts approvals, as a committee with that many seats. ``all_ties`` asks for every possible
-    outcome of ties. Raises `Refused` if the rule does not fit the file.
+    A rule for participatory budgets can also count approval ballots; it then elects a committee.
+
+    name: the file's name, used as the title if the file has none.
+    seats: the number of winners, which overrides the number in the file.
+    all_ties: whether to compute every possible outcome of ties.
     """
     election = next((election for election in file.elections if isinstance(election, rule.takes)), None)
     as_committee = False

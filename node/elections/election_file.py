@@ -13,16 +13,19 @@ MAX_CANDIDATES = 10_000
 
 @dataclass(frozen=True, slots=True)
 class ElectionFile:
-    """An election from another program.
+    """The parsed content of an election file from another program.
 
-    ``elections`` has the same ballots in each form in which they can be counted, the format's own form first: an
-    ordinal budget file is a budget and a ranked election. ``seats`` is None if the file does not say. ``unranked_last``
-    says whether candidates who are missing in a ranking come last, by the file or its format; only rules that compare
-    pairs use it. ``until_gap`` has the rankings up to the first place that a voter skipped, and is None if no one
-    skipped one: under Scottish law a ballot ends there, while other rules go on to the next name. ``in_words`` says
-    that the grades are words, which can be compared but not added up. ``unjudged`` has for each ballot the candidates
-    on whom the voter has no opinion, and whom rules that compare pairs ignore there; it is empty if there are none.
-    ``notes`` are sentences for the user on what was unusual but readable.
+    elections: the same ballots in each form in which they can be counted, the format's own form first. For example, a
+        budget file with rankings is both a budget and a ranked election.
+    seats: the number of winners, or None if the file does not say.
+    unranked_last: whether candidates who are missing from a ranking come last, according to the file or its format.
+        Only rules that compare pairs use it.
+    notes: sentences for the user on what was unusual but readable.
+    until_gap: the rankings cut off at the first rank that a voter skipped, or None if no one skipped one. Under
+        Scottish law a ballot ends there, while other rules go on to the next name.
+    in_words: whether the grades are words, which can be compared but not added up.
+    unjudged: for each ballot, the candidates on whom the voter has no opinion; empty if there are none. Rules that
+        compare pairs ignore them on that ballot.
     """
 
     format: str

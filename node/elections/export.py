@@ -58,7 +58,7 @@ def _list_marks(sort: str, choice: Any) -> dict[int, Any]:
 
 
 def _format_blt(title: str, question: BallotQuestion, choices: Sequence[Any]) -> str:
-    """Return the votes as OpenSTV and similar programs read them, with = between equals.
+    """Return ranked votes in the BLT format of OpenSTV, with `=` between equally ranked options.
 
     choices: the votes, as in the operations that cast them.
     """

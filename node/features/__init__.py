@@ -83,9 +83,10 @@ class SharedItem(NamedTuple):
 
 
 class DayPart(NamedTuple):
-    """A part of a line about what takes place on a day: a name or a time.
+    """One detail of an event in the overview of a day, such as a person's name or a time.
 
-    page: the page about it, below the council's address; empty if there is none.
+    words: the text to show.
+    page: the path that it links to, relative to the council's address; empty for no link.
     """
 
     words: str

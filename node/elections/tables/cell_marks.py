@@ -22,7 +22,7 @@ BallotKind = Literal["rankings", "grades", "approvals"]
 
 
 class _Place(int):
-    """A place that cannot be a grade, since the cell says something like ``2nd``."""
+    """A number from a cell such as ``2nd``, which is certainly a rank and not a grade."""
 
 
 Mark = Tick | _Place | Weight
@@ -62,9 +62,9 @@ def is_negative(text: str) -> bool:
 
 @lru_cache(10_000)
 def parse_mark(text: str, candidate: str = "") -> Mark | None:
-    """Return what a cell says about a candidate, or None if it is not a mark.
+    """Parse a voter's mark for a candidate from a cell: a number, a rank or a tick. None for any other text.
 
-    Some programs write the candidate's name for a tick.
+    candidate: the candidate's name, which counts as a tick, since some programs write it for a ticked box.
     """
     if text and set(text) <= _STARS:
         return len(text) - text.count("☆")

@@ -35,7 +35,10 @@ def is_weight_heading(heading: str) -> bool:
 
 
 def group_columns(headings: list[str]) -> list[ColumnGroup]:
-    """Return the questions with several columns, then all single columns, without those about the voter."""
+    """Group a table's columns by the question in their headings, leaving out data about the voter such as ``Email``.
+
+    Columns whose headings name no common question form one last group.
+    """
     questions: dict[str, list[tuple[int, str]]] = {}
     alone: list[tuple[int, str]] = []
     sure: set[int] = set()

@@ -151,8 +151,7 @@ def _read_question(
 
 
 def _note_ignored_shares(headings: list[str], rows: list[Row], columns: list[int]) -> list[str]:
-    """Return notes on columns such as "Shares", which are not counted as the weight of votes although people with more
-    shares may have more votes.
+    """Return a warning for each column such as "Shares" that looks like vote weights but is ignored in the count.
 
     columns: the indexes of the columns with votes.
     """
@@ -182,7 +181,10 @@ def _is_transposed(votes: list[BallotRow]) -> bool:
 
 
 def _check_width(headings: list[str], rows: list[Row]) -> None:
-    """Raise `Malformed` if this is a text and not a table, or if a name is split at its comma."""
+    """Raise `Malformed` if a row has more cells than there are headings.
+
+    This happens if the file is prose and not a table, or if a name contains an unquoted comma.
+    """
     for line, row in rows:
         if any(row[len(headings) :]):
             if headings[0] and any(headings[0] in other for _, other in rows):

@@ -53,16 +53,18 @@ def is_grade(cell: str) -> bool:
 
 
 def list_scale_words(order: Iterable[str]) -> frozenset[str]:
-    """Return all words of the grade scales that contain every word in ``order``."""
+    """Find the known scales of grades that contain every word in ``order``, and return all of their words."""
     words = frozenset(order)
     return frozenset(chain(*(chain(*scale) for scale in _SCALES if words <= frozenset(chain(*scale)))))
 
 
 def rank_grades(answers: Mapping[str, int]) -> dict[str, int] | None:
-    """Return a number for each word, higher for better, by the scale that nearly all answers are from, or None.
+    """Find the known scale of grades, such as ``good`` to ``poor``, that at least three quarters of the answers use.
 
-    ``answers`` has how often each answer was given; its keys are in lower case, without accents and punctuation.
-    Returns None also if two of them are on the same step, since then an unknown scale was meant.
+    Returns the rank of each answer on that scale, higher for better, or None if no scale fits. A scale does not fit if
+    two different answers are on the same step, since then an unknown scale was meant.
+
+    answers: each answer, in lower case and without accents or punctuation -> how often it was given.
     """
     total = sum(answers.values())
     for scale in _SCALES:

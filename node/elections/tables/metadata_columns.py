@@ -1,7 +1,7 @@
-"""Recognize columns about the voter, the paper or the machine by their headings.
+"""Recognize by their headings the columns that describe the voter, the ballot paper or the scanner, and hold no votes.
 
-Headings that programs add are clear. ``Flat`` or ``Phone`` may also be something to vote on: there the cells decide
-(see `other_columns`).
+Headings that programs add, such as ``Timestamp``, are unambiguous. ``Flat`` or ``Phone`` may also be something to vote
+on, so `other_columns` looks at the cells of such a column.
 """
 
 from __future__ import annotations
@@ -130,7 +130,7 @@ _IDENTIFIER_ENDINGS = parse_phrases("id | ids | uuid | guid | hash")
 
 @lru_cache(10_000)
 def _split_heading(heading: str) -> tuple[str, str]:
-    """Return the code before a heading, if there is one, and its words."""
+    """Split a heading such as ``Q01. Who?`` into its question code (empty if none) and its text, both normalized."""
     code, rest = split_code(heading)
     return normalize_words(code), normalize_words(split_joined_words(rest))
 

@@ -26,12 +26,12 @@ _NUMBERED_NAME = re.compile(r"(?:^|(?<=\s))(\d{1,2})[.):]\s*(?=[^\s\d])")
 
 
 def read_place_columns(places: Sequence[int], votes: Sequence[BallotRow], title: str) -> TableBallots:
-    """Return the election in columns that stand for one place each, such as the first choice.
+    """Read ranked ballots from a table with one column for each rank, such as "First choice", and names in the cells.
 
-    Two names in one cell share the place.
+    Two names in one cell share the rank. A rank is skipped if its cell is empty, or names a candidate who already has a
+    better one. A ballot ends at an overvote, where the voter marked too many candidates.
 
-    A place is skipped if it is empty, or if its name has a higher place already. A ballot ends where someone marked
-    too many.
+    places: the rank that each column stands for.
     """
     order = [column for _, column in sorted((place, column) for column, place in enumerate(places))]
     votes, notes = remove_empty_choices(votes, order)
@@ -50,7 +50,11 @@ def read_place_columns(places: Sequence[int], votes: Sequence[BallotRow], title:
 
 
 def _split_shared_place(cell: str, alone: set[str]) -> list[str]:
-    """Return the names in the cell of one place: several, if each of them also occurs alone."""
+    """Split a cell such as ``Ann, Bo`` into candidates who share a rank, or return it whole if it is one name.
+
+    alone: the casefolded names that fill a cell by themselves elsewhere. The cell is split only if all its parts are
+        among them, or if it ends with a semicolon.
+    """
     names = [name.strip() for name in _EQUALITY_SIGN.split(cell)]
     if len(names) < 2 or not all(name.casefold() in alone for name in names):
         names = split_names(cell, ";" if ";" in cell else ",")
@@ -131,11 +135,11 @@ def _sort_numbered_names(parts: list[str]) -> list[str]:
 
 
 def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind | None) -> TableBallots:
-    """Return the election in a single column with everyone that a voter named.
+    """Read ballots from a single column in which each cell lists a voter's candidates, such as ``Ann; Bo``.
 
-    Raises `Malformed` if a comma may belong to a name.
+    Raises `Malformed` if a comma may be part of a name.
 
-    wanted: the type of ballots, if the user has named it.
+    wanted: the type of ballots, if the user has specified it.
     """
     cells = normalize_arrows([vote.cells[0] for vote in votes])
     votes = [vote._replace(cells=(cell,)) for vote, cell in zip(votes, cells, strict=True)]
@@ -234,7 +238,9 @@ def _has_common_order(given: list[list[int]], count: int) -> bool:
 def _check_commas(votes: Sequence[BallotRow], rows: list[list[list[str]]]) -> None:
     """Raise `Malformed` if a comma may belong to a name, as in ``Salmon, grilled`` or ``Lee, Ann``.
 
-    That is assumed for a text that always follows the same name.
+    A comma is suspected if the text after it only ever follows the same name.
+
+    rows: the names on each ballot after splitting at commas, grouped by rank.
     """
     before: dict[str, set[str]] = {}
     many: Counter[str] = Counter()

@@ -17,12 +17,12 @@ _PUNCTUATION = frozenset(punctuation + "–—…•·¿¡´¨° ")
 def remove_empty_choices(
     votes: Sequence[BallotRow], order: Sequence[int] = ()
 ) -> tuple[Sequence[BallotRow], tuple[str, ...]]:
-    """Return the votes without empty choices, and notes on them.
+    """Clear the cells that mean "no choice", such as a dash. Return the ballots, and notes for the user about this.
 
-    ``order`` has the columns by place, the first one first.
+    A word such as ``None`` may also be an option. But no one ranks an option twice, so if any ballot has the word
+    twice, it is cleared on all ballots.
 
-    No one ranks an option twice. So if a ballot has ``None`` in two places, the word means an empty place in every
-    ballot.
+    order: the indexes of the columns, from the first choice to the last.
     """
     votes, signs = _clear_cells(votes, _build_sign_test(votes), "they are not names")
     votes, fillers = _clear_cells(

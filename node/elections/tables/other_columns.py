@@ -1,7 +1,7 @@
-"""Remove columns of numbers that are not votes, such as a flat, an age or a number of shares.
+"""Remove columns of numbers that are not votes, such as a flat number, an age or a number of shares.
 
-Such a column is suspected by its heading, and its cells decide: together with the other columns they are not in order,
-or they exceed every grade there. If that is not clear, nothing is counted.
+The heading makes a column suspect, and its cells settle the question: they either break the ranking 1, 2, 3 that the
+other columns form, or exceed every grade in them. If that is still unclear, the table is rejected.
 """
 
 from __future__ import annotations
@@ -110,9 +110,9 @@ def _has_only(given: list[Mark | None], fits: Callable[[Mark], bool]) -> bool:
 
 
 def _count_ordered_ballots(columns: Sequence[int], marks: _Marks) -> tuple[int, int]:
-    """Return how many ballots have places from 1 up in these columns, and how many have any number.
+    """Return how many ballots have a valid ranking (1, 2, 3, ...) in these columns, and how many have any number there.
 
-    marks: the marks in each column, by its index.
+    marks: the index of each column -> its parsed cells.
     """
     found = many = 0
     for row in zip(*(marks[column] for column in columns), strict=True):
@@ -128,9 +128,9 @@ def _is_ordered(columns: Sequence[int], marks: _Marks) -> bool:
 
 
 def _breaks_order(column: int, others: Sequence[int], marks: _Marks) -> bool:
-    """Return whether the other columns have the places 1, 2, 3 on most ballots, but not together with this column.
+    """Return whether the columns `others` form a ranking (1, 2, 3, ...) on most ballots, but not with `column` added.
 
-    marks: the marks in each column, by its index.
+    marks: the index of each column -> its parsed cells.
     """
     found, many = _count_ordered_ballots([column, *others], marks)
     return found * 4 < many and _is_ordered(others, marks)

@@ -63,7 +63,11 @@ class TableQuestion(NamedTuple):
 
 
 def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) -> list[TableQuestion]:
-    """Return all questions in the rows below a heading."""
+    """Find the questions that voters answered in a table, each with the columns that hold its votes.
+
+    heading: the row of column headings.
+    ballots: the type of ballots, if the user has specified it.
+    """
     line, headings = heading[0], _renumber_headings(heading[1])
     found: list[TableQuestion] = []
     for group in map(_remove_abstentions, group_columns(headings)):
@@ -166,9 +170,9 @@ def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[Ta
 
 
 def _has_lists(label: str, cells: list[str]) -> bool:
-    """Return whether voters named several candidates in one column.
+    """Return whether most cells of the column with the heading ``label`` list several candidates.
 
-    Then their order shows the places, whatever the heading says.
+    The order within each cell is then the ranking, whatever rank the heading names.
     """
     sign = find_separator(cells)
     return (sign == ";" or parse_place(label) is None) and _is_true_for_most(
@@ -246,9 +250,9 @@ def _find_candidate_columns(
 
 
 def _find_stated_kind(headings: Sequence[str]) -> BallotKind | None:
-    """Return what the numbers are if a heading says so, otherwise None.
+    """Return `rankings` or `grades` if a heading says which of the two the numbers below it are, otherwise None.
 
-    ``1 = best`` stands for places, ``5 = best`` for grades.
+    A heading with ``1 = best`` means rankings, and one with ``5 = best`` means grades.
     """
     best = {match[1] for heading in headings for match in _BEST_VALUE.finditer(heading)}
     if best:
@@ -320,7 +324,12 @@ def _numbers_rows(cells: list[str], columns: int) -> bool:
 
 
 def _read_worded_answers(line: int, headings: list[str], group: ColumnGroup, cells: _Cells) -> list[TableQuestion]:
-    """Return one question for several columns with the same few answers, such as ``Very good``."""
+    """Combine columns that share a few answers in words, such as ``Very good``, into one question.
+
+    Returns a list with that question, or an empty list if there are no such columns.
+
+    line: the line number of the headings, for error messages.
+    """
     given = {column: [normalize_words(cell) for cell in cells[column]] for column, _ in group.columns}
     alike = [one for one in group.columns if _has_shared_answers(one[0], given)]
     called = {normalize_words(label) for _, label in group.columns}
@@ -383,13 +392,13 @@ def _has_repeated_names(names: list[str]) -> bool:
 
 
 def _find_name_lists(line: int, column: _Column, cells: list[str], ballots: BallotKind | None) -> list[TableQuestion]:
-    """Return the question in a column whose cells list each voter's candidates, such as ``Ann; Bo``, in a list.
+    """Interpret a column as a question whose cells list each voter's candidates, such as ``Ann; Bo``.
 
-    The list is empty if most cells have no letters, or are web addresses. If the names do not recur between voters, the
-    question has the highest ``doubt``, so that the user has to name it.
+    Returns a list with that question, or an empty list if most cells have no letters or are web addresses. If the names
+    do not recur between voters, the question gets the highest ``doubt``, so that the user has to select it.
 
-    line: that of the headings, for error messages.
-    ballots: the type of ballots, if the user has named it.
+    line: the line number of the headings, for error messages.
+    ballots: the type of ballots, if the user has specified it.
     """
     if (
         not cells
@@ -413,7 +422,10 @@ def _find_name_lists(line: int, column: _Column, cells: list[str], ballots: Ball
 
 
 def _format_titles(titles: list[str]) -> list[str]:
-    """Return the titles for a message. If two begin alike, their ends are shown."""
+    """Quote and shorten the titles of questions for an error message.
+
+    Long titles that begin alike are shortened at the start instead of the end, so that they can be told apart.
+    """
     begins = Counter(map(shorten_text, titles))
     return [
         f"'{shorten_text(title) if begins[shorten_text(title)] == 1 or len(title) < 41 else '…' + shorten_text(title[-39:])}'"

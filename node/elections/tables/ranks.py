@@ -22,7 +22,11 @@ _OUT_OF = re.compile(r"(\d+[a-z]{0,4}) (?:of|von|sur|de|di|van|z|av|af|من) \d+
 
 
 class _Token(NamedTuple):
-    """A word of a heading, and its number if it is one; ``ordinal`` if it can only be a place."""
+    """A word in a column heading or a cell.
+
+    number: its numeric value, or None if it is not a number.
+    ordinal: whether it is an ordinal such as ``second``, and so can only be a rank.
+    """
 
     word: str
     number: int | None = None
@@ -52,9 +56,9 @@ def _format_numeral(match: re.Match[str]) -> str:
 
 
 def _split_word(word: str) -> list[_Token]:
-    """Return the parts of a word.
+    """Split a word that combines a rank and a term for a choice, such as ``erstwahl`` or ``rank1``, into two tokens.
 
-    ``first`` is a place, and so is a part of ``erstwahl`` and ``rank1``; ``q1`` is a question.
+    Any other word, such as ``first`` or the question code ``q1``, becomes a single token.
     """
     if word in ORDINALS:
         return [_Token(word, ORDINALS[word], ordinal=True)]
@@ -71,7 +75,7 @@ def _split_word(word: str) -> list[_Token]:
 
 
 def parse_place(text: str) -> int | None:
-    """Return the place in a cell that says nothing else. ``2nd choice`` is 2, and ``A 2`` is None."""
+    """Parse a text that only names a rank: ``2nd choice`` gives 2. Return None for anything else, such as ``A 2``."""
     tokens = _split_tokens(text)
     numbers = {token.number for token in tokens if token.number is not None}
     if len(numbers) != 1 or any(token.number is None and not _is_choice_or_filler(token.word) for token in tokens):
@@ -107,7 +111,7 @@ def is_last_choice(heading: str) -> bool:
 
 
 def list_places(headings: Sequence[str]) -> list[int] | None:
-    """Return the places that a row of headings counts, or None if they do not count from 1.
+    """Return the rank that each heading names, or None unless together they are the ranks 1, 2, 3 and so on.
 
     Other numbers are ignored: ``Trip in 2026: 1st choice`` and ``Trip in 2026: 2nd choice`` are 1 and 2, and so are
     ``Choice 1 (45)`` and ``Choice 2 (50)``.

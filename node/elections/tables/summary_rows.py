@@ -24,9 +24,9 @@ _COMPLETE_PERCENT = 100
 
 
 def remove_totals(rows: list[Row]) -> tuple[list[Row], list[str]]:
-    """Return the rows without the totals below them, and notes on these.
+    """Remove rows such as ``Total`` from the end of a table. Return the other rows, and a note for each removed one.
 
-    Call this before columns are recognized, since that depends on their votes.
+    Call this before the columns are classified, since totals would be mistaken for votes there.
     """
     rows, notes = list(rows), list[str]()
     while len(rows) > 1 and _is_total(rows):
@@ -91,7 +91,10 @@ def _get_cell(row: list[str], column: int) -> str:
 
 
 def _is_total_or_remark(rows: list[Row], columns: Sequence[int]) -> bool:
-    """Return whether the last row is a total, or a remark."""
+    """Return whether the last row of a table is a total or a free-text remark, rather than a ballot.
+
+    columns: the indexes of the columns with votes.
+    """
     _, last = rows[-1]
     filled = [column for column, cell in enumerate(last) if cell]
     words = normalize_words(last[filled[0]])

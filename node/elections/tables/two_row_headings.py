@@ -23,9 +23,9 @@ _UNTIL_WORDS = parse_phrases(
 
 
 def merge_headings(rows: list[Row]) -> tuple[Row, list[Row]]:
-    """Return the headings in one row, and the rows below them.
+    """Split a table into its headings and its other rows, merging headings that span two rows into one.
 
-    A second row is a part of them if it names no voter and has no marks, while the rows below it have some.
+    The second row counts as headings if it names no voter and has no ranks, grades or ticks, while later rows do.
     """
     heading, below = rows[0], rows[1:]
     if len(below) < 2:

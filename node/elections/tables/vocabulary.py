@@ -1,4 +1,4 @@
-"""Words in headings and other cells around the ballots of a table."""
+"""Multilingual word lists for recognizing the parts of a ballot table, such as a weight column or a row of totals."""
 
 from __future__ import annotations
 

@@ -15,9 +15,10 @@ from .yes_no_words import is_blank
 def read_worded_grades(
     names: tuple[str, ...], order: Mapping[str, int], votes: Sequence[BallotRow], title: str
 ) -> TableBallots:
-    """Return the election in columns with a word for each candidate.
+    """Read ballots from a table with one column for each candidate, and grades such as ``Very good`` in the cells.
 
-    ``order`` has a number for each word, higher for better.
+    names: the candidates.
+    order: each grade -> its rank on the scale, higher for better.
     """
     graded: list[tuple[Weight, tuple[Weight | None, ...]]] = []
     ranked: list[tuple[Weight, Ranking]] = []

@@ -1,4 +1,4 @@
-"""Track what changes in apps, so that only the affected entries are built and sent again."""
+"""Track changes in the entries that members post with apps, so that only the changed ones are rebuilt and sent."""
 
 import secrets
 from dataclasses import dataclass, field
@@ -28,9 +28,10 @@ class Changes(msgspec.Struct, frozen=True, omit_defaults=True):
 
     An app is an HTML file that came with a proposal, and an entry is something that a member posted with it.
 
-    mark: identifies this version of the list of entries, and is sent with the page's next request; entries: the new and
-        changed ones, null if nothing has changed; places: the positions of these entries in the new list; gone: the ids
-        of entries that are no longer in it. places and gone are null if `entries` is the complete list.
+    mark: identifies this version of the list of entries; the page sends it with its next request.
+    entries: the new and changed entries, null if nothing has changed.
+    places: the positions of these entries in the new list; null if `entries` is the complete list.
+    gone: the ids of the entries that were removed from the list; null if `entries` is the complete list.
     """
 
     mark: str

@@ -1,7 +1,4 @@
-"""Show apps (HTML files that members share) on other pages: what is new in those that are in use.
-
-This module also finds the page of each entry that someone has posted with an app.
-"""
+"""Provide the home page with news from apps (HTML files that members share), and link to the entries posted in them."""
 
 from collections.abc import Iterator
 from typing import Final

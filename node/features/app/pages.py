@@ -120,11 +120,11 @@ def app(visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | N
 async def serve_app_frame(
     visit: VisitDependency, request: BrowserRequest, proposal: FromPath[str], text: FromQuery[str | None] = None
 ) -> Response[str]:
-    """Serve the app itself, but only for its frame.
+    """Serve the HTML of an app (a member's own web page), but only to an iframe.
 
-    Opened directly, it would appear under the address of the council's own pages.
+    Opened directly, the app would appear under the address of the council's own pages.
 
-    text: the version of the proposal that the app was attached to, as for `app`.
+    text: the id of the proposal's version to which the app is attached; by default the one in force, or the latest.
     """
     found, trying = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
     if found is None or request.headers.get("sec-fetch-dest") != "iframe":
@@ -157,8 +157,9 @@ def serve_people(visit: VisitDependency) -> Response[bytes]:
 
 @get("/c/{council:str}/open", sync_to_thread=False)
 def serve_open_items(visit: VisitDependency) -> Response[bytes]:
-    """Return as JSON which votes, questions and tasks are open in the council, and what this member can do about each,
-    for the scripts of apps (HTML files that members share).
+    """Return the council's open votes, questions and tasks as JSON, with what the signed-in member can do about each.
+
+    The scripts of apps (HTML files that members share) use this.
     """
     found = list_pending_items(visit.service, visit.council, get_reader(visit).language.zone)
     return _build_json_response([_build_open_item(visit, one) for one in found])
@@ -179,9 +180,9 @@ def _build_open_item(visit: Visit, one: PendingItem) -> dict[str, Any]:
 
 @get(["/moot.js", "/moot.css"], sync_to_thread=False)
 def serve_app_module(request: BrowserRequest) -> Response[bytes]:
-    """Serve the script and the style sheet that apps import.
+    """Serve `/moot.js` or `/moot.css`, the library that apps (HTML files that members share) import.
 
-    They are always those of this web server, at a permanent address.
+    The addresses never change, and always serve this server's current version.
     """
     name = request.url.path.lstrip("/")
     sort = "text/javascript" if name.endswith(".js") else "text/css"

@@ -40,7 +40,7 @@ class App(NamedTuple):
 
     @property
     def page(self) -> str:
-        """The path of its page, below the council's address."""
+        """The path of the page that shows the app, relative to the council's address."""
         return f"a/{format_operation_id(self.proposal)}"
 
 
@@ -104,7 +104,10 @@ def load_app_html(service: CouncilService, council: Council, app: App) -> str | 
 
 
 def preload_data(service: CouncilService, council: Council) -> Iterator[None]:
-    """Determine which files are apps before anyone asks. Each file is read once for that."""
+    """Warm the cache of which files attached to adopted proposals are apps (HTML pages), reading each file once.
+
+    Yields after each proposal, so that the caller can do other work in between.
+    """
     names = PeopleNames(service, council)
     for proposal in [council.talk.proposals.get(id) for id in council.head.adopted]:
         if proposal is not None:

@@ -16,9 +16,10 @@ class AppRemarkAnswer(Answer, frozen=True):
 
 
 class AppEntryAnswer(Answer, frozen=True):
-    """Something that a member posted with an app, an HTML file that came with a proposal.
+    """An entry that a member posted with an app, an HTML file that came with a proposal.
 
-    member: the author's membership id; time: by the author's clock, in ms.
+    member: the author's membership id.
+    time: when it was posted, in ms by the author's clock.
     """
 
     id: str

@@ -1,1 +1,1 @@
-"""The archive: discussions from other programs, old minutes and past decisions, which one member adds."""
+"""Archives: old discussions, minutes and decisions that a member imports from other programs, such as Loomio."""

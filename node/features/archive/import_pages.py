@@ -1,4 +1,4 @@
-"""The page on which a member adds files to the archive: what they contain, before anything is signed."""
+"""The page on which a member uploads files to the council's archive, and previews them before signing the import."""
 
 import shutil
 from collections import Counter
@@ -62,7 +62,7 @@ class FoundTexts(msgspec.Struct, frozen=True):
 
 @get("/c/{council:str}/archive/new", sync_to_thread=False)
 def show_archive_import(visit: VisitDependency) -> Response[str]:
-    """Show the form in which members choose files."""
+    """Show the form for uploading files, such as old minutes, to the council's archive."""
     return render_page(visit, "archive_import.html", "us", room=_measure_room(visit))
 
 
@@ -80,9 +80,9 @@ def _measure_room(visit: Visit) -> int:
 
 @post("/c/{council:str}/archive/new", status_code=200, request_max_body_size=_MAX_BODY_BYTES)
 async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[Any]:
-    """Return what is in some files, or why they cannot be read. Nothing of them is stored here.
+    """Parse files that a member uploads to the archive, and return a preview or an error. Nothing is stored.
 
-    body: CBOR, `[[name, bytes], ...]`.
+    body: the files as CBOR, `[[name, bytes], ...]`.
     """
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
@@ -126,9 +126,9 @@ def _parse_files(body: bytes) -> list[File]:
 
 
 def _describe_group(group: SourceGroup, pages: list[NewPage], language: Language, *, several: bool) -> str:
-    """Return how many texts of a group are new, and from which years.
+    """Describe the new texts of one imported group, such as a Loomio subgroup: `12 texts from 2019 to 2023`.
 
-    several: whether there are other groups.
+    several: whether the import has other groups too. If so, the description begins with the group's name.
     """
     number = len({one.entry for one in pages})
     years = sorted({one.day[:4] for one in pages if one.day})

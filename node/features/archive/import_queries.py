@@ -21,11 +21,13 @@ _STEP: int = 200
 
 
 class NewPage(msgspec.Struct, frozen=True):
-    """A page of an archive entry, ready to be signed.
+    """One page of an archive entry (an imported discussion or document), ready for the importing member to sign.
 
     text: the page as JSON.
-    entry, page, day: the number of its entry, its number within the entry, and the entry's date.
-    old: the operation and the attachment index of the page that it replaces, which is then deleted.
+    entry: the entry's number in the archive.
+    page: the page's number within the entry.
+    day: the entry's date.
+    old: the operation id and attachment index of the page that this one replaces, which is then deleted.
     """
 
     text: str
@@ -51,7 +53,11 @@ class Comparison(msgspec.Struct):
 
 
 class _KnownEntry(msgspec.Struct):
-    """An entry that is already in an archive, with the text of each of its pages."""
+    """A discussion or document that was imported into an archive earlier.
+
+    number: its number in the archive.
+    pages: page number -> the page as JSON.
+    """
 
     archive: Archive
     number: int
@@ -61,10 +67,10 @@ class _KnownEntry(msgspec.Struct):
 async def compare_with_archives(
     service: CouncilService, council: Council, me: Membership, source: Source
 ) -> Comparison:
-    """Return what is new in a source, for the member `me`.
+    """Compare imported files (`source`) with the council's archives, and return the pages that are new or changed.
 
-    If the member has added an earlier copy of it, the new texts go to the same archive. What was removed there stays
-    removed.
+    If the member `me` has imported an earlier copy of the files, the pages go to the same archive. Posts that were
+    removed from that archive stay removed.
     """
     sources = [[_hide_source(entry) for entry in group.entries] for group in source.groups]
     known = await _load_known_entries(service, council, {one.source for group in sources for one in group})
@@ -94,14 +100,14 @@ async def compare_with_archives(
 
 
 def _hide_source(entry: ArchiveEntry) -> ArchiveEntry:
-    """Return the entry with its `source` hashed, so that a file name does not outlive the erased text."""
+    """Return an archive entry with its `source` hashed, so that a file name does not remain once the text is erased."""
     return structs.replace(entry, source=sha256(entry.source.encode()).hexdigest()[:24])
 
 
 async def _load_known_entries(
     service: CouncilService, council: Council, sources: set[str]
 ) -> dict[str, list[_KnownEntry]]:
-    """Return the entries of the council's archives that come from these sources, by source."""
+    """Load the archived discussions and documents whose `source` (hashed origin) is in `sources`, grouped by it."""
     found: dict[str, list[_KnownEntry]] = {}
     for archive in council.archives.all():
         entries: dict[int, _KnownEntry] = {}
@@ -121,7 +127,7 @@ async def _load_known_entries(
 
 
 def _leave_out_removed(entry: ArchiveEntry, before: _KnownEntry) -> ArchiveEntry:
-    """Return an entry without the posts that were removed from its earlier copy."""
+    """Return a reimported archive entry with placeholders for the posts that were removed from its earlier import."""
     gone = {post.id: post for text in before.pages.values() for post in parse_page(text).posts if post.gone and post.id}
     return structs.replace(entry, posts=[gone.get(post.id, post) for post in entry.posts])
 
@@ -131,7 +137,12 @@ def _is_removed(before: _KnownEntry) -> bool:
 
 
 def _replace_pages(before: _KnownEntry, texts: Sequence[str], day: str | None) -> Iterable[NewPage]:
-    """Yield the pages that differ from an earlier import of the entry. Pages beyond its new end are emptied."""
+    """Yield the pages of a reimported archive entry that differ from its earlier import, `before`.
+
+    If the entry has become shorter, its surplus pages are replaced with empty ones.
+
+    texts: the new pages as JSON.
+    """
     empty = msgspec.json.encode(ArchiveEntry("")).decode()
     for place in range(max(len(texts), 1 + max(before.pages))):
         text = texts[place] if place < len(texts) else empty

@@ -89,7 +89,7 @@ def describe_source(source: Source, known: int, changed: int, language: Language
 
 
 def describe_post(post: ArchivedPost, language: Language) -> str:
-    """Return a heading for a post that is no comment, such as the title of a vote. Empty if it needs none."""
+    """Return the heading of a post in an imported discussion, such as `Outcome`. Empty if it has none."""
     if post.kind == "poll":
         return language.gettext("Vote: %(title)s", title=post.title) if post.title else language.gettext("Vote")
     if post.kind == "outcome":

@@ -1,4 +1,4 @@
-"""The pages of the archives: what they contain, and a single entry."""
+"""The pages for browsing archives, the collections of old discussions and documents that members have imported."""
 
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -30,7 +30,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 @get("/c/{council:str}/archive", sync_to_thread=False)
 def show_archives(visit: VisitDependency) -> Response[str]:
-    """Show all archives, and how to add one."""
+    """Show the list of the council's archives (imported discussions and documents), and how to add one."""
     rows = [
         (format_operation_id(one.archive.id), one, visit.names.person(one.archive.by))
         for one in list_archives(visit.service, visit.council)
@@ -47,7 +47,10 @@ def _find_archive(visit: Visit, id: str) -> Archive:
 
 @get("/c/{council:str}/archive/{archive:str}", sync_to_thread=False)
 def show_archive(visit: VisitDependency, archive: FromPath[str], after: FromQuery[int] = 0) -> Response[str]:
-    """Show the entries of an archive, the newest first. after: how many are skipped."""
+    """Show the list of the discussions and documents in one archive, the newest first.
+
+    after: how many of them to skip, for paging.
+    """
     found = _find_archive(visit, archive)
     numbers, begin = sort_entries(visit.council, found), max(0, after)
     shown = numbers[begin : begin + ENTRIES_PER_PAGE]
@@ -73,7 +76,10 @@ def show_archive(visit: VisitDependency, archive: FromPath[str], after: FromQuer
 def show_entry_page(
     visit: VisitDependency, archive: FromPath[str], entry: FromPath[int], page: FromQuery[int] = 0
 ) -> Response[str]:
-    """Show one page of an entry, such as a discussion."""
+    """Show one page of an archived discussion or document.
+
+    entry: its number in the archive.
+    """
     found = _find_archive(visit, archive)
     if (entry, page) not in found.pages:
         raise AccessDenied
@@ -171,7 +177,7 @@ def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield the row for the archive on the page "Us", with its number of texts."""
+    """Yield the archive's row on the overview page "Us", with the number of imported discussions and documents."""
     language, archives = get_reader(visit).language, list_archives(visit.service, visit.council)
     number = sum(one.entries for one in archives)
     words = language.ngettext("%(number)s text", "%(number)s texts", number, number=language.number(number))
@@ -179,7 +185,7 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:
-    """Return the path of an archive, or None if the operation belongs to none."""
+    """Return the path of the page of the archive to which the operation `id` belongs, or None if it belongs to none."""
     said: Any = council.archives.said.get(id)
     return None if said is None else f"archive/{format_operation_id(getattr(said.body, 'on', id))}"
 

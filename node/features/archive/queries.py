@@ -1,4 +1,7 @@
-"""Read the council's archives: their entries, and the texts of these."""
+"""Read a council's archives, the collections of old discussions and documents that members have imported.
+
+Each discussion or document is a numbered entry, which is stored in one or more pages.
+"""
 
 from collections.abc import Iterator, Sequence
 from datetime import date
@@ -14,10 +17,10 @@ ENTRIES_PER_PAGE: Final = 50
 
 
 class ArchiveSummary(NamedTuple):
-    """An archive, as the list of archives shows it.
+    """A summary of one archive (a collection of imported discussions and documents), for the list of archives.
 
-    entries: how many it has.
-    years: the first and the last year of its entries, None if no day is known.
+    entries: the number of discussions and documents in it.
+    years: the first and the last year of its entries, or None if none has a date.
     """
 
     archive: Archive
@@ -27,10 +30,10 @@ class ArchiveSummary(NamedTuple):
 
 
 class ListedEntry(NamedTuple):
-    """An entry in the list of an archive.
+    """An imported discussion or document, as a row in an archive's table of contents.
 
-    by: who began it.
-    posts: how many texts are on its first page.
+    by: the author of its first post.
+    posts: the number of posts on its first page.
     """
 
     number: int
@@ -41,7 +44,7 @@ class ListedEntry(NamedTuple):
 
 
 def list_archives(service: CouncilService, council: Council) -> list[ArchiveSummary]:
-    """Return the archives that have entries, the newest first."""
+    """Summarize the council's non-empty archives (imported discussions and documents), the newest first."""
     found = []
     for archive in reversed(council.archives.all()):
         days = [archive.pages[entry, 0].day for entry in sort_entries(council, archive)]
@@ -53,7 +56,7 @@ def list_archives(service: CouncilService, council: Council) -> list[ArchiveSumm
 
 
 def get_archive_title(service: CouncilService, council: Council, archive: Archive) -> str:
-    """Return the title of an archive on one line. Empty if it is not here yet."""
+    """Return the title of an archive on one line. Empty if the title has not reached this node yet."""
     return " ".join((attachment_text(service, council, archive.id, archive.opened.title) or "").split())
 
 
@@ -67,7 +70,7 @@ def is_day(day: str) -> bool:
 
 
 def sort_entries(council: Council, archive: Archive) -> list[int]:
-    """Return the numbers of an archive's entries, the newest first, and those without a day last."""
+    """Return the numbers of the discussions and documents in an archive, the newest first and undated ones last."""
     first = {entry: stored for (entry, page), stored in archive.pages.items() if page == 0}
     left = [entry for entry, stored in first.items() if stored.text not in council.erased(stored.operation)]
     return sorted(left, key=lambda entry: (first[entry].day or "", entry), reverse=True)
@@ -76,7 +79,10 @@ def sort_entries(council: Council, archive: Archive) -> list[int]:
 def read_page(
     service: CouncilService, council: Council, archive: Archive, entry: int, page: int
 ) -> ArchiveEntry | None:
-    """Return a page of an entry. None if there is none, or if it was deleted or has not arrived yet."""
+    """Load one page of an archived discussion or document, given the numbers of the entry and the page.
+
+    Returns None if the page does not exist, was deleted, or has not reached this node yet.
+    """
     stored = archive.pages.get((entry, page))
     written = None if stored is None else attachment_text(service, council, stored.operation, stored.text)
     return None if written is None else parse_page(written)
@@ -85,7 +91,10 @@ def read_page(
 def list_entries(
     service: CouncilService, council: Council, archive: Archive, numbers: Sequence[int]
 ) -> Iterator[ListedEntry]:
-    """Yield these entries for a list, without those from which everything was removed."""
+    """Yield a table-of-contents row for each archived discussion or document with one of these `numbers`.
+
+    An entry is skipped if its first page is missing, or all posts on that page were removed.
+    """
     for number in numbers:
         found = read_page(service, council, archive, number, 0)
         if found is not None and has_posts(found):
@@ -96,17 +105,20 @@ def list_entries(
 
 
 def has_posts(page: ArchiveEntry) -> bool:
-    """Return whether a page has any post that was not removed."""
+    """Return whether a page of an archived discussion has any post that was not removed."""
     return any(not one.gone for one in page.posts)
 
 
 def count_pages(archive: Archive, entry: int) -> int:
-    """Return the number of pages of an entry."""
+    """Return how many pages the archived discussion or document with the number `entry` has."""
     return 1 + max((page for number, page in archive.pages if number == entry), default=-1)
 
 
 def find_place(archive: Archive, operation: bytes, index: int) -> tuple[int, int] | None:
-    """Return (entry number, page number) for an operation's attachment, or None if that page has been replaced."""
+    """Return (entry number, page number) of the archive page that is stored as attachment `index` of an operation.
+
+    Returns None if that page has been replaced.
+    """
     return next(
         (place for place, page in archive.pages.items() if (page.operation, page.text) == (operation, index)), None
     )

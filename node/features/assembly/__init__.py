@@ -1,1 +1,1 @@
-"""General assemblies: an agenda that everyone has in time, short votes on its items, proxies, and minutes."""
+"""General assemblies: formal meetings with an agenda sent in advance, short votes, proxies, and minutes."""

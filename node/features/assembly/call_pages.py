@@ -31,9 +31,9 @@ _MAX_TEXTS: Final = 12
 
 
 class _ProposedText(NamedTuple):
-    """A text that an item of the agenda can adopt.
+    """An open proposal that can be put on an assembly's agenda.
 
-    version: the id of its latest version.
+    proposal, version: the ids of the proposal and of its latest version.
     """
 
     proposal: str
@@ -43,7 +43,10 @@ class _ProposedText(NamedTuple):
 
 @get("/c/{council:str}/assembly/new", sync_to_thread=False)
 def show_call_form(visit: VisitDependency, text: FromQuery[str] = "") -> Response[str]:
-    """Show the form for calling an assembly. text: a proposal that is already on the agenda."""
+    """Show the form for calling a general assembly.
+
+    text: the id of a proposal with which the form's agenda starts.
+    """
     rules, reader = visit.council.charter.assembly, get_reader(visit)
     if rules is None:
         return render_page(visit, "no_assemblies.html", "proposals")
@@ -101,7 +104,10 @@ def _list_texts(visit: Visit, wanted: str) -> list[_ProposedText]:
 
 
 def _list_offices(visit: Visit, reader: Reader) -> list[str]:
-    """List the names of the council's offices and of the standard ones, in the reader's language."""
+    """List the offices, such as treasurer, that an assembly can elect: the council's own and the standard ones.
+
+    The names are in the reader's language.
+    """
     held = [one.office for one in councils.list_offices(visit.service, visit.council)]
     return [format_task(name, reader.language) for name in dict.fromkeys([*held, *TASKS])]
 

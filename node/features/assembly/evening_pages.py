@@ -115,7 +115,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> Op
 
 
 def _list_missing(visit: Visit, ballot: ItemBallot) -> list[str]:
-    """List the names of the members who have not answered a vote. Those who are away are marked."""
+    """List the names of the members who have not voted on an agenda item, with "(away)" after absent ones."""
     language, away = get_reader(visit).language, list_absent_members(visit.council)
     found = []
     for one in queries.list_unanswered(visit.council, ballot):
@@ -125,9 +125,12 @@ def _list_missing(visit: Visit, ballot: ItemBallot) -> list[str]:
 
 
 class ProxyDraft(Struct, frozen=True):
-    """The fields of a vote for another member, apart from its choice.
+    """The fields, apart from the choice, of a vote that a proxy casts for another member.
 
-    given: the operation in which that member asked for it.
+    revision: 0, or one more than that of the vote that it replaces.
+    replaces: the id of that earlier vote, or None.
+    given: the id of the operation in which the member appointed the proxy.
+    secret: the data for encrypting the choice in a secret ballot, otherwise None.
     """
 
     revision: int
@@ -138,7 +141,7 @@ class ProxyDraft(Struct, frozen=True):
 
 @post("/c/{council:str}/b/{ballot:str}/proxy/{owner:str}", status_code=200, sync_to_thread=False)
 def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromPath[str]) -> ProxyDraft:
-    """Return what the reader's vote for another member has to contain."""
+    """Return the fields of the vote that the signed-in member casts as the proxy of the member `owner`."""
     found, who = visit.council.box.ballots.get(parse_operation_id(ballot)), Membership(parse_operation_id(owner))
     if not isinstance(found, ItemBallot):
         raise Refused("ballot", "That vote belongs to no assembly.")
@@ -159,11 +162,11 @@ def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromP
 
 
 class OpeningRequest(Struct, frozen=True):
-    """A request to prepare votes on some items.
+    """The chair's request for drafts of the operations that open the votes on some agenda items.
 
-    items: their places in the agenda.
-    candidates: for an election, the memberships that members can choose among.
-    seats: how many of them are elected.
+    items: the positions of the items in the agenda.
+    candidates: for an election, the membership ids of the candidates.
+    seats: how many candidates are elected.
     """
 
     items: list[int]
@@ -190,7 +193,7 @@ class OpeningDraft(Struct, frozen=True):
 def draft_openings(
     visit: VisitDependency, assembly: FromPath[str], data: JSONBody[OpeningRequest]
 ) -> list[OpeningDraft]:
-    """Return what the chair has to sign to open the votes on some items."""
+    """Draft the operations that an assembly's chair signs to open the votes on the requested agenda items."""
     found = queries.get_assembly(visit.council, parse_operation_id(assembly))
     notice, rules = queries.build_notice(visit.council, found), visit.council.charter.assembly
     if rules is None or not notice.ids:

@@ -17,7 +17,10 @@ from protocol.ids import format_operation_id, parse_operation_id
 def show_letters(
     visit: VisitDependency, assembly: FromPath[str], who: FromQuery[list[str] | None] = None
 ) -> Response[str]:
-    """Show the form for printing letters, or the letters for some members. who: their memberships."""
+    """Show printable invitations to an assembly, or the form for choosing their recipients.
+
+    who: the membership ids of the recipients.
+    """
     found = queries.get_assembly(visit.council, parse_operation_id(assembly))
     reader = build_paper_reader(found.body.begins, visit.hall.get_language(visit.browser))
     items = queries.list_items(visit.service, visit.council, found)

@@ -21,10 +21,11 @@ VOTE_LABELS: Final = {"yes": gettext_noop("Yes"), "no": gettext_noop("No"), "abs
 
 
 class ResultText(NamedTuple):
-    """The result of an item in words.
+    """The result of the vote on an agenda item, as text for people.
 
-    headline: such as `Adopted.`.
-    figures: how many voted what.
+    headline: such as `Approved.`
+    figures: such as `24 yes, 8 no, 2 abstentions`.
+    turnout: how many members took part, and how many had to.
     """
 
     headline: str
@@ -45,7 +46,7 @@ def format_time(at: int, reader: Reader) -> str:
 
 
 def describe_item(item: AgendaItem, rules: AssemblyRules | None, language: Language) -> str:
-    """Describe what an item needs, such as `More than half of the votes`, or which office it fills."""
+    """Describe how an agenda item is decided, such as `More than half of the votes` or `Election: treasurer`."""
     majority = None if rules is None else rules.find_majority(item.how)
     if majority is not None:
         return capitalize(describe_majority(majority, language), language)
@@ -57,9 +58,10 @@ def describe_item(item: AgendaItem, rules: AssemblyRules | None, language: Langu
 
 
 def describe_notice(begins: int, confirmed_at: int, rules: AssemblyRules, reader: Reader) -> str:
-    """Say when the counting computers had the invitation, and how long before the assembly that was.
+    """Describe how much notice was given of an assembly, and how much the rules require.
 
-    begins, confirmed_at: ms.
+    begins: when the assembly begins, in ms.
+    confirmed_at: when the tellers (the computers that count votes) confirmed receipt of the invitation, in ms.
     """
     language, before = reader.language, (begins - confirmed_at) // _SECOND
     time = format_span(before // _DAY * _DAY if before >= _DAY else before, language)
@@ -76,7 +78,7 @@ def describe_notice(begins: int, confirmed_at: int, rules: AssemblyRules, reader
 
 
 def describe_result(line: ResultLine, language: Language) -> ResultText:
-    """Describe the result of an item that the counting computers have counted."""
+    """Describe the counted result of the vote on an agenda item, such as `Approved.` with figures and turnout."""
     turnout = language.gettext(
         "%(voted)s of %(people)s members took part. Needed: %(needed)s.",
         voted=language.number(line.voted),

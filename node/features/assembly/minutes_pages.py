@@ -152,7 +152,7 @@ def _build_item(
 
 
 def _list_votes(visit: Visit, ballot: ItemBallot, reader: Reader) -> list[CountedVote]:
-    """List the votes that count, by name. Empty until there is a result."""
+    """List the counted votes on an agenda item, sorted by the voter's name. Empty until the ballot has a result."""
     question = build_question(ballot.body.question, len(ballot.roll))
     found = []
     for id, cast in (find_counted_votes(ballot) or {}).items():
@@ -170,7 +170,10 @@ def _list_votes(visit: Visit, ballot: ItemBallot, reader: Reader) -> list[Counte
 
 
 def _describe_change(visit: Visit, version: bytes, reader: Reader) -> str:
-    """Say who changed a text since the invitation, and when."""
+    """Return a sentence on who amended an agenda item's text after the invitation was sent, and when.
+
+    version: the id of the amended version.
+    """
     talk = visit.council.talk
     text = talk.proposals[talk.proposal_of[version]].versions[version]
     return reader.language.gettext(

@@ -1,4 +1,4 @@
-"""Show assemblies on other pages: under "Us", behind the button "New", in the week, and under "Decided"."""
+"""Add assemblies to the shared pages: the overview "Us", the "New" menu, the week's events, and "Decided"."""
 
 from collections.abc import Iterator
 from datetime import date
@@ -25,7 +25,7 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield a line for the button "New" if the council's rules allow assemblies: to call one."""
+    """Yield the entry "Call an assembly" for the "New" menu, if the council's rules allow assemblies."""
     if visit.council.charter.assembly is not None:
         gettext = get_reader(visit).language.gettext
         hint = gettext("With an agenda and short votes")

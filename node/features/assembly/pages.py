@@ -65,7 +65,7 @@ def show_assemblies(visit: VisitDependency) -> Response[str]:
 
 @get("/c/{council:str}/assembly/{assembly:str}", sync_to_thread=False)
 def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
-    """Show an assembly in its current stage."""
+    """Show an assembly's page: the invitation before it begins, the votes while it is in session, then the minutes."""
     found, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
     stage = queries.get_stage(found, reader.now)
     if stage == "held":
@@ -144,7 +144,7 @@ def _get_notice_state(visit: Visit, assembly: Assembly, now: int) -> NoticeState
 
 
 def list_agenda(visit: Visit, assembly: Assembly, items: list[ItemStatus], reader: Reader) -> list[AgendaLine]:
-    """Return the lines of an agenda."""
+    """Convert an assembly's agenda items into numbered lines for display, each with its title and how it is decided."""
     rules, proposals = queries.get_rules(visit.council, assembly), visit.council.talk.proposal_of
     return [
         AgendaLine(

@@ -1,6 +1,7 @@
-"""Assemblies as pending items: invitations that need support, those that members have not read, and today's.
+"""Pending items (notices that wait for members) about assemblies.
 
-The open votes are listed with all other votes (`node/pending/ballots.py`).
+They cover invitations that need more supporters, invitations that members have not read, and today's assembly. Open
+votes are listed with all other votes, in `node/pending/ballots.py`.
 """
 
 from collections.abc import Iterator
@@ -25,7 +26,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _build_current_item(snapshot: CouncilSnapshot, assembly: Assembly) -> PendingItem:
-    """Build the item of an assembly that is to come or in progress."""
+    """Build the pending item (a notice that waits for members) for an assembly that is upcoming or in session."""
     begins, members = assembly.body.begins, snapshot.members
     if snapshot.has_passed(begins - queries.EARLY):
         return _build_item(snapshot, assembly, "assembly-on", members)

@@ -1,4 +1,4 @@
-"""The file that proves an assembly, and the page with which anyone can check any proof, also without a connection."""
+"""Download the signed proof of an assembly's votes, and serve the page that verifies such proofs, also offline."""
 
 from typing import Final
 
@@ -43,7 +43,7 @@ def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[
 
 @get("/check/page", sync_to_thread=False)
 def download_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[str]:
-    """Download the same page as a single file that needs no connection."""
+    """Return the page that verifies proofs of votes as a self-contained HTML download that works offline."""
     style, program = (Markup(load_static_text(name)) for name in ("hall.css", f"{_SCRIPT}.js"))  # our own
     page = render_public_page(hall, request, "check_proof_file.html", alone=True, style=style, program=program)
     page.headers["content-disposition"] = 'attachment; filename="folkmoot-check.html"'

@@ -85,9 +85,9 @@ def get_assembly(council: Council, id: bytes) -> Assembly:
 
 
 def get_stage(assembly: Assembly, now: int) -> Stage:
-    """Return the current stage of an assembly.
+    """Return whether an assembly is upcoming (`called`), in session (`on`), over (`held`) or `cancelled`.
 
-    now: ms.
+    now: the current time, in ms.
     """
     if is_cancelled(assembly):
         return "cancelled"
@@ -97,7 +97,10 @@ def get_stage(assembly: Assembly, now: int) -> Stage:
 
 
 def is_cancelled(assembly: Assembly) -> bool:
-    """Return whether the caller cancelled an assembly. Votes that the counting computers declined do not undo that."""
+    """Return whether the member who called an assembly has cancelled it.
+
+    The cancellation is void if the tellers (the computers that count votes) have accepted a ballot of the assembly.
+    """
     return bool(assembly.cancelled) and not any(vote.accepted() for vote in assembly.votes.values())
 
 
@@ -117,12 +120,12 @@ def get_rules(council: Council, assembly: Assembly) -> AssemblyRules:
 
 
 def list_chairs(council: Council, assembly: Assembly) -> frozenset[bytes]:
-    """Return the present memberships of the people who chair an assembly."""
+    """Return the current membership ids of an assembly's chairs, leaving out any who have left the council."""
     return frozenset(filter(None, (find_present_member(council, one) for one in assembly.body.chairs)))
 
 
 def list_voters(council: Council) -> frozenset[bytes]:
-    """Return the members who have a vote of their own."""
+    """Return the membership ids of the council's members who have the right to vote."""
     return frozenset(who for who, member in council.head.members.items() if member.has_vote)
 
 
@@ -145,12 +148,12 @@ def list_callers(council: Council, assembly: Assembly) -> frozenset[bytes]:
 
 
 def needs_support(council: Council, assembly: Assembly) -> bool:
-    """Return whether more members have to support an invitation before it counts."""
+    """Return whether more members have to support the call for an assembly before it is valid."""
     return council.box.assemblies.count_missing_callers(assembly) > 0 and not build_notice(council, assembly).ids
 
 
 def count_needed_callers(council: Council, me: Membership) -> int:
-    """Return how many members have to call an assembly together if `me` writes the invitation."""
+    """Return how many members, including `me`, have to support the call for an assembly that `me` writes."""
     counts = council.head.members[me].has_vote or me in council.head.offices.get(council.charter.ballots.openers, ())
     return count_callers(me, council.branch.links[-1], council.charter) + (not counts)
 
@@ -259,9 +262,11 @@ def build_terms(
 
 
 def list_texts(terms: Mapping[str, Any]) -> list[bytes]:
-    """Return the ids of the versions that a vote would adopt, on which its opening operation has to depend.
+    """Return the id of the proposal version that a vote would adopt, in a list. Empty if it adopts none.
 
-    terms: the result of `build_terms`.
+    The operation that opens the vote has to depend on that version.
+
+    terms: the fields of that operation, from `build_terms`.
     """
     effect = terms.get("effect") or {}
     return [effect["version"]] if "version" in effect else []
@@ -272,9 +277,9 @@ _BEST_GRADE: Final = 5
 
 
 def _build_adoption(council: Council, version: bytes, *, latest: bool) -> dict[str, Any]:
-    """Return the effect that adopts a text.
+    """Return the `effect` field of a ballot that adopts a version of a proposal if it passes.
 
-    latest: adopt the latest version of the same proposal.
+    latest: whether to adopt the proposal's latest version instead of `version`.
     """
     proposal = council.talk.proposals[council.talk.proposal_of[version]]
     adopted = council.adopted(proposal.id)
@@ -295,7 +300,10 @@ def can_open(council: Council, status: ItemStatus) -> bool:
 
 
 def find_changed_text(council: Council, status: ItemStatus, ballot: ItemBallot) -> bytes | None:
-    """Return the version on which a vote decided, if it is another one than in the invitation. Otherwise None."""
+    """Return the id of the proposal version that an agenda item's ballot is about, if it differs from the invitation's.
+
+    Returns None if the text was not amended.
+    """
     effect = ballot.body.effect or {}
     version = effect.get("version")
     return version if version != status.item.version and version in council.talk.proposal_of else None
@@ -325,15 +333,15 @@ def _get_vote_state(service: CouncilService, council: Council, ballot: ItemBallo
 
 
 def list_answered(council: Council, ballot: ItemBallot) -> frozenset[bytes]:
-    """Return the members who have answered a vote, themselves or through the person whom they named."""
+    """Return the members who have voted on an agenda item, in person or through their proxy."""
     return frozenset(list_current_votes(council, ballot))
 
 
 def list_asked(council: Council, ballot: ItemBallot) -> frozenset[bytes]:
-    """Return the members whom a vote asks, and who have not left."""
+    """Return the members who are entitled to vote on an agenda item and have not left the council."""
     return frozenset(filter(None, (find_present_member(council, one) for one in ballot.roll)))
 
 
 def list_unanswered(council: Council, ballot: ItemBallot) -> frozenset[bytes]:
-    """Return the members whom a vote asks, and who have not answered it."""
+    """Return the members who are entitled to vote on an agenda item and have not voted yet."""
     return list_asked(council, ballot) - list_answered(council, ballot)

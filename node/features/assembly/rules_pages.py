@@ -41,11 +41,16 @@ def show_assembly_rules(
     proxies: FromQuery[int | None] = None,
     counts: FromQuery[str] = "",
 ) -> Response[str]:
-    """Show the rules for assemblies, and suggest some for each kind of group.
+    """Show the council's rules for assemblies, and suggested rules for each kind of group.
 
-    kind: a key of `SUGGESTED_RULES`. The others are the fields of the form that changes a suggestion: the notice in
-    days, the shares that have to take part in a first and in a second vote, the majority for important items, for how many
-    others one member can vote, and what a majority refers to.
+    The arguments after `kind` are the fields of the form that adjusts the suggestion.
+
+    kind: the suggestion to show, a key of `SUGGESTED_RULES`.
+    notice: the notice period, in days.
+    quorum, again: the quorums of a first and of a second vote.
+    special: the majority for important items.
+    proxies: for how many others one member can vote.
+    counts: whether votes are counted by members (`heads`), by `shares`, or by `both`.
     """
     charter, language = visit.council.coming().charter, get_reader(visit).language
     people, suggested = len(visit.council.head.members), SUGGESTED_RULES.get(kind)

@@ -1,4 +1,4 @@
-"""Votes on items that count the shares of members, such as the thousandths of a house that someone owns."""
+"""Count and describe votes that are weighted by members' shares, such as the thousandths of a house that each owns."""
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, Literal, NamedTuple
@@ -12,7 +12,12 @@ from protocol.ids import Membership
 
 
 class ShareCount(NamedTuple):
-    """The shares of the people who take part in a vote, those of everyone who is asked, and how many are needed."""
+    """The turnout of a vote that is weighted by members' ownership shares.
+
+    voted: the shares of the members who have voted.
+    all: the shares of all members who may vote.
+    needed: the quorum, in shares.
+    """
 
     voted: int
     all: int
@@ -20,7 +25,7 @@ class ShareCount(NamedTuple):
 
 
 def count_shares(ballot: ItemBallot, people: Iterable[bytes]) -> ShareCount | None:
-    """Count the shares of people who take part in a vote. None if its quorum only refers to members."""
+    """Return a ballot's turnout in ownership shares, given the `people` who voted. None if its quorum counts heads."""
     rules = ballot.quorum_rules
     if rules is None or rules.of in (None, "heads"):
         return None
@@ -78,13 +83,17 @@ def _join_figures(shares: str, heads: str, language: Language) -> str:
 
 
 class AnswerCount(NamedTuple):
-    """How many people, or shares, gave each answer, and how many were asked."""
+    """The tally of a yes/no question, in members or in ownership shares.
+
+    answers: `yes`, `no` or `abstain` -> its total.
+    asked: the total of everyone who may vote.
+    """
 
     answers: dict[str, int]
     asked: int
 
     def is_met(self, majority: MajoritySettings) -> bool:
-        """Return whether there is this majority."""
+        """Return whether the yes votes reach the required `majority`."""
         voted = sum(self.answers.values())
         of = {"decided": voted - self.answers["abstain"], "cast": voted, "roll": self.asked}[majority.base]
         return majority.threshold.met(self.answers["yes"], of)

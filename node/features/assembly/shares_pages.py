@@ -1,4 +1,4 @@
-"""The page on which members see everyone's shares, and ask the others to change them."""
+"""The page on which members see the shares that weight everyone's votes, and can propose to change them."""
 
 from litestar import Response, get
 
@@ -9,7 +9,7 @@ from protocol.ids import Membership, parse_operation_id
 
 @get("/c/{council:str}/assembly/shares", sync_to_thread=False)
 def show_shares(visit: VisitDependency) -> Response[str]:
-    """Show the shares of all members."""
+    """Show each member's shares, such as thousandths of a house, by which votes at assemblies can be weighted."""
     members = visit.council.head.members
     people = [
         (one, members[Membership(parse_operation_id(one.membership))].shares)

@@ -1,4 +1,4 @@
-"""Sentences about groups."""
+"""Texts about groups (small councils that members found among themselves): their operations and error messages."""
 
 from typing import Final
 

@@ -1,4 +1,4 @@
-"""The questions to a group's members when their hosted council moves to a computer of its own."""
+"""Ask a group's members whether their group should follow when its council moves from a host to its own computer."""
 
 from collections.abc import Iterator
 
@@ -73,7 +73,10 @@ async def take_group_along(visit: VisitDependency) -> NodeKeyProof:
 
 @post("/c/{council:str}/groups/behind", status_code=200, sync_to_thread=False)
 def leave_group_behind(visit: VisitDependency) -> Accepted:
-    """Store that the reader does not want to take this group along. Any of its members can still do that."""
+    """Record that the signed-in member does not want this group to follow its council to a new computer.
+
+    Any member of the group can still take it along.
+    """
     service = visit.hall.local.service
     service.save_fact(group_moves.get_staying_fact(_get_move(visit), visit.me), b"1")
     service.signal_change()

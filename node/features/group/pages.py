@@ -48,7 +48,11 @@ class NewGroup(msgspec.Struct, frozen=True):
 
 
 class GroupDraft(msgspec.Struct, frozen=True):
-    """The body of the operation that founds a group, in hex, and the keys of the people to choose (`did:key`)."""
+    """A draft for founding a group, for the founder's phone to sign.
+
+    body: the body of the founding operation, in hex.
+    people: the public keys (`did:key`) of the people to invite.
+    """
 
     body: str
     people: list[str]
@@ -61,7 +65,11 @@ class FoundedGroup(msgspec.Struct, frozen=True):
 
 
 class PhoneGrant(msgspec.Struct, frozen=True):
-    """The signature with which the reader once enrolled their phone, and the context value that it covers, in hex."""
+    """The signature by which the signed-in member authorized their phone to sign for them. Both fields are in hex.
+
+    context: the id or nonce that was signed together with the phone's key.
+    grant: the signature.
+    """
 
     context: str
     grant: str
@@ -89,7 +97,11 @@ class _GroupLine(NamedTuple):
 
 
 class _AskedPerson(NamedTuple):
-    """A person who was asked to join a group and has not joined. own: whether the reader asked them."""
+    """A person who was invited to a group and has not joined.
+
+    state: "asked", "refused", or "waiting" if they have accepted and the members still have to agree.
+    choice: the id of the operation that invited them.
+    """
 
     name: str
     state: str
@@ -232,7 +244,10 @@ def show_candidates(visit: VisitDependency) -> Response[str]:
 
 @post("/c/{council:str}/groups/draft", status_code=200, sync_to_thread=False)
 def draft_group(visit: VisitDependency, data: JSONBody[NewGroup]) -> GroupDraft:
-    """Draft the operation that founds a group. The reader's phone needs no recovery words to sign it."""
+    """Draft the operation that founds a group, for the signed-in member's phone to sign.
+
+    It reuses the signature that authorized the phone, so the member does not have to enter their recovery words.
+    """
     members = visit.council.head.members
     chosen = {Membership(parse_operation_id(one)) for one in data.people} - {visit.me}
     if not chosen or len(chosen) >= _MAX_PEOPLE:
@@ -357,7 +372,10 @@ def _is_admitted_at_once(group: Council, said: Operation) -> bool:
 
 @post("/c/{council:str}/groups/refuse", status_code=200, sync_to_thread=False)
 def refuse_group(visit: VisitDependency, data: JSONBody[ChoiceReference]) -> Accepted:
-    """Store that the reader does not want to join a group. Its members see that, and the reader can still join."""
+    """Record that the signed-in member declines an invitation to a group.
+
+    The group's members see that, and the invitation stays valid.
+    """
     choice = parse_operation_id(data.choice)
     if choice not in {one.id for one in _list_own_choices(visit)}:
         raise AccessDenied

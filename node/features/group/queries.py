@@ -14,7 +14,11 @@ _ENROLLING_EFFECTS: Final = ("enrol-device", "rekey")
 
 
 class DeviceGrant(NamedTuple):
-    """The signature with which a person enrolled a device in a council, and the context value that it covers."""
+    """The signature by which a person authorized a device to sign for them in a council.
+
+    context: the id or nonce that was signed together with the device's key.
+    grant: the signature.
+    """
 
     context: bytes
     grant: bytes
@@ -90,7 +94,10 @@ def list_choices_of(service: CouncilService, person: bytes) -> list[Choice]:
 
 
 def list_own_requests(service: CouncilService, person: bytes) -> Iterator[str]:
-    """Yield the ids of the questions to a person whether they want to join a group, or to take one along in a move."""
+    """Yield an id for each open question to a person about groups, for notifications.
+
+    These are invitations to join a group, and questions whether a group should follow its council to a new computer.
+    """
     for one in list_choices_of(service, person):
         if one.state == "asked":
             yield format_operation_id(one.id)

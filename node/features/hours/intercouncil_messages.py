@@ -43,9 +43,7 @@ def describe_help(one: ApartAnswer, beside: BesideAnswer, reader: Reader) -> str
 
 
 def describe_missing_in_parent(answer: AboveHours, reader: Reader) -> str:
-    """Return the sentence above the list of our own entries about hours that are missing in the parent council's
-    accounts.
-    """
+    """Return the heading for our time bank entries that the parent council has not recorded yet."""
     return reader.language.gettext("Not recorded in %(council)s yet:", council=answer.parent_name)
 
 
@@ -63,7 +61,10 @@ def describe_questions(answer: AboveHours, reader: Reader) -> str:
 
 
 def describe_differences(answer: AboveHours, reader: Reader) -> str:
-    """Describe with which councils our own records do not match, or that all of them match."""
+    """Name the sibling councils for which our record of exchanged hours differs from the parent council's.
+
+    If there are none, say that the records match.
+    """
     language, found = reader.language, [one for one in answer.beside if one.apart]
     if not found:
         return language.gettext("Our own records match.")

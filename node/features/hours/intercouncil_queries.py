@@ -51,7 +51,7 @@ def list_parent_hours(service: CouncilService, council: Council, me: Membership)
 
 
 def _list_other_seats(council: Council, parent: Council, names: PeopleNames) -> set[bytes]:
-    """Return the councils that have a seat in the parent council, and former ones that are in our accounts."""
+    """Return the membership ids of the active member councils of `parent`, and of former ones in our accounts."""
     here = {id for id, member in parent.head.members.items() if member.seat is not None and not member.seat.suspended}
     return here | {
         one.name

@@ -1,4 +1,4 @@
-"""Sentences about the time bank. Only members themselves see how much they have to give back."""
+"""Sentences about the time bank, in which members record hours of help. A balance is shown only to its owner."""
 
 from typing import Final
 
@@ -21,7 +21,7 @@ _HOUR: Final = 60
 
 
 def describe_balance(answer: HoursAnswer, reader: Reader) -> str:
-    """Describe how many hours someone has given and received. Only that person can read this."""
+    """Tell a member their own time bank balance, such as `You have 2 hours to give back.`"""
     language, minutes = reader.language, answer.balance
     if not minutes:
         stands = language.gettext("You have given as much time as you have received.")
@@ -109,8 +109,9 @@ def _describe_transfer(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def describe_entry_state(answer: EntryAnswer, reader: Reader) -> str:
-    """Describe why an entry about hours does not count yet, or who has denied it although it counts. Empty if neither
-    is the case.
+    """Explain why a time bank entry does not count yet, such as `It counts once you confirm it.`
+
+    If the entry counts, name anyone who denied it later, or return an empty string.
     """
     language, author = reader.language, answer.author
     said = {one.membership for one in answer.no}
@@ -160,8 +161,9 @@ def _describe_late_denial(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def describe_possible_duplicate(answer: EntryAnswer, reader: Reader) -> str:
-    """Warn that an entry about hours that the reader is asked to confirm may have been recorded twice. Empty if that is
-    unlikely.
+    """Return a warning that a time bank entry which the reader has to confirm may be a duplicate.
+
+    Returns an empty string if no similar entry exists.
     """
     language, other = reader.language, answer.alike
     if other is None:
@@ -177,7 +179,7 @@ def describe_possible_duplicate(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def describe_entries_of_author(answer: SeveralAnswer, reader: Reader) -> str:
-    """Describe the entries by one author that can be confirmed together: how many there are, and whose hours."""
+    """Summarize time bank entries that can be confirmed together, such as `3 entries by Ana: 5 hours from Ben.`"""
     language, number = reader.language, len(answer.entries)
     return language.ngettext(
         "%(number)s entry by %(name)s: %(long)s from %(people)s.",

@@ -100,9 +100,11 @@ def show_hours(
 def show_hours_history(
     visit: VisitDependency, year: FromQuery[str] = "", who: FromQuery[str] = "", skip: FromQuery[int] = 0
 ) -> Response[str]:
-    """Show all entries about hours, or those of one year or with one member, the newest first.
+    """Show the entries of the time bank, the newest first.
 
-    year: such as `2027`; who: a membership id; skip: how many of the newest entries earlier pages have shown.
+    year: only show entries of this year, such as `2027`.
+    who: only show entries that involve the member with this membership id.
+    skip: how many entries to skip, for paging.
     """
     member, start = Membership(parse_operation_id(who)) if who else None, max(0, skip)
     found = queries.build_hours(
@@ -124,12 +126,15 @@ def show_hours_history(
 
 
 def _list_gift_lengths(balance: int) -> list[int]:
-    """Return how many minutes someone can give away: the usual lengths up to their balance, and all of it."""
+    """Return the amounts, in minutes, that the form offers to a member who gives time away.
+
+    These are the usual durations below the member's `balance`, and the whole balance.
+    """
     return sorted({*(minutes for minutes in _LENGTHS if minutes < balance), balance}) if balance > 0 else []
 
 
 def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
-    """Show one entry with its comments. None if it is not about hours."""
+    """Show the time bank entry `id` with its comments. Return None if the id belongs to something else."""
     found = queries.find_hours_entry(visit.service, visit.council, visit.names, visit.me, id)
     if found is None:
         return None
@@ -151,9 +156,9 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
 
 
 def _can_undo(visit: Visit, entry: EntryAnswer) -> bool:
-    """Return whether the reader can undo an entry about hours that counts.
+    """Return whether the signed-in member can undo a time bank entry that already counts.
 
-    She can if she gave the time, or recorded herself that she received it.
+    That is allowed for the member who gave the time, and for the receiver if the receiver recorded the entry.
     """
     me, gave, had = get_reader(visit).me, entry.gave.membership, None if entry.had is None else entry.had.membership
     mine = me in (gave, had if entry.author.membership == me else None)

@@ -37,10 +37,10 @@ def build_hours(
     year: str | None = None,
     member: Membership | None = None,
 ) -> HoursAnswer:
-    """Return the hours as the membership `me` sees them.
+    """Return the time bank as the member `me` sees it: their balance, the entries to confirm, and the latest entries.
 
-    most: the maximum number of entries.
-    year, member: only entries of that year, and with that member.
+    most: the maximum number of latest entries.
+    year, member: only list latest entries of that year, and with that member.
     """
     book, waits, mine = council.book, list_entries_to_confirm(council, me), list_hours_entries(council, member=me)
     alike, undone = (
@@ -82,7 +82,7 @@ def compute_balances(council: Council) -> Counter[bytes]:
 def find_hours_entry(
     service: CouncilService, council: Council, names: PeopleNames, me: Membership, id: bytes
 ) -> EntryAnswer | None:
-    """Return one entry as the membership `me` sees it, or None if it is not about hours."""
+    """Return the time bank entry `id` as the member `me` sees it, or None if the id belongs to something else."""
     found = council.book.entry(id)
     if found is None or found.body.unit != MINUTES:
         return None

@@ -6,9 +6,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class AlikeAnswer(Answer, frozen=True):
-    """Another entry about hours that seems to record the same help as the one in question: the same people, within a
-    few days.
-    """
+    """A possible duplicate of a time bank entry: another entry about the same people, dated within a few days of it."""
 
     entry: str
     author: PersonAnswer
@@ -62,9 +60,9 @@ class EntryAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
 
 
 class SeveralAnswer(Answer, frozen=True):
-    """Entries by one member that another member is asked to confirm, and can confirm together.
+    """A batch of time bank entries by one author, which another member can confirm in one step.
 
-    If there are more, the others follow in a later answer.
+    Entries that do not fit into the batch appear in a later response.
     """
 
     author: PersonAnswer

@@ -12,9 +12,9 @@ from protocol.ids import format_operation_id
 
 
 class _IdeaText(NamedTuple):
-    """An idea as `comment.html` shows it.
+    """An idea that a member added to a question, with the fields that the template `comment.html` expects.
 
-    attachments: the indexes of the operation's attachments that can still be erased.
+    attachments: the indexes of the idea's texts and files that can still be erased.
     """
 
     id: str

@@ -33,8 +33,9 @@ def describe_marks(marks: IdeaMarks, reader: Reader) -> str:
 
 
 def describe_result(it: IdeaQuestionAnswer, reader: Reader) -> str:
-    """Describe the idea that meets the least resistance, among those that everyone can read, or say that there is
-    none.
+    """Describe the best-ranked idea for a question, with its ratings: `Picnic: 4 yes · 3 OK · 1 no`.
+
+    Ideas that are hidden or have not arrived are skipped. If no idea is left, describe the number of ideas instead.
     """
     first = next(filter(is_readable, it.ideas), None)
     if first is None:

@@ -1,6 +1,6 @@
-"""Show questions to which members add ideas on other pages, such as short ones on the home page.
+"""Show idea questions (questions to which every member can add ideas) on other pages, such as the home page.
 
-The forms for new ballots and proposals can take over these ideas.
+This module also prefills the forms for new ballots and proposals with the ideas.
 """
 
 from collections.abc import Iterator, Sequence
@@ -96,7 +96,7 @@ def _describe_state(it: IdeaQuestionAnswer, reader: Reader) -> str:
 
 
 def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
-    """Yield the results of questions for members' ideas.
+    """Yield the result of each finished idea question, a question to which every member could add ideas.
 
     since: questions that ended before this time are left out (ms).
     """

@@ -109,7 +109,10 @@ def _list_silence_texts(rows: Sequence[IdeaRow], language: Language) -> list[str
 
 @get("/c/{council:str}/ideas/{ask:str}", sync_to_thread=False)
 def show_idea_question(visit: VisitDependency, ask: FromPath[str]) -> Response[str]:
-    """Show one question with its ideas. What others think of them follows once the reader has answered."""
+    """Show a question with the ideas that members have added. Others' ratings appear once the reader has rated.
+
+    ask: the id of the question.
+    """
     reader, id = get_reader(visit), parse_operation_id(ask)
     it = queries.build_question(visit.service, visit.council, id, visit.me, reader.now)
     rows, answered = list_next_rows(it), has_marked(visit, id)

@@ -102,7 +102,7 @@ class QuestionState(NamedTuple):
 
 
 def get_last_part(question: IdeaQuestion) -> int:
-    """Return when the last quarter of a question's time begins, ms."""
+    """Return when the last quarter of the period for answering an idea question begins, in ms."""
     return question.until - (question.until - question.time) // _LAST_PART
 
 

@@ -20,9 +20,10 @@ def idea_questions(
     membership: FromQuery[str | None] = None,
     most: FromQuery[int | None] = None,
 ) -> list[IdeaQuestionAnswer]:
-    """Return the questions for everyone's ideas, the latest first, without withdrawn ones.
+    """Return the questions to which every member can add ideas, the latest first, without withdrawn ones.
 
-    membership: the reader, whose own answer to each idea the response contains. most: the maximum number of questions.
+    membership: the member whose own rating of each idea the response includes.
+    most: the maximum number of questions.
     """
     found, service = local.get_council(council), local.service
     return queries.list_questions(

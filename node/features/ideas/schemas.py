@@ -12,7 +12,7 @@ IdeaPlace = Literal["shown", "more", "surplus", "replaced", "erased", "copy"]
 
 
 class IdeaMarks(Answer, frozen=True):
-    """The members' answers to one idea."""
+    """The members' ratings (yes, OK or no) of one idea that was added to a question."""
 
     yes: list[PersonAnswer]
     """The members who like the idea. This includes its author, until they say otherwise."""

@@ -1,4 +1,4 @@
-"""The texts of the ready-made lists."""
+"""The titles and labels of the built-in shared lists, such as the shopping list."""
 
 from collections.abc import Mapping
 from typing import Final, NamedTuple
@@ -8,11 +8,11 @@ from node.i18n.languages import gettext_noop
 
 
 class ListTexts(NamedTuple):
-    """The texts of one list, marked with `gettext_noop`.
+    """The title and labels of one shared list, such as the shopping list, marked with `gettext_noop`.
 
-    prompt, example: the label of the field for a new item, and what it can contain.
-    taken: says who has taken an item.
-    take, give_back: the buttons for that. The shopping list has ticks instead.
+    prompt, example: the label of the field for a new item, and a sample item such as "Milk".
+    taken: the label of an item that someone has taken, such as "Borrowed: %(name)s".
+    take, give_back: the labels of the buttons that take and return an item. The shopping list has ticks instead.
     """
 
     title: str

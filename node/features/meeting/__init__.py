@@ -1,1 +1,1 @@
-"""Meetings: agenda, the evening itself on phones and a big screen, minutes."""
+"""Meetings: the agenda, the live meeting on members' phones and on a big screen, and the minutes."""

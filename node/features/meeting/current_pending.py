@@ -1,4 +1,4 @@
-"""Describe the point that a meeting is discussing, even after it was decided."""
+"""Build the view of the agenda item that a meeting is discussing, whether it is still open or already decided."""
 
 from typing import NamedTuple
 

@@ -50,5 +50,10 @@ def show_guest_page(guest: Guest, page: str, id: bytes) -> Response[Any] | None:
 
 
 def _is_impersonal(guest: Guest, about: bytes) -> bool:
-    """Return whether a topic is an item of the agenda, or something else that is not about a single member."""
+    """Return whether guests may see a topic in a meeting's minutes, because it is not about an individual member.
+
+    Items that members added to the agenda always qualify.
+
+    about: the id of the topic.
+    """
     return about in guest.council.meetings.said or is_impersonal_item(guest.council, guest.names, about)

@@ -75,7 +75,7 @@ def describe_turnout(it: RepliesAnswer, language: Language) -> str:
 
 
 def describe_sufficiency(it: RepliesAnswer, language: Language) -> str:
-    """Describe whether enough people take part in a meeting to decide something there."""
+    """Say whether enough members have signed up for a meeting to decide proposals there, or how many are missing."""
     missing = it.needed - len(it.yes) - len(it.from_home)
     if missing <= 0:
         return language.gettext("That is enough to decide proposals at the meeting.")

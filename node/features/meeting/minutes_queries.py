@@ -106,7 +106,7 @@ def _build_note(
 
 
 def list_notes(service: CouncilService, council: Council, meeting: Meeting, about: bytes | None) -> list[NoteAnswer]:
-    """Return the notes about one point, given by its id, or with None those about nothing in particular."""
+    """Return a meeting's notes on the agenda item with the id `about`, or its general notes if `about` is None."""
     names = PeopleNames(service, council)
     return [
         _build_note(service, council, names, operation, body.text)

@@ -48,9 +48,10 @@ def list_meetings(council: Council) -> list[Meeting]:
 
 
 def ignore_mistaken_start(meeting: Meeting, now: int) -> Meeting:
-    """Return a meeting without a mistaken start, made by a lone member who missed that it had been rescheduled.
+    """Return a meeting as if it had not been started, if one member started it alone at a time that no longer applied.
 
-    The meeting still takes place at its new time.
+    This happens when the member missed that the meeting was rescheduled. It still takes place at its new time. Any
+    other meeting is returned unchanged.
     """
     until, ends = (
         meeting.at - MAX_DURATION,
@@ -154,7 +155,9 @@ class Replies(NamedTuple):
 
 
 def collect_replies(council: Council, meeting: Meeting, zone: tzinfo | None = None) -> Replies:
-    """Return who takes part in a meeting at its present time. The member who set that time does by default.
+    """Return who is coming to a meeting, who is not, and who has not replied, for its currently scheduled time.
+
+    The member who set that time counts as coming unless they say otherwise.
 
     zone: the time zone in which days begin, by default that of this computer.
     """
@@ -251,10 +254,10 @@ def get_meeting(council: Council, id: bytes) -> Meeting:
 
 
 def find_topic_title(service: CouncilService, council: Council, names: PeopleNames, id: bytes) -> str | None:
-    """Return the title of something that a meeting discusses.
+    """Return the title of a topic that a meeting discusses, or None if this node does not have it.
 
-    id: that of a ballot, a motion, a point on the agenda, or a version of a text, which may have a title of its own.
-    None if it is not here.
+    id: the id of a ballot, a motion, an agenda item, a request to join, or a version of a proposal, which may have a
+        title of its own.
     """
     language, talk = names.language, council.talk
     proposal = talk.proposals.get(talk.proposal_of.get(id, b""))

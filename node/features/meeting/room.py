@@ -37,10 +37,10 @@ _MAX_GESTURES: Final = 1_000
 
 @dataclass(frozen=True, slots=True)
 class Hand:
-    """Someone who wants to speak.
+    """A raised hand: a member who wants to speak in a meeting.
 
-    words: what they want to say if they take part from elsewhere. The big screen in the room shows it when it is their
-    turn.
+    raised: when the hand was raised, in seconds.
+    words: what a remote participant wants to say. The big screen in the room shows it when it is their turn.
     """
 
     who: Membership
@@ -150,8 +150,8 @@ class Room:
     def add_gesture(self, deed: ReceivedGesture) -> bool:
         """Add a gesture, such as a raised hand, from this or another computer, and return whether it was added.
 
-        It is not if it is known already, or if its author has made too many. One that arrives late is inserted at its
-        place.
+        Duplicates are ignored, and so are gestures of an author who has made too many. If a gesture arrives out of
+        order, all gestures are replayed in the right order.
         """
         if deed.signature in self._signatures or self._gesture_counts[deed.author] >= _MAX_GESTURES:
             return False
@@ -205,16 +205,16 @@ class Room:
                     False,
                 )
             case "next":
-                self._call_up(None if said.who is None else member, at)
+                self._give_floor(None if said.who is None else member, at)
             case "screen":
                 self.screen_allowed_by = author
             case "point":
                 self._switch_point(said.what, at)
 
-    def _call_up(self, member: Membership | None, at: float) -> None:
-        """Let a member speak if they still want to. With None, no one speaks any more.
+    def _give_floor(self, member: Membership | None, at: float) -> None:
+        """Make `member` the speaker if their hand is still raised. If `member` is None, end the current speech.
 
-        at: the time of the change.
+        at: the time of the change, in seconds.
         """
         chosen = None if member is None else self._hands.pop(member, None)
         if chosen is not None or member is None:
@@ -307,9 +307,9 @@ class Room:
                 self._leader_seen_at = self.now()
 
     def record_cost(self, seconds: float) -> None:
-        """Update the average time that it takes to build a page.
+        """Update the moving average of the time that rendering a meeting's page takes, which paces the pages' reloads.
 
-        seconds: how long the latest one took.
+        seconds: how long the latest rendering took.
         """
         self.cost += (min(seconds, 1.0) - self.cost) / 8
 

@@ -356,11 +356,11 @@ def _build_event_stream(visit: Visit, meeting: Meeting, *, wall: bool, can_read:
 async def _stream_changes(
     visit: Visit, room: Room, subscription: Subscription, *, wall: bool, can_read: Callable[[], bool]
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
-    """Yield the changes that the API reports, and those of the room.
+    """Yield server-sent events that tell a meeting's page to reload when the council or the live meeting changes.
 
-    subscription: receives the changes of the API.
-    wall: whether the page is the one that everyone in the room looks at, which is updated first.
-    can_read: returns whether someone may still read them.
+    subscription: delivers the council's events.
+    wall: whether the page is the big screen in the room, which is updated first.
+    can_read: returns whether the viewer still has access. The stream ends once it returns False.
     """
     with subscription, room.open_page(visit.me if visit.device else Membership(b"")) as turn:
         seen = _get_moment(visit, room)

@@ -1,7 +1,4 @@
-"""All meetings in progress that people follow on this node, with who wants to speak and who chairs.
-
-All pages share them.
-"""
+"""The node's registry of live meetings, through which all pages share each meeting's state, such as raised hands."""
 
 from typing import Final
 from weakref import WeakKeyDictionary

@@ -31,7 +31,7 @@ class MeetingLine(Answer, frozen=True):
 
 
 class RepliesAnswer(Answer, frozen=True):
-    """Who takes part in a meeting. The member who called it does, unless they say otherwise."""
+    """The members' replies to a meeting's invitation. The member who called it counts as coming by default."""
 
     yes: list[PersonAnswer]
     from_home: list[PersonAnswer]

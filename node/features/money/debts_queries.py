@@ -1,4 +1,7 @@
-"""Calculate what members owe each other: the recorded payments that settle everything, and what was added since."""
+"""Calculate what members owe each other, from the recorded settlement plan and the entries added since.
+
+A settlement plan is a short list of payments that clears all debts.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
@@ -57,7 +60,7 @@ class CurrencyDebts(NamedTuple):
 
 
 def list_member_entries(entries: Iterable[SignedEntry[Entry]]) -> list[MemberEntry]:
-    """Return those of these accounting entries by which one member gave another money."""
+    """Select the accounting entries that record money passing from one member to another."""
     return [MemberEntry(entry, given) for entry in entries if (given := _find_transfer(entry.body)) is not None]
 
 
@@ -219,9 +222,10 @@ def list_payments_to_record(council: Council) -> dict[str, list[Transfer]]:
 
 
 def parse_households(council: Council, text: str) -> list[frozenset[Membership]]:
-    """Return the households that a reader has defined.
+    """Parse a list of households (members who pay together) into sets of memberships.
 
-    text: the ends of membership ids, separated by `.`, with `-` between households.
+    text: the last characters of each membership id, with `.` between members and `-` between households, such as
+        `abcd.efgh-ijkl.mnop`.
     """
     members = {format_operation_id(one): one for one in council.head.members}
     found = []

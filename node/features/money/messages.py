@@ -177,7 +177,10 @@ def describe_entry_state(answer: PartAnswer, reader: Reader) -> str:
 
 
 def describe_objection(answer: PartAnswer, reader: Reader) -> str:
-    """Describe until when the reader can object to an entry about a payment. Empty if it needs their confirmation."""
+    """Describe the deadline for objecting to a recorded payment, after which it counts without confirmation.
+
+    Returns an empty string if the payment has to be confirmed explicitly.
+    """
     return "" if answer.silence is None else describe_objection_time(answer.silence, answer.had, reader)
 
 

@@ -174,7 +174,7 @@ def _build_entry_view(visit: Visit, one: PartAnswer, reader: Reader) -> _EntryVi
 
 
 def _list_answerable_entries(visit: Visit, parts: Sequence[PartAnswer]) -> tuple[list[str], list[str]]:
-    """Return two lists of ids of entries that do not count yet.
+    """Return the ids of the payments in `parts` that do not count and that the reader can act on, in two lists.
 
     The first has those that the reader can undo. The second has those that the reader denied, and can still confirm.
     """

@@ -105,7 +105,7 @@ def _get_entry_state(council: Council, one: MemberEntry) -> EntryState:
 
 
 class _BookSummary(NamedTuple):
-    """Aggregates over all entries about shared costs.
+    """Indexes and monthly totals, computed from all of a council's accounting entries about shared costs.
 
     single: the entries that belong to no bill.
     alike: the entries by (one person, the other person, amount), to find payments that were recorded twice.

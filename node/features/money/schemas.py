@@ -160,9 +160,11 @@ class GivenAnswer(Answer, frozen=True):
 
 
 class SharedAnswer(Answer, frozen=True):
-    """A cost that someone typed, parsed and split among the members who share it, to the last coin.
+    """The result of parsing a typed cost and splitting it among members, so that the shares add up exactly.
 
-    unit: the currency. paid: the whole cost, in the smallest coin. parts: everyone's share.
+    unit: the currency.
+    paid: the whole cost, in the currency's smallest coin.
+    parts: each member's share.
     """
 
     unit: str

@@ -55,11 +55,12 @@ def format_hours(number: int, language: Language) -> str:
 
 
 def name_month(month: int, before: tuple[str, int] | None, language: Language) -> str:
-    """Return a name for the plan of a month's work, similar to that of the last plan.
+    """Return a title for a month's work plan, such as `Kitchen rota for May`.
+
+    If there is a previous plan, its title is reused with the name of the month replaced.
 
     month: 1 to 12.
-
-    before: the name of the last plan, and its month. None if there is none.
+    before: the title and the month of the previous plan, or None.
     """
     if before is None:
         return language.gettext("Kitchen rota for %(month)s", month=language.get_month_name(month))
@@ -77,7 +78,7 @@ def name_month(month: int, before: tuple[str, int] | None, language: Language) -
 
 
 def describe_tasks(answer: MonthPlanAnswer, language: Language) -> str:
-    """Describe the tasks to everyone who is asked how many hours they can give."""
+    """Describe how often each task is due in a month, for the members who are asked how many hours they can work."""
     what = language.join_parts([f"{task} {language.number(often)}" for task, often in answer.times])
     return language.gettext(
         "How often each task is due: %(what)s. If you give twice as many hours, you get twice as much to do.", what=what

@@ -1,4 +1,4 @@
-"""The page of a month of work that is planned together, on which everyone finds what comes next."""
+"""The page on which members plan a month of shared work step by step, from pledging hours to the list of shifts."""
 
 from datetime import date, timedelta
 from typing import Final
@@ -29,8 +29,8 @@ _MAIN_STEPS: Final = {"ask": "answer", "answered": "answer", "agreed": "agree"}
 async def show_month(visit: VisitDependency, of: FromQuery[str] = "", again: FromQuery[bool] = False) -> Response[str]:
     """Show the page on which members plan a month of work together, with the next step.
 
-    of: the month, such as `2027-05`, by default the one that was planned last; again: whether the page offers to ask
-    everyone once more how many hours they can give.
+    of: the month, such as `2027-05`; by default the one that was planned last.
+    again: whether the page offers to ask everyone once more how many hours they can give.
     """
     reader = get_reader(visit)
     language, here = reader.language, today(reader.now, reader.language.zone)

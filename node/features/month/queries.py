@@ -74,7 +74,7 @@ def parse_month(text: str) -> tuple[int, int] | None:
 
 
 def _name_month(service: CouncilService, council: Council, first: date, language: Language) -> str:
-    """Return a name for the plan of a month's work, similar to that of the last plan.
+    """Return a title for a month's work plan, based on that of the previous plan, such as `Kitchen rota for May`.
 
     first: the first day of the planned work.
     """
@@ -99,9 +99,9 @@ async def build_month_plan(
     wanted: tuple[int, int] | None = None,
     zone: tzinfo | None = None,
 ) -> MonthPlanAnswer:
-    """Return how far the plan of a month's work is, as the membership `me` sees it.
+    """Return a month's work plan and the next step in making it, as the member `me` sees them.
 
-    wanted: its year and month, by default those of the latest plan, or otherwise the next month.
+    wanted: (year, month); by default the month of the latest plan, or otherwise the next month.
     zone: the time zone in which days begin.
     """
     here = today(reader.now, zone)

@@ -16,7 +16,7 @@ from protocol.ids import parse_operation_id
 async def month(
     local: NodeDependency, council: FromPath[str], membership: FromPath[str], of: FromQuery[str] = ""
 ) -> MonthPlanAnswer:
-    """Return how far the plan of a month's work is, as this member sees it.
+    """Return a month's work plan and the next step in making it, as this member sees them.
 
     of: the month, such as `2027-05`, by default the one that was planned last.
     """

@@ -19,7 +19,7 @@ class GivesAnswer(Answer, frozen=True):
 
 
 class OthersAnswer(Answer, frozen=True):
-    """One member's work for the whole council in the month, as far as no one else has confirmed it yet."""
+    """The work that one member did for the whole council in a month, and that no one has confirmed yet."""
 
     who: PersonAnswer
     entries: list[str]

@@ -1,1 +1,1 @@
-"""Group orders in whole packs, from the wholesaler's price list to the bill."""
+"""Group orders: members buy whole packs from a wholesaler together, and split the goods and the bill."""

@@ -185,12 +185,12 @@ def guess_column_kind(heading: str) -> str | None:
 
 
 def rank_price_heading(heading: str, header: Iterable[str]) -> int:
-    """Return how likely a price is the one to pay if a table has several.
+    """Rank a price column by how likely it has the price to pay, for price lists with several such columns.
 
-    The rank is above 0 for a price after a discount, and below 0 before it.
+    Returns 1 for a price after a discount, -1 for a price before it, and 0 if the heading does not say.
 
-    heading: that of the price.
-    header: those of all columns.
+    heading: the heading of the price column.
+    header: the headings of all columns.
     """
     words = set(normalize_words(heading).split())
     if words & _FULL_PRICES:

@@ -113,7 +113,10 @@ def describe_full_order(it: OrderAnswer, reader: Reader) -> str:
 
 
 def describe_demand(article: ArticleAnswer, language: Language) -> str:
-    """Describe how many pieces are wanted and ordered, and how many are missing until there is enough for everyone."""
+    """Describe the demand for an article in a group order, such as `7 wanted, 6 ordered`.
+
+    The text adds how many pieces arrived if that differs, or how many more must be wanted so that everyone gets theirs.
+    """
     wanted, ordered = language.number(article.wanted), language.number(article.packs * article.pack)
     told = language.gettext("%(wanted)s wanted, %(ordered)s ordered", wanted=wanted, ordered=ordered)
     if article.pieces != article.packs * article.pack:
@@ -182,7 +185,10 @@ def describe_order(it: OrderAnswer, reader: Reader) -> str:
 
 
 def describe_former_members(it: OrderAnswer, language: Language) -> str:
-    """Describe who wanted something and has left, and what happens to their share. Empty if no one has."""
+    """Name the people who joined a group order and then left the council, and say what happens to their share.
+
+    Returns an empty string if there are none, or if the order will not be placed.
+    """
     if not it.gone or it.back:
         return ""
     if it.sent:
@@ -229,7 +235,10 @@ def describe_own_part(it: OrderAnswer, reader: Reader) -> str:
 
 
 def describe_objection(it: OrderAnswer, reader: Reader) -> str:
-    """Describe until when the reader can object to their share. Empty if it needs their confirmation."""
+    """Describe the deadline until which the reader can object to their share of a group order's bill.
+
+    Returns an empty string if there is no such deadline, for example because they have to confirm the share.
+    """
     mine = next((one for one in it.parts if one.who.membership == reader.me), None)
     silence = None if mine is None or mine.state != "waits" else mine.silence
     return "" if mine is None or silence is None else describe_objection_time(silence, mine.who, reader)

@@ -73,9 +73,10 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 @get("/c/{council:str}/orders", sync_to_thread=False)
 def show_orders(visit: VisitDependency, like: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
-    """Show the group orders.
+    """Show the list of group orders, and the form for a new one.
 
-    like: the id of an order whose articles are offered again; after: how many orders earlier pages have shown.
+    like: the id of an earlier order whose articles prefill the form.
+    after: how many orders to skip, for paging.
     """
     reader = get_reader(visit)
     ends, usually = suggest_deadlines(reader.now, 0, reader.language.zone)
@@ -268,7 +269,10 @@ def parse_offer(visit: VisitDependency, data: JSONBody[ArticlesRequest]) -> Resp
 
 @post("/c/{council:str}/orders/list", status_code=200, request_max_body_size=_MAX_LIST_BYTES, sync_to_thread=True)
 def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
-    """Return the articles of a spreadsheet, or of cells that were copied from one, as they would be typed."""
+    """Parse a wholesaler's price list into rows for the form of a new order, or return an error message.
+
+    body: a spreadsheet file, or cells that were copied from one.
+    """
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
         try:
@@ -289,7 +293,10 @@ def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
 
 @post("/c/{council:str}/orders/amount", status_code=200, sync_to_thread=False)
 def parse_typed_amount(visit: VisitDependency, data: JSONBody[AmountRequest]) -> Response[Any]:
-    """Return an amount in the currency of an order in the smallest coin, or what is unclear."""
+    """Parse an amount of money that someone typed for a group order.
+
+    The response has the amount in the currency's smallest coin, such as 1250 for 12.50, or an error message.
+    """
     found = _parse_order_amount(data.amount, data.unit, get_reader(visit).language)
     return _build_refusal(found) if isinstance(found, str) else Response({"amount": found})
 

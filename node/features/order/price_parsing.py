@@ -75,11 +75,11 @@ class PricedArticle(NamedTuple):
 
 
 class ListReading(NamedTuple):
-    """One possible way to read a list.
+    """One possible interpretation of a wholesaler's price list, with the articles that result from it.
 
-    price_basis: whether its prices are for a `pack` or a `piece`.
-    taxed: whether tax was added.
-    skipped_lines: lines that are not articles.
+    price_basis: whether the list's prices are for a `pack` or a `piece`.
+    taxed: whether tax was added to them.
+    skipped_lines: the numbers of the lines that have no article.
     """
 
     articles: list[PricedArticle]
@@ -212,9 +212,9 @@ def _parse_price(figures: AmountReader, cell: str) -> Fraction:
 def _has_list_prices(header: Sequence[str], columns: Mapping[str, int], prices: Sequence[str]) -> bool:
     """Return whether all prices are list prices, from which a discount in another column still has to be subtracted.
 
-    header: the headings.
-    columns: the index of each column by what it contains.
-    prices: those of them with prices.
+    header: the headings of all columns.
+    columns: the kind of each column, such as `discount` -> its index.
+    prices: the keys of `columns` that stand for prices.
     """
     return (
         "discount" in columns
@@ -226,7 +226,7 @@ def _has_list_prices(header: Sequence[str], columns: Mapping[str, int], prices: 
 def _parse_discount(row: Mapping[str, str]) -> Fraction:
     """Return the discount on an article in percent, such as 10 for `10 %`.
 
-    row: the kind of each column, such as `discount` -> the article's cell in it.
+    row: the article's cells, keyed by the kind of their column, such as `discount`.
     """
     return _parse_price(AmountReader(["0.5"]), row["discount"].rstrip("% "))
 

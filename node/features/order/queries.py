@@ -29,9 +29,10 @@ from protocol.ids import Membership, format_operation_id
 def list_orders(
     service: CouncilService, council: Council, first: int = 0, most: int | None = None
 ) -> list[OrderAnswer]:
-    """Return the orders: first those that were not placed yet, then the latest.
+    """Return the council's group orders: open ones before placed ones, and within each the latest deadline first.
 
-    first, most: the position of the first order that is returned, and the maximum number.
+    first: how many orders to skip.
+    most: the maximum number to return.
     """
     names = PeopleNames(service, council)
     every = sorted(
@@ -251,7 +252,7 @@ def _find_bill(council: Council, order: Order, total_price: int) -> _OrderBill:
 
 
 def _get_debtor(part: SignedEntry[Entry]) -> Membership:
-    """Return the member whose share of a bill an entry is."""
+    """Return the member who owes the share of a bill that the accounting entry `part` records."""
     return Membership(min(part.body.lines, key=lambda line: line[2])[1])
 
 

@@ -58,7 +58,7 @@ class PartAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
 
 
 class OrderAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
-    """A group order."""
+    """A purchase that several members make together, with its articles, everyone's share, and the state of its bill."""
 
     order: str
     title: str | None

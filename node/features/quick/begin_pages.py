@@ -1,4 +1,4 @@
-"""The page behind the button "New": ask everyone, or begin something else."""
+"""The page that the "New" button opens, on which a member can ask a quick question or start another activity."""
 
 from collections.abc import Iterator
 
@@ -13,7 +13,7 @@ from node.web.visits import Visit, VisitDependency
 
 @get("/c/{council:str}/begin", sync_to_thread=False)
 def show_beginnings(visit: VisitDependency) -> Response[str]:
-    """Show the form for a question, and links to all else that a member can begin."""
+    """Show the "New" page: the form for a quick question, and links to other activities, such as calling a meeting."""
     found = features.collect_from_features(visit.service.faults, "pages", "list_beginnings", visit)
     found.sort(key=lambda one: one.place)
     can_ask = visit.council.head.members[visit.me].seat is None and len(visit.council.head.members) > 1
@@ -22,7 +22,7 @@ def show_beginnings(visit: VisitDependency) -> Response[str]:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield what belongs to no feature in the menu behind the button "New": proposing something, and being away."""
+    """Yield the entries of the "New" menu that belong to no feature: "Propose something" and "I'm away"."""
     gettext = get_reader(visit).language.gettext
     hint = gettext("A rule, or something to do")
     yield Beginning(1, "new?what=proposal", gettext("Propose something"), hint)

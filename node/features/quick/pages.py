@@ -1,7 +1,4 @@
-"""The pages of quick questions, which ask what someone wants to know today.
-
-They are answered with one press, and decide nothing.
-"""
+"""The pages of quick questions: informal polls that members answer with one press, and that decide nothing."""
 
 from datetime import UTC, date, datetime, timedelta, tzinfo
 from functools import partial
@@ -32,7 +29,7 @@ _MIN_HOURS: Final = 2
 
 
 def build_text_functions(reader: Reader) -> dict[str, Any]:
-    """Return the functions with which templates describe answers, by the names that templates use."""
+    """Return the helper functions that templates call to describe a quick question's answers and result, by name."""
     return {
         "choice_words": partial(messages.format_answer, reader=reader),
         "mine": partial(messages.describe_own_answers, reader=reader),
@@ -51,7 +48,8 @@ def _join_unanswered_places(question: QuickAnswer) -> str:
 def ask(visit: VisitDependency, title: FromQuery[str] = "", sort: FromQuery[str] = "yes") -> Response[str]:
     """Show the form for a new quick question (an informal poll), and the earlier questions.
 
-    title: the initial text of the question. sort: its initial type, which is `yes`, `words`, `days` or `ideas`.
+    title: the initial text of the question.
+    sort: its initial type: `yes`, `words`, `days` or `ideas`.
     """
     reader = get_reader(visit)
     found = queries.list_questions(visit.service, visit.council, visit.me, reader.now, most=_MAX_EARLIER)
@@ -79,7 +77,7 @@ def build_question_form(visit: Visit, title: str = "", sort: str = "yes") -> dic
 
 
 def _describe_day(day: date, reader: Reader) -> tuple[str, str, str]:
-    """Return a day for the form: its value, the weekday and the date without a year."""
+    """Return a day as an option of the form for a poll about dates: (ISO date, weekday, date without the year)."""
     language, text = reader.language, day.isoformat()
     return (
         text,
@@ -104,9 +102,9 @@ def show_quick_question(visit: VisitDependency, ask: FromPath[str]) -> Response[
 
 
 def list_end_times(now: int, zone: tzinfo | None) -> tuple[list[int], int]:
-    """Return the times at which a question can end, in ms, and the default one.
+    """Return the deadlines that the form for a quick question offers, and the default one, all in ms.
 
-    These are in an hour, at certain hours of today and tomorrow, and in the evenings of a week.
+    They are in about an hour, at fixed hours of today and tomorrow, and at 8 pm on each of the six days after that.
     """
     here = datetime.fromtimestamp(now / 1000, UTC).astimezone(zone)
     soon = (here + timedelta(hours=1)).replace(minute=0 if here.minute < 30 else 30, second=0, microsecond=0)
@@ -137,7 +135,7 @@ class _QuestionState(Struct, frozen=True):
 
 @get("/c/{council:str}/quick/{ask:str}/stands", sync_to_thread=False)
 def get_question_state(visit: VisitDependency, ask: FromPath[str]) -> _QuestionState:
-    """Return until when people can answer, and when the reader did."""
+    """Return the deadline of the quick question with the id `ask`, and when the signed-in member answered it."""
     now = get_reader(visit).now
     one = queries.get_question(visit.council, parse_operation_id(ask))
     said = one.times.get(visit.me, {})

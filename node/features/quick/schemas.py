@@ -6,7 +6,7 @@ from protocol.council.operations.quick_questions import AnswerChoice
 
 
 class ChoiceAnswer(Answer, frozen=True):
-    """One possible answer to a quick question, and whether each member likes it, accepts it or not."""
+    """One option of a quick question (an informal poll), with the members who said yes, "if need be" or no to it."""
 
     answer: str
     """The text of the answer, or a time such as `2027-03-01 19:00`. Empty if the question is answered with yes or no.

@@ -98,10 +98,11 @@ def find_repetition_link(visit: Visit, version: bytes) -> tuple[str, str] | None
 
 
 def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
-    """Return the form for taking a shift on the home page, or the shift that the reader has taken there.
+    """Return the home page's form for taking over a shift. Once the reader has taken one, the form shows that shift.
 
-    id: the operation that last offered the shifts, or the list of shifts in which no one has them. None if it is
-    neither.
+    Returns None if `id` does not belong to the rota.
+
+    id: the operation that last offered the shifts to others or, for unassigned shifts, the list that contains them.
     """
     about, council, reader = parse_operation_id(id), visit.council, get_reader(visit)
     if about not in council.rota.said:

@@ -87,7 +87,7 @@ def _is_assigned_to(one: ShiftAnswer, me: str | None) -> bool:
 
 @get("/c/{council:str}/rota/tasks", sync_to_thread=False)
 def show_tasks(visit: VisitDependency) -> Response[str]:
-    """Show the tasks, how hard each of them is, and the reader's share."""
+    """Show the rota's recurring tasks, how hard each is, and how much of the work the signed-in member takes on."""
     reader = get_reader(visit)
     found = given.build_rota(visit.service, visit.council, visit.names, visit.me, reader.language.zone)
     language = reader.language
@@ -112,7 +112,8 @@ async def show_next_list(
 ) -> Response[str]:
     """Show a draft of the next list of shifts, as it would be proposed.
 
-    weeks: how many weeks it covers; day: its first day, by default the first one that no list covers.
+    weeks: how many weeks it covers.
+    day: its first day; by default the first day that no list covers yet.
     """
     reader = get_reader(visit)
     here, usual = (

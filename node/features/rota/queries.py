@@ -287,7 +287,7 @@ def list_own_shifts(council: Council, me: bytes, day: date) -> list[Shift]:
 
 
 def list_shifts_to_take(council: Council, me: bytes, day: date) -> list[Shift]:
-    """Return shifts of others from a day on that need someone, and that this member could do."""
+    """Return the shifts from `day` on that need someone, and that the member `me` could take over."""
     return list_possible_shifts(
         council,
         Membership(me),
@@ -296,7 +296,10 @@ def list_shifts_to_take(council: Council, me: bytes, day: date) -> list[Shift]:
 
 
 def list_requested_shifts(council: Council, me: Membership, day: date) -> list[Shift]:
-    """Return the shifts from a day on that need someone, and that this member is asked to do."""
+    """Return the shifts from `day` on that the member `me` is asked to take over.
+
+    These are the shifts that others have offered, and unassigned ones within a week, if the member could do them.
+    """
     coming = (shift for shift in list_shifts(council) if shift.day >= day)
     return list_possible_shifts(council, me, list_unfilled_shifts(council, coming, day + _ASK_BEFORE))
 
@@ -318,18 +321,18 @@ def list_possible_shifts(council: Council, me: Membership, needed: Sequence[Shif
 
 
 def find_planned_title(service: CouncilService, council: Council, here: date) -> str | None:
-    """Return the title of the latest month's plan, or None once that month is over.
+    """Return the title of the latest monthly work plan whose month is not over yet, or None if there is none.
 
-    here: today.
+    here: today's date.
     """
     found = [ballot for ballot, _, (_, last) in list_hours_ballots(council) if last >= here]
     return ballots.find_ballot_title(service, council, found[-1]) if found else None
 
 
 def list_done_tasks(service: CouncilService, council: Council, me: bytes, day: date) -> list[DidAnswer]:
-    """Return the tasks that a member did until a day, and for which they have not recorded any hours yet.
+    """Return the shifts that the member `me` worked up to `day` and has not recorded in the time bank yet.
 
-    Each comes with the task's usual length.
+    Each comes with the usual duration of its task, in minutes.
     """
     found = list_unrecorded_shifts(service, council, me, day)
     known = get_usual_minutes(service, council) if found else {}

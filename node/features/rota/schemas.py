@@ -54,9 +54,9 @@ class ShiftAnswer(Answer, frozen=True):
 class FaultAnswer(Answer, frozen=True):
     """A problem with a list of shifts.
 
-    `cannot`, `away`, `twice`: a shift belongs to someone who cannot do the task, is away that day, or has it already;
-    `part`: someone's share is different from what they said, or they are left out; `uneven`: shares could be more
-    equal, or more wishes could be respected.
+    kind: `cannot`, `away` or `twice` if a shift is assigned to someone who cannot do the task, is away that day, or has
+        the task already; `part` if someone is left out, or their workload differs from what they offered; `uneven` if
+        the work could be spread more evenly, or more wishes could be met.
     """
 
     kind: Literal["cannot", "away", "twice", "part", "uneven"]

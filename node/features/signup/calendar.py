@@ -15,7 +15,7 @@ from protocol.ids import Membership
 def list_events(
     service: CouncilService, council: Council, me: Membership, language: Language
 ) -> Iterator[CalendarEvent]:
-    """Yield the places that a member has from today on."""
+    """Yield a calendar event for each place that the member `me` holds on a sign-up list, from today on."""
     for offer in list_coming_offers(service, council, today(service.clock(), language.zone)):
         for one in offer.list_signups(me):
             if one.status == "place":

@@ -21,7 +21,7 @@ def describe_places(offer: Offer, language: Language) -> str:
 
 
 def describe_signup(signup: Signup, language: Language) -> str:
-    """Tell a member whether they have a place."""
+    """Tell a member the status of their sign-up, such as `You have a place.` or their number on the waiting list."""
     if signup.status == "cancelled":
         return language.gettext("You had signed up for this.")
     if signup.status == "late":
@@ -36,7 +36,10 @@ def describe_signup(signup: Signup, language: Language) -> str:
 
 
 def name_slot(offer: Offer, slot: int, language: Language) -> str:
-    """Return the title of a sign-up list, with the name of the slot if it has one."""
+    """Return the title of a sign-up list with the name of one of its slots, if it has one: `Sauna (evening)`.
+
+    slot: the index of the slot, a part of the list with places of its own.
+    """
     title = offer.title or language.gettext("A sign-up list")
     return f"{title} ({offer.names[slot]})" if offer.names[slot] else title
 

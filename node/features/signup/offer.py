@@ -11,9 +11,10 @@ Status = Literal["place", "wait", "late", "cancelled"]
 
 
 class Signup(NamedTuple):
-    """One member's sign-up for one slot.
+    """One member's entry on a sign-up list.
 
-    position: on the waiting list, from 1; 0 for others.
+    slot: the index of the part of the list that they signed up for, such as a time of day.
+    position: their number on the waiting list, from 1; 0 if they are not waiting.
     """
 
     slot: int
@@ -31,10 +32,12 @@ class Signup(NamedTuple):
 
 
 class Offer(NamedTuple):
-    """A sign-up list with its texts.
+    """A sign-up list (an offer of limited places) with its title and slot names loaded, ready for display.
 
-    title: None if it has not arrived.
-    names: of the slots; empty for a single one.
+    source: the list's state in the council's log.
+    title: None if it has not reached this node yet.
+    slots: the parts of the list that have places of their own, such as two times of day.
+    names: the name of each slot; a single slot's name can be empty.
     """
 
     id: str

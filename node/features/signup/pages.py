@@ -81,7 +81,7 @@ def show_signup_list(visit: VisitDependency, offer: FromPath[str]) -> Response[s
 
 
 def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
-    """Return the buttons of a sign-up list for the first page, or None if the id belongs to something else."""
+    """Return the home page's form for joining the sign-up list `id`, or None if the id belongs to something else."""
     found = visit.council.signups.find(parse_operation_id(id))
     if found is None:
         return None
@@ -98,7 +98,7 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield the row for sign-up lists on the page "Us", with the next one."""
+    """Yield the row for sign-up lists on the overview page "Us", with the title of the next upcoming list."""
     name = get_reader(visit).language.gettext("Sign-up lists")
     title = next((one.title or "" for one in _list_coming(visit)), "")
     if _is_person(visit):
@@ -106,7 +106,7 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 
 def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]:
-    """Yield what the reader organises or has a place in, on a number of `days` from the day `first` on."""
+    """Yield the sign-up events that the reader organises or has a place in, for `days` days starting at `first`."""
     language = get_reader(visit).language
     for offer in _list_coming(visit):
         day, page = date.fromisoformat(offer.day), f"signup/{offer.id}"

@@ -1,6 +1,6 @@
-"""Offer members free places, and tell them if their own sign-up has changed.
+"""Notify members of free places on sign-up lists, and of changes to their own sign-up.
 
-A change stays on a member's first page until they answer it, since a place that its owner does not know about is lost.
+A change stays on the member's home page until they respond, since a place is wasted if its holder is unaware of it.
 """
 
 from collections.abc import Iterator

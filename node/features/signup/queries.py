@@ -13,7 +13,7 @@ from protocol.ids import format_operation_id
 
 
 def get_end(offer: Offer, zone: tzinfo | None) -> int:
-    """Return the end of the day on which an offer takes place, ms."""
+    """Return midnight at the end of the day on which a sign-up list's event takes place, in ms."""
     return day_start((date.fromisoformat(offer.day) + timedelta(days=1)).isoformat(), zone)
 
 

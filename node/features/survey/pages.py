@@ -52,9 +52,7 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield what surveys add to the menu behind the button "New": asking the members of all communes, if these send
-    delegates to this council.
-    """
+    """Yield the entry "Ask all communes" for the "New" menu, if communes send delegates to this council."""
     if is_common_council(visit.council):
         yield Beginning(2, "surveys", get_reader(visit).language.gettext("Ask all communes"))
 
@@ -79,8 +77,9 @@ def list_commune_questions(visit: Visit) -> Iterator[CommuneQuestion]:
 
 @get("/c/{council:str}/surveys", sync_to_thread=False)
 def show_surveys(visit: VisitDependency) -> Response[str]:
-    """Show the surveys of this council and of its parent councils. If several communes send delegates to this council,
-    members can start a survey there.
+    """Show the surveys of this council and of its parent councils.
+
+    If several communes send delegates to this council, the page also has the form for a new survey.
     """
     reader = get_reader(visit)
     return render_page(

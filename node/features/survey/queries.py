@@ -62,7 +62,10 @@ def list_parent_surveys(service: CouncilService, council: Council) -> list[Surve
 
 
 def read_statements(service: CouncilService, council: Council, survey: Survey) -> SurveyStatements | None:
-    """Return what a survey asks. None if its title was erased or is not here yet."""
+    """Return a survey's title and the statements that it asks about.
+
+    Returns None if the title was erased or has not reached this node yet.
+    """
     title = attachment_text(service, council, survey.id, survey.asked.title)
     return None if title is None else SurveyStatements(survey.id, title, tuple(survey.asked.statements))
 

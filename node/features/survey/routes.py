@@ -32,7 +32,7 @@ def survey(local: NodeDependency, council: FromPath[str], survey: FromPath[str])
 
 @get(f"{_BASE}/{{survey:str}}/votes", sync_to_thread=False)
 def survey_votes(local: NodeDependency, council: FromPath[str], survey: FromPath[str]) -> list[LocalSurveyVote]:
-    """Return how far the councils on this computer are with their answers to a survey."""
+    """Return the progress in answering a survey of each member council whose log is on this node."""
     found = local.get_council(council)
     return queries.list_local_votes(local.service, found, queries.get_survey(found, parse_operation_id(survey)))
 

@@ -63,7 +63,7 @@ class SurveyAnswer(Answer, frozen=True):
 
 
 class LocalSurveyVote(Answer, frozen=True):
-    """How far a commune on this computer is with its answer to a survey."""
+    """The progress of a member council (commune) in answering a survey, according to its log on this node."""
 
     seat: str
     council: str

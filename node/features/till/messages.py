@@ -28,7 +28,7 @@ def describe_keepers(answer: TillAnswer, reader: Reader) -> str:
 
 
 def describe_balance(answer: PurseAnswer, reader: Reader) -> list[str]:
-    """Describe how much is in the fund, in cash and in each other place, and how much is on its way."""
+    """Describe the common fund's balance: the total, the parts in cash and at the bank, and any unconfirmed amount."""
     language, unit = reader.language, answer.unit
     if answer.there < 0:
         short = language.money(-answer.there, unit)
@@ -72,7 +72,7 @@ def describe_pot(answer: PotAnswer, unit: str, reader: Reader) -> str:
 
 
 def describe_held_money(answer: HeldAnswer, unit: str, reader: Reader) -> str:
-    """Describe how much money is held for someone.
+    """Describe how much money the common fund holds on someone's behalf, such as a deposit.
 
     unit: the currency.
     """
@@ -143,8 +143,9 @@ def describe_movement(answer: MoveAnswer, reader: Reader) -> str:
 
 
 def describe_entry_state(answer: MoveAnswer, reader: Reader) -> str:
-    """Describe why an entry about the common fund does not count yet, or whether it was paid back. Empty if nothing is
-    left to do.
+    """Describe the status of an entry in the common fund's accounts, such as `It counts once a treasurer confirms it.`
+
+    A purchase can also be `Not paid back yet.` Returns an empty string if nothing is left to do.
     """
     language = reader.language
     match answer.state:

@@ -26,10 +26,10 @@ _MAX_DECISIONS: Final = 30
 
 
 class AmountRequest(msgspec.Struct, frozen=True):
-    """An amount as someone typed it.
+    """A request to parse an amount of money that someone typed on the page of the common fund.
 
-    unit: the currency if the amount does not name one.
-    counted: whether it is the money that was counted in the fund.
+    unit: the currency, if the amount does not name one.
+    counted: whether the amount is the result of counting the fund's cash, to be compared with the recorded balance.
     """
 
     amount: str
@@ -130,9 +130,7 @@ def _compute_difference(visit: VisitDependency, found: Money) -> int:
 
 @post("/c/{council:str}/till/copied", status_code=200, sync_to_thread=False)
 def store_receipt_copies(visit: VisitDependency, data: JSONBody[CopyRequest]) -> Accepted:
-    """Store a copy of the receipts on this computer after a treasurer has confirmed the accounting entry to which they
-    belong.
-    """
+    """Save copies of an accounting entry's receipts on this computer, once a treasurer has confirmed the entry."""
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
     copy_receipts(visit.hall.local.config, visit.service, visit.council, parse_operation_id(data.entry))

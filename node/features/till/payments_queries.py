@@ -1,4 +1,4 @@
-"""Single entries about money: who gave how much to whom, for people who check the accounts."""
+"""Look up individual payments in the council's accounts (who gave how much to whom), for members who audit them."""
 
 from node.accounting.deposits import find_deposit_owner
 from node.accounting.entry_lines import NamedAccount, NamedEntry
@@ -14,7 +14,7 @@ from protocol.ids import parse_operation_id
 
 
 def get_payment(service: CouncilService, council: Council, names: PeopleNames, entry: bytes) -> SampledAnswer:
-    """Return one entry about money."""
+    """Return the details of the payment that the accounting entry with the id `entry` records."""
     written = council.book.entry(entry)
     (found,) = build_export_items(
         service, council, names, [] if written is None else [written], hours=False, whole=True
@@ -23,7 +23,7 @@ def get_payment(service: CouncilService, council: Council, names: PeopleNames, e
 
 
 def build_payment(council: Council, names: PeopleNames, one: NamedEntry) -> SampledAnswer:
-    """Convert an entry about money into an API type."""
+    """Convert an accounting entry into the API's description of a payment: who gave how much to whom, and for what."""
     id = parse_operation_id(one.id)
 
     def called(sign: int) -> list[str]:

@@ -65,9 +65,9 @@ def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    """Yield the founder's responsibility as treasurer, until someone is chosen.
+    """Yield a reminder that the council's founder is its treasurer, if it has money entries and has chosen no other.
 
-    `node/pending/motions.py` covers chosen treasurers.
+    `node/pending/motions.py` covers treasurers who were chosen.
     """
     book, head = snapshot.council.book, snapshot.council.head
     chosen = any(is_treasurer_office(office) and holders for office, holders in head.offices.items())

@@ -32,7 +32,7 @@ def till(
 def keep(local: NodeDependency, council: FromPath[str], entry: FromPath[str]) -> Accepted:
     """Store copies of the receipts of an accounting entry on this computer.
 
-    The people who attached them can erase them from the log.
+    The copies remain if the people who attached the receipts later erase them from the log.
     """
     copy_receipts(local.config, local.service, local.get_council(council), parse_operation_id(entry))
     return Accepted()

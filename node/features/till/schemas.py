@@ -18,7 +18,7 @@ class ReceiptAnswer(Answer, frozen=True):
 
 
 class DecisionNamed(Answer, frozen=True):
-    """The text or ballot in which money was set aside."""
+    """The id and title of the decision (an adopted proposal or a ballot) that set money aside for a purpose."""
 
     id: str
     title: str | None
@@ -83,7 +83,7 @@ class PotAnswer(Answer, frozen=True):
 
 
 class HeldAnswer(Answer, frozen=True):
-    """Money that is held for someone, and must not be spent."""
+    """Money that the common fund holds on someone's behalf, such as a deposit, and must not spend."""
 
     name: str
     amount: int

@@ -63,7 +63,10 @@ def add_proposal_text(
 
 
 def describe_unrated_tasks(done: Sequence[DoneAnswer], language: Language) -> str:
-    """Describe work that does not count because its task has no rating. Empty if there is none."""
+    """Name the tasks that earn no share of a surplus because members did not rate how hard they are.
+
+    Returns an empty string if there are none.
+    """
     if not done:
         return ""
     nameless = language.gettext("without a description")
@@ -74,7 +77,7 @@ def describe_unrated_tasks(done: Sequence[DoneAnswer], language: Language) -> st
 
 
 def describe_former_members(answer: ShareAnswer, language: Language) -> str:
-    """Describe who gets nothing because they have left."""
+    """Name the people who get no share of a surplus because they have left the council. Empty if there are none."""
     if not answer.left:
         return ""
     return language.gettext(

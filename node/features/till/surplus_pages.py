@@ -34,9 +34,11 @@ def show_surplus(
     since: FromQuery[date | None] = None,
     until: FromQuery[date | None] = None,
 ) -> Response[str]:
-    """Show the page for sharing out a surplus. If a vote is named, it also has a draft of the proposal.
+    """Show the page for sharing out a surplus, with a draft of the proposal if `vote` is given.
 
-    vote: the ballot with the ratings; amount, unit: what is shared out; since, until: the first and last day.
+    vote: the id of the ballot that rated how hard each task is.
+    amount, unit: the surplus as typed, and its currency.
+    since, until: the first and the last day whose hours count.
     """
     reader, council = get_reader(visit), visit.council
     found, day = views.build_effort(visit.service, council, visit.names), today(reader.now, reader.language.zone)

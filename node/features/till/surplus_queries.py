@@ -53,9 +53,7 @@ _MAX_LATEST: Final = 10
 
 
 def build_effort(service: CouncilService, council: Council, names: PeopleNames) -> EffortAnswer:
-    """Return the work by which a surplus can be shared out, how hard the members found it, and what was shared out
-    already.
-    """
+    """Return the data for sharing out a surplus: minutes worked per task, ratings of the tasks, and earlier payouts."""
     minutes, called = Counter[str](), dict[str, str]()
     for _, task, long, _ in _list_done_tasks(service, council):
         minutes[normalize_name(task)] += long
@@ -122,9 +120,7 @@ def _list_communal_work(book: Book, entry: SignedEntry[Entry]) -> tuple[SignedEn
 
 
 def _find_communal_work(body: Entry) -> tuple[Membership, int] | None:
-    """Return who worked for everyone, and for how many minutes, according to an accounting entry. None if it is about
-    something else.
-    """
+    """Return (member, minutes) if an accounting entry records work for the whole council, otherwise None."""
     if body.unit != MINUTES or body.on is not None:
         return None
     (down, _, _), (up, who, minutes) = sorted(body.lines, key=lambda line: line[2])
@@ -259,10 +255,10 @@ def _is_vote(council: Council, id: str) -> bool:
 
 @cached_by_book
 def _group_payments(council: Council) -> dict[tuple[bytes, bytes], list[SignedEntry[Entry]]]:
-    """Map each proposal to share out a surplus, and each member, to the accounting entries about the member's share.
+    """Map (id of a proposal that shares out a surplus, member) to the accounting entries about that member's share.
 
-    The first entry records the share, and the second one, if there is any, that it was paid. Proposals are used and not
-    their versions, so that a later version of the same text does not pay anyone twice.
+    The first entry records the share, and the second, if any, its payment. The key is the proposal and not its version,
+    so that a later version of the same text does not pay anyone twice.
     """
     found = defaultdict[tuple[bytes, bytes], list[SignedEntry[Entry]]](list)
     of = dict[bytes, tuple[bytes, bytes]]()

@@ -71,7 +71,7 @@ class AgreedAnswer(Answer, frozen=True):
 
 
 class EffortAnswer(Answer, frozen=True):
-    """The votes on how hard each task is, and what was shared out according to them."""
+    """The data for sharing out a surplus: the work done, the votes on how hard each task is, and earlier payouts."""
 
     done: list[DoneAnswer]
     """Work for everyone by task, starting with the most minutes."""

@@ -25,9 +25,9 @@ _MAX_PAYERS: Final = 2000
 
 
 def load_file_meaning(config: Config, council: Council, known_by: str) -> str | None:
-    """Return how someone decided that a bank's files have to be read, or None if no one was asked yet.
+    """Return the layout that a user chose earlier for a bank's ambiguous statement files, or None if there is none.
 
-    known_by: identifies the files of that bank by their headings.
+    known_by: identifies the files of that bank by their column headings.
     """
     return _read(config, _MEANINGS_FILE).get(_build_key(council, known_by))
 
@@ -42,9 +42,10 @@ def save_file_meaning(config: Config, council: Council, known_by: str, meant: st
 
 
 def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mapping[str, str]:
-    """Return the account that each of these payers last paid for, from a list that only this computer has.
+    """Map payers' `names` from a bank statement to the account to which each one's last payment was booked.
 
-    The list has payers whose names are not in the council's accounts. Others are left out of the result.
+    This covers only payers whose names are kept out of the council's accounts, and so are stored on this computer
+    alone. Other names are left out of the result.
     """
     found = _read(config, _PAYERS_FILE)
     return {name: found[key] for name in names if (key := _build_key(council, name)) in found}

@@ -28,9 +28,9 @@ def describe_line(line: BankLineAnswer, account: str, day: str, language: Langua
 
 
 def describe_payment(one: BankLineAnswer, day: str, language: Language) -> str:
-    """Describe a payment as it was read, so that someone can check it.
+    """Describe a payment parsed from a bank statement, so that someone can check it: `On 3 May, €20.00 came from Ana.`
 
-    day: the date as people read it.
+    day: the date, already formatted.
     """
     told = {"day": day, "amount": language.money(abs(one.amount), one.unit), "who": one.who[:40] or "?"}
     if one.amount > 0:

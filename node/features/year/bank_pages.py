@@ -61,8 +61,9 @@ class Statement(msgspec.Struct, frozen=True):
 
     lines: the payments whose account is known.
     shown: the same payments as text.
-    told: further notes.
-    day: today.
+    asked: the new payers, for whom the treasurer has to choose an account.
+    told: further notes for the treasurer, such as the bank's balance.
+    day: today's date.
     twice: entries that two people both recorded while their computers were not connected.
     homes, ours, held: the accounts, other than members', that a payment can be booked to, namely households, money set
         aside, and people whose money is held.
@@ -112,7 +113,10 @@ def show_bank_import(visit: VisitDependency) -> Response[str]:
 
 @post("/c/{council:str}/year/bank", status_code=200, request_max_body_size=MAX_BANK_FILE_SIZE)
 async def read_file(visit: VisitDependency, body: RawBody) -> Response[Any]:
-    """Read a file as the API does (`POST /v1/councils/{council}/book/bank`), or return why it cannot be read."""
+    """Parse a bank statement that a treasurer has uploaded, and return a preview of the import or an error message.
+
+    The file is read as in `POST /v1/councils/{council}/book/bank`.
+    """
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
     with visit.hall.upload_slots.reserve(visit.me):

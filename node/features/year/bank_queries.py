@@ -110,8 +110,9 @@ def _is_held(sort: str, name: bytes) -> bool:
 
 
 class _BalanceComparison(NamedTuple):
-    """The bank's balance, and the balance in our accounts on the same day after all new payments in the bank's file are
-    recorded.
+    """The closing balance of a bank statement, and the council's own figure for the same day.
+
+    book: the balance in the council's accounts once all new payments in the statement are recorded.
     """
 
     balance: Balance
@@ -208,9 +209,9 @@ class _Book:
         return {who: side for who, (side, times) in mostly.items() if times * 2 > len(lately[who])}
 
     def map_names(self) -> dict[str, CounterAccount]:
-        """Return the accounts of members, of money set aside and of households by their names.
+        """Map normalized names to the accounts of members, households and reserves, for matching payers by name.
 
-        If a household has a member's name, the name stands for the household.
+        If a household and a member have the same name, the household wins.
         """
         people = {
             one: normalize_words(self._names.person(one).name)
@@ -277,9 +278,7 @@ class _Book:
         ]
 
     def _get_amount_moved(self, body: Entry) -> int:
-        """Return how much money an accounting entry moved to this bank account, in the smallest coin. Negative if away
-        from it.
-        """
+        """Return an accounting entry's effect on this bank account, in the smallest coin; negative for a withdrawal."""
         return -sum(
             amount
             for sort, name, amount in body.lines
