@@ -54,11 +54,9 @@ def lock_home(config: Config) -> Iterator[int | None]:
 
 
 def _lock(config: Config, descriptor: int) -> None:
-    """Lock the data folder, or raise `OSError`.
+    """Lock the data folder, given the descriptor of its open lock file. Raise `OSError` if that fails.
 
-    descriptor: that of the opened lock file.
-
-    A program that checks which process holds the lock is in the way only for a moment, so try again then.
+    This retries if the lock is held only briefly, by a program that checks whether a node is running.
     """
     while True:
         try:

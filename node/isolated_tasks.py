@@ -71,11 +71,10 @@ class FaultCounter:
         self._named: set[_Sort] = set()
 
     def record_fault(self, part: str, about: str, error: Exception) -> None:
-        """Record an exception in a part of the node.
+        """Count an exception that the node survived, and log it. Each kind is logged with its traceback only once.
 
-        about: the thing with which it was dealing.
-
-        The log has each kind of exception once, with its traceback.
+        part: the subsystem in which it occurred, such as `relay`.
+        about: what was being processed, such as `a phone`.
         """
         self.counts[part] += 1
         self.latest[part] = " ".join(f"{about}: {_format_fault(error)}".split())[:300]
@@ -87,10 +86,10 @@ class FaultCounter:
         log.error("An error ended one task, and the node continues (%s): %s", part, self.latest[part], exc_info=error)
 
     def build_each(self, part: str, about: str, items: Iterable[_T], build: Callable[[_T], _R]) -> list[_R]:
-        """Return the results of `build` for each item, without those for which it raised an exception.
+        """Return `build(item)` for each item. If it raises an exception, record that and skip the item.
 
-        part: the part of the node that does the work.
-        about: the thing with which it deals, for the log.
+        part: the subsystem that does the work, such as `features`.
+        about: what is being processed, such as `a pending item`, for the log.
         """
         found = list[_R]()
         for item in items:
@@ -100,10 +99,12 @@ class FaultCounter:
 
     @contextmanager
     def isolate(self, part: str, about: str, expected: tuple[type[Exception], ...] = ()) -> Iterator[IsolationResult]:
-        """Record an exception in the block, and continue after the block. Yield an object with the outcome.
+        """Context manager: record and suppress an exception in the block.
 
-        part: the part of the node that does the work.
-        about: the thing with which it deals, for the log.
+        Yields an object whose `fault` is that exception. Cancellations and fatal errors are not suppressed.
+
+        part: the subsystem that does the work, such as `features`.
+        about: what is being processed, such as `a pending item`, for the log.
         expected: exceptions that the caller handles. They are raised, and not counted.
         """
         trial = IsolationResult()
@@ -143,11 +144,11 @@ class IsolatedNursery:
         self._nursery = nursery
 
     def isolate(self, about: str) -> AbstractContextManager[IsolationResult]:
-        """Record an exception in the block, and continue after the block.
+        """Context manager: record and suppress an exception in the block.
 
-        about: the thing with which the block deals.
+        Use it for one item of a loop, so that the other items are not affected.
 
-        Use it for one item of a loop, so that the others are not affected.
+        about: what is being processed, such as `a phone`, for the log.
         """
         return self.faults.isolate(self.part, about)
 
@@ -227,7 +228,7 @@ def _format_fault(error: BaseException) -> str:
 
 
 def _identify_fault(error: BaseException) -> _Sort:
-    """Return the types of an exception's parts and the lines that raised them, by which equal errors are recognised."""
+    """Return a key by which repeats of an error are recognised: the type and source line of each exception in it."""
     sort = []
     for leaf in flatten_exceptions(error):
         place = leaf.__traceback__

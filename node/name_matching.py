@@ -75,9 +75,9 @@ def list_spellings(text: str) -> frozenset[str]:
 
 
 def is_copied_id(given: str) -> bool:
-    """Return whether a text begins like an id or a key.
+    """Return whether a typed text begins with the prefix of an id or a key.
 
-    As such it has priority over a member's name that looks the same.
+    Such a text is looked up as an id, even if a member has chosen it as a name.
     """
     return len(given) > len(_ID_PREFIXES[0]) and given.startswith(_ID_PREFIXES)
 
@@ -109,11 +109,13 @@ def find_by_name(
     names: Callable[[_T], Iterable[str | None]],
     ids: Callable[[_T], Iterable[str]] = lambda _: (),
 ) -> list[_T]:
-    """Return those of `things` that the typed text `given` can mean: one, several that are alike, or none.
+    """Return the `things` that the typed text `given` can mean: one, several that match equally well, or none.
 
-    names, ids: return the names and the ids of a thing. A copied id or key has priority. Otherwise someone could take
-    another's place by using it as a name. Next come whole names, beginnings of names, beginnings of words in names, and
-    ids without the first letters, which all ids share. Names with another spelling come last.
+    A copied id or key has priority. Otherwise someone could take another's place by using it as a name. Next come whole
+    names, beginnings of names, beginnings of words in names, and ids without the prefix that all ids share. Names with
+    another spelling come last.
+
+    names, ids: functions that return the names and the ids of a thing.
     """
     if is_copied_id(given):
         return [thing for thing in things if any(_has_id_prefix(id, given) for id in ids(thing))]

@@ -217,12 +217,12 @@ def open_temporary_folder(place: Path) -> Iterator[Path]:
 
 @contextlib.contextmanager
 def lock_folder(place: Path, waits: Callable[[], None]) -> Iterator[None]:
-    """Let only one process at a time run the code in this context for a folder. `waits` is called before a wait.
+    """Context manager: hold an exclusive lock on the folder `place`, after waiting for other processes to release it.
 
     If the disk does not support locks, like some network disks, no process waits. Raise `OSError` if there is no such
     folder.
 
-    place: that folder.
+    waits: called before waiting, if another process holds the lock.
     """
     with _open_folder(place) as descriptor:
         try:

@@ -74,11 +74,10 @@ class Program:
         self._signer = Signer(self.client, line, me, held.name, lambda: Secrets(b"", seed), cached_roll=roll)
 
     def get(self, path: str, answer: type[Any] = object, **query: str | int | None) -> Any:
-        """Return the answer to `GET /v1/councils/{council}PATH`.
+        """Send `GET /v1/councils/{council}PATH` to the node's API, and return the decoded response.
 
         path: such as `/proposals`.
-
-        answer: the type to which the answer is converted; by default it has plain lists and dicts.
+        answer: the type to decode the response into; by default plain lists and dicts.
         """
         try:
             return self.client.get(f"/v1/councils/{self.council}{path}", answer, **query)

@@ -18,7 +18,7 @@ log: Final = logging.getLogger("folkmoot")
 
 
 class _Reading:
-    """How much of its logs a starting node has read, to show it to people who wait for its pages.
+    """The progress of a starting node in loading its councils' logs, shown to people who wait for its pages.
 
     percent: None if there is no progress to show.
     """

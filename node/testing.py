@@ -149,10 +149,13 @@ class Hall:
 
 @contextmanager
 def hall_at(folder: Path, founder: str, *others: str, name: str = "Mill Street") -> Iterator[Hall]:
-    """Run a `Hall` in `folder`, which must not exist yet, until the context ends.
+    """Context manager for tests: run a node with its API, its pages and a new council, in a process of its own.
 
-    founder, others: the members of its council.
-    name: the council's name. A council of this size can decide at once, and votes may be as short as you like.
+    The council can decide at once, and its votes may be as short as you like.
+
+    folder: the folder for the node's data, which must not exist yet.
+    founder, others: the names of the council's members.
+    name: the council's name.
     """
     village = Village(folder)
     try:

@@ -44,11 +44,11 @@ That happens if the tellers did not agree to count the ballot, or the votes coul
 
 
 class _Question(NamedTuple):
-    """The question to the member councils of `council` whether they endorse a text.
+    """Identifies a ballot to open, which asks the member councils of `council` whether they endorse a text.
 
     subject: the id of the text.
     epoch: the number of the epoch (signed state) that adopted it; 0 for a text of a parent council.
-    parent_ballot: the parent council and its ballot, if it asks about the text.
+    parent_ballot: the ids of a parent council and of its ballot, if the question comes from that council.
     """
 
     council: bytes
@@ -196,9 +196,9 @@ class EndorsementBallots(TellerErrands[_Question]):
         log.info("Asked the member councils of %s: %s", council.charter.name, title)
 
     def _format_title(self, council: Council, subject: bytes) -> str:
-        """Return the title of a text as a part of a sentence.
+        """Return a proposal's title in quotation marks, or a phrase such as "the new rules", for use in a sentence.
 
-        subject: the id of the text.
+        subject: the id of the text that member councils are asked to endorse.
         """
         proposal = council.talk.proposals.get(council.talk.proposal_of.get(subject, b""))
         named = None if proposal is None else proposal.titled(subject)
@@ -208,9 +208,9 @@ class EndorsementBallots(TellerErrands[_Question]):
         return "a proposal" if content is None else f"'{' '.join(content.data.decode('utf-8', 'replace').split())}'"
 
     def _load_text(self, council: Council, subject: bytes) -> bytes | None:
-        """Return the content of a text, or None if it is not on this node.
+        """Return the wording of a version of a proposal, or None if it is not on this node.
 
-        subject: the id of the text.
+        subject: the id of the version.
         """
         proposal = council.talk.proposals.get(council.talk.proposal_of.get(subject, b""))
         if proposal is None:

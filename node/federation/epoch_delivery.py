@@ -50,11 +50,11 @@ _DEADLINE_FRACTION: Final = 8
 
 @dataclass(frozen=True, slots=True)
 class _Errand:
-    """A pending write to the log of the council `parent`, about one of its member councils or an applicant.
+    """A scheduled write to the log of the council `parent`, on behalf of a council that is a member or has applied.
 
     seat: the id of that council's application to the parent.
-    ballot: the ballot to which its decision has to be reported, or None if its new signed states (epochs) have to be
-        copied.
+    ballot: the id of the parent's ballot to which that council's decision has to be reported. None means that its new
+        signed states (epochs) have to be copied instead.
     """
 
     parent: bytes
@@ -63,11 +63,10 @@ class _Errand:
 
 
 class EpochCarrier:
-    """Copies the new signed states (epochs) and decisions of this node's councils into the logs of their parent
-    councils.
+    """Copies the new signed states (epochs) and decisions of this node's councils into their parent councils' logs.
 
     host_seed, teller_seed: the node's own keys, with which it signs.
-    patience: seconds to wait for each other node that could write the same.
+    patience: seconds to wait for each other node that could make the same copy, so that usually only one does.
     """
 
     def __init__(
@@ -95,16 +94,16 @@ class EpochCarrier:
         """
 
     def handle_synced(self, council: bytes) -> None:
-        """Record that a council was synced with another node.
+        """Record that a council was synced with another node, so that this node may now copy decisions into its log.
 
-        Its log now has what other nodes wrote while this one was off, so this node can write in it too.
+        Before the first sync, the log may lack the copies that other nodes made while this node was off.
         """
         if council not in self._synced and council in self._service.councils:
             self._synced.add(council)
             self._update_errands({council})
 
     async def carry_now(self, council: bytes) -> None:
-        """Write the decisions of a council's member councils into its log now, without waiting for other nodes.
+        """Copy the decisions of a council's member councils into its log now, without waiting for other nodes to do so.
 
         This is for a log that someone is about to carry to another place, possibly one without a connection.
         """
@@ -114,7 +113,7 @@ class EpochCarrier:
         await self._run_due_errands()
 
     async def run(self) -> None:
-        """Write signed states (epochs) and decisions into the parents' logs whenever they are due.
+        """Copy councils' new signed states (epochs) and decisions into their parent councils' logs, until cancelled.
 
         Raises `StoreFailed` if the disk fails.
         """
@@ -131,9 +130,7 @@ class EpochCarrier:
                 nursery.cancel_scope.cancel()
 
     async def _run_errands(self) -> None:
-        """Write each scheduled copy of a council's signed states and decisions into its parent's log when due, until
-        cancelled.
-        """
+        """Perform each scheduled write to a parent council's log when it is due, until cancelled."""
         while True:
             self._changed = trio.Event()
             with trio.move_on_at(min(self._due.values(), default=math.inf)):
@@ -149,8 +146,9 @@ class EpochCarrier:
         return (counts or parent.id in self._synced) and self._find_keys(parent) is not None
 
     def _update_errands(self, changed: set[bytes]) -> None:
-        """Update the schedule of what to write into parent councils' logs, after the councils with the ids `changed`
-        have changed.
+        """Update the schedule of writes to parent councils' logs.
+
+        changed: the ids of the councils whose logs have changed.
         """
         if not changed:
             return
@@ -239,12 +237,12 @@ class EpochCarrier:
             )
 
     async def _submit(self, parent: Council, kind: str, body: Body, need: bytes | None, *parts: bytes) -> bool:
-        """Write an operation into a parent council's log, if it will have an effect there.
+        """Sign an operation and add it to a parent council's log, unless that council would reject it.
 
-        Returns whether it was accepted.
+        Return whether it was accepted.
 
-        need: the id of an operation on which it has to build, or None.
-        parts: its contents.
+        need: the id of an operation on which the new one has to build, or None.
+        parts: the data to attach to the operation.
         """
         keys = self._find_keys(parent)
         if keys is None:

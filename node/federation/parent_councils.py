@@ -57,25 +57,24 @@ class ParentFollower:
                     await self._follow(id, again=id in anew)
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Check a long text, which arrives after its comment and may contain the address of a parent council."""
+        """Look for parent councils again when a comment's long text arrives, since it may announce their address."""
         if self._feed is not None and operation in self._service.get_council(council).talk.thread.get(council, ()):
             self._completed.add(council)
             self._feed.mark_missed()
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
-        """Ignore new operations, since comments arrive as events."""
+        """Do nothing, because the comments that announce a parent council's address are read from the event feed."""
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
-        """Ignore missing operations, which the sync fetches."""
+        """Do nothing, because a sync fetches missing operations."""
 
     def handle_pending_join(self, pending: object) -> None:
-        """Ignore requests to join, which other parts of the node handle."""
+        """Do nothing, because other parts of the node handle requests to join."""
 
     async def _follow(self, child: bytes, *, again: bool) -> None:
-        """Fetch the logs of a council's parents.
+        """Fetch the logs of the parent councils of the council with the id `child`.
 
-        again: whether to fetch also those that have removed this node from their roll (the list of members and their
-        nodes).
+        again: whether to retry parents that have removed this node from their list of members' nodes (roll).
         """
         with self._faults.isolate("following", f"the councils above {format_operation_id(child)}"):
             await self._fetch_parents(self._service.councils[child], again=again)
@@ -99,9 +98,9 @@ class ParentFollower:
 
 
 def _grants_access(event: FeedEvent) -> bool:
-    """Return whether an event may give this node access to parent councils that had removed it.
+    """Return whether an event in a council is a reason to retry parent councils that have removed this node.
 
-    That is the case if a member announced an address, or if the council joined a parent.
+    That is the case if a member announced a parent's address, or if the council joined a parent.
     """
     joined = isinstance(event, EpochEntered) and any(effect["kind"] == "join" for effect in event.effects)
     return joined or isinstance(event, OperationAdded)

@@ -52,9 +52,9 @@ _Send = Callable[[bytes, bytes, bytes], Awaitable[bool]]
 
 
 def build_application(service: CouncilService, council: Council) -> ApplicationParts:
-    """Return the parts of a council's log that prove its founding and its decisions when it asks for a seat.
+    """Build a council's application to become a member of a parent council.
 
-    A seat is a council's place in another council.
+    It consists of the parts of the council's log that prove its founding and its decisions.
     """
     founding = service.find_envelope(council.id, council.id)
     assert founding is not None  # every council begins with it
@@ -64,12 +64,13 @@ def build_application(service: CouncilService, council: Council) -> ApplicationP
 def verify_application(
     service: CouncilService, parent: Council, data: bytes, peer: bytes | None = None
 ) -> ReceivedApplication:
-    """Verify another council's application for a seat in `parent`. Raises `Malformed` with the reason if it is invalid.
+    """Verify another council's application to become a member of `parent`.
 
-    A seat is a council's place in another council.
+    Raises `Malformed` with the reason if it is invalid.
 
-    peer: the node that sent it, which has to belong to the applying council, or None for a member of `parent`, who may
-    bring any.
+    data: the application, as a file.
+    peer: the node that sent it, which has to belong to the applying council. None if a member of `parent` submits it,
+        who may do so for any council.
     """
     paper = read_application(data)
     founding = decode_envelope(paper.founding)
@@ -146,7 +147,7 @@ class SeatApplicationExchange:
                     self._service.seat_applications.add(parent, one._replace(time=time))
 
     def _save(self) -> None:
-        """Save the latest received applications for the next start.
+        """Save the latest applications that other councils have sent, so that they survive a restart.
 
         The process of a hosted council ends several times a day.
         """

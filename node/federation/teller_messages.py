@@ -87,7 +87,7 @@ class TellerErrands(ABC, Generic[E]):
 
     @abstractmethod
     async def _run_errand(self, council: Council, errand: E) -> None:
-        """Write a message, unless another teller has done so.
+        """Write the message that `errand` describes into the council's log, unless another teller has done so.
 
         If this fails, the message is due again after the next event.
         """
@@ -104,7 +104,7 @@ class TellerErrands(ABC, Generic[E]):
         return any(teller.key == self._key for teller in council.head.tellers)
 
     def _update_errands(self) -> None:
-        """Update the list of messages that still have to be written."""
+        """Update the schedule of the messages that this teller still has to write into its councils' logs."""
         for id, council in sorted(self._service.councils.items()):
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(id)}"):
                 found = dict.fromkeys(self._list_errands(council) if self._is_teller_of(council) else ())

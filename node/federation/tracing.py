@@ -49,7 +49,7 @@ class _TraceEnd:
 
     @property
     def worth(self) -> tuple[bool, bool, int]:
-        """A sort key for how close this trace gets to the person's own vote. The greatest is the best."""
+        """A sort key that is greater the closer this chain of decisions (trace) gets to the person's own vote."""
         return self.own is not None, self.member, len(self.legs)
 
 
@@ -123,7 +123,12 @@ def list_parent_decisions(service: CouncilService) -> dict[bytes, tuple[Trace, V
 
 
 def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -> Iterator[TracePath]:
-    """Yield the ways to trace a ballot of a council, or of one above it, down to this council's own decision."""
+    """Yield each chain of decisions (trace) that leads from a ballot's result down to the decision of `council`.
+
+    Each item is `(the parts of the trace, its verified last step)`.
+
+    ballot: the id of a ballot of `council` itself, or of a council above it.
+    """
     own = council.box.ballots.get(ballot)
     first = None if own is None else build_first_leg(council, build_operation_loader(service, council), own)
     if isinstance(first, TraceLeg):
@@ -134,10 +139,11 @@ def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -
 
 
 def list_counted_operations(service: CouncilService, council: Council, step: TraceStep) -> list[Envelope]:
-    """Return the votes, or signatures under a motion, that counted in a council's decision, except those of member
-    councils.
+    """Return the votes, or signatures under a motion, that counted in one decision of a council.
 
-    step: the verified decision.
+    Those of member councils are left out.
+
+    step: the decision, as a verified step of a trace (the chain of decisions down to a person's vote).
     """
     found = (service.find_envelope(council.id, id) for id in sorted(step.voices))
     return [envelope for envelope in found if envelope is not None]

@@ -55,10 +55,10 @@ class AcmeClient:
         return f'0 issue "{called[0]}; accounturi={self._account}"' if isinstance(called, list) and called else ""
 
     def request_certificate(self, name: str, key: CertificateKey, prove: Callable[[str], None]) -> str:
-        """Request a certificate for `name` and return its chain in PEM.
+        """Request a certificate for the host name `name`, and return its chain in PEM.
 
-        prove: called with the key authorization that the hall (a group's web server) has to present from then on to
-        connections that use `acme-tls/1`.
+        prove: called with the key authorization of a TLS-ALPN-01 challenge. From then on, the web server has to present
+            it to connections that use `acme-tls/1`.
         """
         thumb = _encode_base64(sha256(json.dumps(self._jwk, separators=(",", ":"), sort_keys=True).encode()).digest())
         said, place = self._post_signed(
@@ -81,7 +81,10 @@ class AcmeClient:
         return self._post_signed(self._wait_until_valid(place)["certificate"])[0].decode()
 
     def _wait_until_valid(self, url: str) -> dict[str, Any]:
-        """Return the object at `url` as soon as the authority has marked it as valid."""
+        """Poll the ACME order or authorization at `url` until it is valid, and return it.
+
+        Raises `Refused` if it becomes invalid, or if the authority takes too long.
+        """
         wait, until = 0.25, time.monotonic() + _DECISION_SECONDS
         while time.monotonic() < until:
             now = _parse_object(self._post_signed(url)[0])

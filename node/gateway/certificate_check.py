@@ -14,10 +14,11 @@ _TIMEOUT_SECONDS = 20.0
 
 
 async def fetch_key_hash(name: str, port: int, at: str) -> str:
-    """Return the hash of the public key that a TLS server presents for a host name.
+    """Return the hash of the public key that a TLS server presents for the host name `name`.
 
-    name: the host name.
-    at: the address to connect to. Raises `OSError` if there is no answer.
+    Raises `OSError` if there is no answer.
+
+    at: the address to connect to.
     """
     trust = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     trust.check_hostname, trust.verify_mode = False, ssl.CERT_NONE  # accept any certificate: its key is compared

@@ -51,11 +51,11 @@ class _SavedLeases(msgspec.Struct, frozen=True):
 
 
 class GatewayClient:
-    """Connects a hall, which serves a group's pages, to the gateways through which phones reach it.
+    """Connects a group's web server (hall) to its gateways, the public servers that relay phones' connections to it.
 
-    The hall may have no gateway at first; `use` adds one. A gateway is a public server through which phones reach
-    halls, the web servers of groups.
+    There may be no gateway at first; `use` adds one.
 
+    notes: the node's database.
     secret: the seed of the node's own key.
     """
 
@@ -151,9 +151,10 @@ class GatewayClient:
         return format_caa_record(one.folder, one.lease.host) if one.lease.domain else ""
 
     def leave(self, *, last: bool = False) -> str:
-        """Stop using a host name's former gateway or, if there is none, give up this web server's oldest host name.
+        """Stop using an old gateway or an old host name, and return that gateway's address or that name.
 
-        Return the address of that gateway, or that name.
+        If a host name has moved to a new gateway, the previous gateway is dropped. Otherwise this web server gives up
+        its oldest host name.
 
         last: whether to give up a name even if it is the only one. Phones can then no longer find the web server.
         """
@@ -225,7 +226,10 @@ class GatewayClient:
             self._neighbours.forget_peer(loan.peer)
 
     def _check_name(self, loan: NameLease, instead: bool) -> None:
-        """Raise `Refused` if the host name in `loan` cannot be used, or if phones would have to sign in again.
+        """Raise `Refused` if this web server cannot take the host name in `loan`.
+
+        That is the case if it has two other names, or has one and `instead` is False: phones store their keys under the
+        current name, and would have to sign in again.
 
         instead: whether the new name replaces the current one, from which phones can transfer their keys.
         """

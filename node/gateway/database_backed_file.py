@@ -20,9 +20,9 @@ T = TypeVar("T")
 
 
 class _Edition(msgspec.Struct, Generic[T], frozen=True):
-    """A value as it is saved, with a number that increases at each change.
+    """A saved value (`holds`) with a version number (`edition`) that increases at each change.
 
-    If file and database differ, the value with the higher number is valid.
+    If the copies in the file and in the database differ, the one with the higher number is used.
     """
 
     edition: int
@@ -33,11 +33,10 @@ class DatabaseBackedFile(Generic[T]):
     """A value of type `kind` that is saved twice: in the file `path`, and under the key `fact` in the database."""
 
     def __init__(self, path: Path, notes: NodeMetadata, fact: str, kind: type[T]) -> None:
-        """Read the value from the file and from the database, and repair a copy that is damaged or outdated.
+        """Read the value from the file `path` and from the database, and repair a copy that is damaged or outdated.
 
         Damaged content never raises an error.
 
-        path: that of the file.
         notes: the database.
         fact: the value's name in the database.
         kind: the value's type.

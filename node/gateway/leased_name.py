@@ -34,9 +34,10 @@ T = TypeVar("T")
 class LeasedName:
     """A host name that a gateway lends to this web server, with its TLS certificate and its incoming connections.
 
+    loan: the lease of the name.
     folder: where the certificate is stored.
-    account: requests the certificate.
-    changed: called when there is a new one.
+    account: the ACME account that requests the certificate.
+    changed: called when there is a new certificate.
     """
 
     def __init__(
@@ -65,9 +66,9 @@ class LeasedName:
         return PhoneListener(self._phones.clone())
 
     async def accept_phone(self, phone: PhoneConnection) -> None:
-        """Pass a phone's connection to the server of the pages.
+        """Pass a phone's connection to this node's web server.
 
-        This waits until the server accepts it, which can take until there is a certificate.
+        This blocks until the web server accepts it, which may not happen before there is a certificate.
         """
         self._came += 1
         await self._come.send(phone)
@@ -80,12 +81,11 @@ class LeasedName:
             await safe.aclose()
 
     async def ensure_certificate(self, *, by_hand: bool = False) -> None:
-        """Make sure that there is a valid certificate.
+        """Request a TLS certificate for this host name if there is no valid one, or if its renewal is due.
 
-        A new one is requested only if it is due.
+        Raises `Refused` with the reason if no certificate can be obtained.
 
-        by_hand: whether a person is waiting for it; otherwise there is a pause after each failure. Raises `Refused`
-            with the reason if there is no certificate.
+        by_hand: whether a person is waiting for it; otherwise there is a pause after each failure.
         """
         async with self._getting:
             try:

@@ -28,10 +28,11 @@ _TIMEOUT_SECONDS: Final = 30.0
 
 
 class _RenewalInfo(msgspec.Struct):
-    """An authority's answer as it is stored on disk.
+    """A certificate authority's latest answer about when to renew a certificate, as it is stored on disk.
 
-    It consists of the certificate's id, when the authority was last asked, and when to renew (s since 1970). `at` is 0
-    if the authority requests no time.
+    certificate: the certificate's id.
+    asked: when the authority was last asked (s since 1970).
+    at: when to renew (s since 1970), or 0 if the authority requests no time.
     """
 
     certificate: str
@@ -79,9 +80,9 @@ def _load_renewal_info(folder: Path) -> _RenewalInfo | None:
 
 
 def _get_certificate_id(made: x509.Certificate) -> str:
-    """Return the id of a certificate at its authority (RFC 9773, 4.1). Empty if it was not issued by one.
+    """Return the id by which the issuing authority knows the certificate `made` (RFC 9773, 4.1).
 
-    made: the certificate.
+    Empty if it is self-signed, or does not name the authority's key.
     """
     try:
         whose = made.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier

@@ -187,11 +187,12 @@ class GatewayServer:
             await self._entrance.serve(ward, sockets, self._handle_connection)
 
     def invite(self, text: str, *, move: bool = False) -> tuple[str, str]:
-        """Return an invitation for a hall (a group's web server), and the hall's full address.
+        """Return an invitation with which a group's web server can lease a host name, and the full name with its port.
 
-        text: the hall's name.
-        move: whether the hall that already has this name can use the invitation on a new computer. Raises `Refused` if
-            the hall cannot have the name.
+        Raises `Refused` if the name cannot be leased.
+
+        text: the host name or its subdomain, as it was typed.
+        move: whether the group that already has this name can use the invitation on a new computer.
         """
         label = self._parse_label(text)
         if label == self.domain or label.endswith(f".{self.domain}"):
@@ -335,11 +336,10 @@ class GatewayServer:
                         await self._handle_phone(phone, name, mark.encode() + said)
 
     def _is_for_hall(self, hello: ClientHello) -> bool:
-        """Return whether a connection to a hosted council's name has to go to the group's own computer instead.
+        """Return whether to relay a connection for a hosted council to the group's own computer, not to this server.
 
-        This is the case while the council moves from this server to that computer, which gets its certificate and
-        exchanges operations with the server. Phones are sent to it once it counts the votes. The council is the same on
-        both.
+        While a council moves from this server to that computer, both use the same host name. The group's computer gets
+        the ACME challenges for its certificate, and nodes that ask for it. It gets phones too once it counts the votes.
 
         hello: the first TLS message of the connection.
         """

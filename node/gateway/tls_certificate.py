@@ -48,7 +48,11 @@ _PRIVATE_DOMAINS: Final = ("test", "example", "invalid", "localhost", "local", "
 
 
 class _RequestLog(msgspec.Struct):
-    """The times of the requests in the last week, and of the certificates that were issued (s since 1970)."""
+    """The recent certificate requests for one host name, kept to stay within the authority's rate limits.
+
+    asked: the times of the requests in the last week (s since 1970).
+    came: the times at which certificates were issued.
+    """
 
     asked: list[float] = []
     came: list[float] = []

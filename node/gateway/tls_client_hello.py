@@ -116,9 +116,9 @@ class _ByteReader:
         return int.from_bytes(self.take(size))
 
     def vector(self, size: int) -> "_ByteReader":
-        """Return a reader for the next field, which starts with its own length.
+        """Return a reader for the next length-prefixed field (a TLS vector).
 
-        size: the number of bytes of that length.
+        size: the size of the length prefix, in bytes.
         """
         return _ByteReader(self.take(self.number(size)))
 

@@ -38,11 +38,7 @@ def _get_call_numbers() -> tuple[int, int] | None:
 
 
 def _call_kernel(number: int, *words: int | bytes | ctypes.Array[ctypes.c_char]) -> int:
-    """Make a system call and return its result, which is negative for an error.
-
-    number: that of the system call.
-    words: its arguments.
-    """
+    """Make the system call `number` with the arguments `words`. Return its result, which is negative for an error."""
     syscall = ctypes.CDLL(None).syscall
     syscall.restype = ctypes.c_long
     return int(syscall(ctypes.c_long(number), *(ctypes.c_long(one) if isinstance(one, int) else one for one in words)))

@@ -67,12 +67,13 @@ class Secrets:
     def delegate_seed(self, child: bytes, parent: bytes, number: int) -> bytes:
         """Return the seed of the device key with which this person represents one council in another.
 
-        child: the council that is represented.
-        parent: the council in which the key is used, and nowhere else.
-        number: counts these keys from 0, since one that was removed there cannot be used again.
-
         The seed is derived from the person's own key, so all their computers have it, and backups contain it with the
         other keys.
+
+        child: the id of the council that is represented.
+        parent: the id of the council in which the key is used, and nowhere else.
+        number: 0 for the first such key, 1 for the next and so on, since a key that the parent removed cannot be
+            reused.
         """
         return hmac.digest(self.person_seed, b"folkmoot delegate 1\n" + child + parent + bytes([number]), "sha256")
 
@@ -228,7 +229,7 @@ class Keystore:
             return None
 
     def lock(self, name: str) -> bool:
-        """End the effect of `keep_unlocked` for a person. Returns False if there was none."""
+        """Require a person's passphrase again, undoing `keep_unlocked`. Returns False if it was not in effect."""
         return kernel_keyring.delete_secret(self._get_keyring_name(name))
 
     def _get_keyring_name(self, name: str) -> str:

@@ -81,8 +81,10 @@ class _StderrHandler(_ReportsOnce, logging.StreamHandler):  # type: ignore[type-
 def logging_to(config: Config, *, crashes: bool = False) -> Iterator[None]:
     """While the context is open, write messages of the configured level or higher to the node's log file, or to stderr.
 
-    crashes: whether to log crashes too, for the node's own process, which ends with the log. Raises `Refused` if the
-    data folder cannot be written.
+    Raises `Refused` if the data folder cannot be written.
+
+    crashes: whether to log crashes of the interpreter too (`faulthandler`). This affects the whole process, so it is
+        only for the node's own process, which exits after the context.
     """
     settings = config.settings
     handler: logging.Handler

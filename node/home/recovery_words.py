@@ -44,10 +44,12 @@ def seed_to_numbers(seed: bytes) -> list[int]:
 
 
 def words_to_seed(words: str, language: str | None = None) -> bytes:
-    """Return the seed in the words that someone typed.
+    """Return the 32-byte seed that the typed recovery words encode.
 
-    language: None detects it. Capitals, missing accents, words shortened to four letters, other text around them, and
-    numbers instead of words are accepted. Raises `Refused` with the words that are wrong, and what they may have been.
+    Capitals, missing accents, words shortened to four letters, other text around them, and numbers instead of words are
+    accepted. Raises `Refused` with the words that are wrong, and what they may have been.
+
+    language: the language of the words, or None to detect it.
     """
     given = split_words(words)
     lists = {name: _load_word_list(name) for name in _select_languages(language)}
@@ -159,7 +161,10 @@ def _remove_heading(typed_words: list[str], word_list: _WordList) -> list[str]:
 
 
 def _decode_seed(places: Sequence[int]) -> bytes | None:
-    """Return the seed for the words at these positions, or None if the checksum is wrong."""
+    """Return the seed that 24 recovery words encode, or None if the checksum is wrong.
+
+    places: the index of each word in the word list.
+    """
     bits = 0
     for place in places:
         bits = bits << 11 | place
@@ -217,11 +222,11 @@ def _build_typing_error(typed_words: Sequence[str], word_list: _WordList) -> Ref
 
 
 def _list_possible_slips(typed_words: Sequence[str], positions: list[int], word_list: _WordList) -> Iterator[str]:
-    """Yield questions that suggest a single mistake which would explain a wrong checksum.
+    """Yield hints such as "Are words 3 and 4 swapped?" for recovery words whose checksum is wrong.
 
-    Either two adjacent words were swapped, or one letter is wrong.
+    Each names one mistake that would explain it: two adjacent words were swapped, or one letter is wrong.
 
-    positions: those of the typed words in the list.
+    positions: the index of each typed word in the word list.
     """
     for first in range(WORD_COUNT - 1):
         swapped = [*positions[:first], positions[first + 1], positions[first], *positions[first + 2 :]]

@@ -75,11 +75,11 @@ def install_incoming_home(config: Config) -> None:
 
 
 def create_fresh_home(config: Config, new: Path, fact: Callable[[str], bytes | None]) -> None:
-    """Prepare a data folder for a node with new keys in the empty folder `new`.
+    """Fill the empty folder `new` as a replacement for the data folder, with no councils and no node keys yet.
 
-    It gets the settings, the people's keys, the certificate and the ports of the old one.
+    The settings, the people's keys, the certificate and the port numbers are copied from the current data folder.
 
-    fact: returns the value that the old database stores under a name.
+    fact: returns the value that the current database stores under a name.
     """
     for path in (path for pattern in _KEPT_FILES for path in config.home.glob(pattern)):
         place = new / path.relative_to(config.home)

@@ -78,10 +78,7 @@ class ShutdownRecord:
         return self._found
 
     def mark_handled(self) -> None:
-        """Record that the node has reacted to the way in which the last run ended.
-
-        The next start then does not report it again.
-        """
+        """Record that the node has dealt with a crash or a replaced database, so the next start does not report it."""
         if not self._settled:
             self._settled = True
             self._mark_running()
@@ -219,9 +216,9 @@ def record_start(config: Config, store: Store, node: bytes) -> None:
 
 
 def read_backup_time(fact: bytes | None, now: int) -> int | None:
-    """Return when the backup was made from which this node was restored, in ms since 1970.
+    """If this node was restored from a backup in the last week, return when that backup was made, otherwise None.
 
-    None if it was not restored in the last week.
+    Times are in ms since 1970.
 
     fact: the value that the database stores under the name `RESTORE_FACT`.
     """

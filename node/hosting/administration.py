@@ -52,10 +52,10 @@ class HostAdministration:
             rooms.paused = _RESTORED
 
     async def run(self) -> None:
-        """Do regular tasks until cancelled.
+        """Regularly save the current time and delete expired hosted councils, until cancelled.
 
-        They save the current time, so that a clock that is set back is noticed, and delete councils that are blocked or
-        have moved when their files no longer have to be kept. Other councils request their deletion themselves.
+        The saved time reveals a clock that is set back. Only councils that are blocked or have moved are deleted here,
+        once their files no longer have to be kept. Other councils request their deletion themselves.
         """
         while True:
             self._node.clock.save_time()
@@ -163,8 +163,9 @@ class HostAdministration:
     async def confirm_clock(self, shown: int) -> None:
         """Accept the clock as right, since the administrator has confirmed it. Hosted councils then count votes again.
 
-        shown: the time that was shown to the administrator, in ms since 1970. Raises `Refused` if that was too long
-        ago.
+        Raises `Refused` if the confirmation took too long.
+
+        shown: the time that was shown to the administrator, in ms since 1970.
         """
         if abs(self._node.clock() - shown) > _CLOCK_ANSWER_MS:
             raise Refused(

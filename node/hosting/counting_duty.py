@@ -27,7 +27,7 @@ class CountingDuty:
 
     def update(self) -> None:
         """Start or stop answering phones if new operations have changed who counts the votes."""
-        is_counting = not any(map(self._is_lost, self._node.service.councils.values()))
+        is_counting = not any(map(self._is_replaced_in, self._node.service.councils.values()))
         if is_counting != self.is_counting:
             self.is_counting = is_counting
             self._serving.cancel()
@@ -35,12 +35,13 @@ class CountingDuty:
     async def has_moved(self) -> bool:
         """Return whether the council has moved completely to another computer, so that this process is not needed.
 
-        That computer has then stored that it counts the votes, and no vote is left that this one has to finish. It also
-        has everything of the groups that move along.
+        That is the case once the other computer has stored the decision that it counts the votes, and this server has
+        no ballot left to finish. The other computer must also have the logs of the council's subgroups that move with
+        it.
         """
         if self.is_counting:
             return False
-        lost = [one for one in self._node.service.councils.values() if self._is_lost(one)]
+        lost = [one for one in self._node.service.councils.values() if self._is_replaced_in(one)]
         if any(teller.node == self._node.service.node for one in lost for teller in one.head.former):
             return False
         if not all([await self._exchange.hand_over(one, teller) for one in lost for teller in one.head.tellers]):
@@ -57,11 +58,11 @@ class CountingDuty:
             with self._serving:
                 await (answer() if self.is_counting else refuse())
 
-    def _is_lost(self, council: Council) -> bool:
-        """Return whether this server was a teller of the council at its founding, and no longer is one.
+    def _is_replaced_in(self, council: Council) -> bool:
+        """Return whether this server was a teller (vote counter) of the council at its founding, and has been replaced.
 
-        Always False for a group among the council's members, since it must not take the pages away from all the others,
-        and for a council whose members are all councils.
+        Always False for a subgroup of the hosted council, whose move must not take the pages away from all other
+        members, and for a council whose members are all councils.
         """
         node: Final = self._node.service.node
         return (

@@ -23,15 +23,15 @@ FULL_DISK: Final = 0.8
 
 
 def find_disk_problem(home: Path) -> str:
-    """Return a sentence that the disk is nearly full, or an empty text."""
+    """Return a warning for the administrator if the disk of `home` is nearly full, otherwise an empty string."""
     used = measure_disk_use(home)
     return f"The disk is {100 * used:.0f} % full, so no one can start a council." if used >= FULL_DISK else ""
 
 
 def find_certificate_problem(folder: Path, now: float) -> str:
-    """Return a sentence which says that the certificate in `folder` is missing, has expired or was not renewed.
+    """Return a warning if the TLS certificate in `folder` is missing, has expired or is overdue for renewal.
 
-    Empty if it is in order.
+    Otherwise return an empty string.
 
     now: in s since 1970.
     """

@@ -35,17 +35,19 @@ GIVE_WAY: Final = b"give way"
 
 
 class Message(msgspec.Struct, frozen=True, tag=True):
-    """A message to or from another process of the host."""
+    """Base class of the messages between the processes of a server that hosts councils."""
 
 
 class StartRoom(Message, frozen=True):
     """Request to start the process of a hosted council.
 
+    label: the council's subdomain.
     about: the description that is written to its data folder.
     created, used: when that folder was created, and when a member last used the council (s since 1970).
-    is_clock_right: whether the host trusts the computer's clock, which its administrator can confirm, but not the
+    is_clock_right: whether the server trusts its clock. Only its administrator can confirm the clock, and not the
         members of a council.
-    entrance: how its process reaches this server's other councils, and others reach it; None if it connects to no one.
+    entrance: the address through which the council connects to this server's other councils, and others connect to it;
+        None if it connects to no one.
     """
 
     label: str
@@ -145,10 +147,10 @@ class RoomState(Message, frozen=True):
 
 
 class RestRequest(Message, frozen=True):
-    """Request by the process of a hosted council to end, since it has nothing to do.
+    """A hosted council's request to the host for permission to exit its process, because it is idle.
 
-    phones: how many connections of phones it has received. If the host has sent more, one is still on its way, and the
-    process has to continue.
+    phones: how many phone connections the process has received. If the host has sent more, one is still on its way, and
+        the process has to keep running.
     """
 
     phones: int

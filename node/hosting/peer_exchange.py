@@ -72,23 +72,24 @@ class PeerExchange:
         return report.complete or (had_copy and report.refused == CLOSED_REFUSAL)
 
     async def hand_over_group(self, group: Council, teller: Teller) -> bool:
-        """Sync a group with the computer to which its council has moved.
+        """Sync a subgroup of the hosted council with the computer to which the council has moved.
 
+        Return whether the move can be completed: the sync succeeded, or that computer never had a copy of the subgroup.
+
+        group: the subgroup, which is a council of its own.
         teller: that computer.
-
-        Return whether the move can be completed. It does not wait for a group that the computer has never copied.
         """
         had_copy = self._connections.resting.had_copy(group.id, teller.node)
         return await self.hand_over(group, teller) or not had_copy
 
     async def ask_to_follow(self, node: bytes, group: bytes, membership: bytes) -> group_move.ListingProof | None:
-        """Ask the computer to which the hosted council moves to fetch the log of a group among its members too.
+        """Ask the computer to which the hosted council is moving to fetch the log of one of its subgroups too.
 
-        Return the proof with which a member can add that computer to the group as her node, or None if the computer is
-        off or refuses.
+        Return the proof with which a member can add that computer to the subgroup as their node, or None if the
+        computer is off or refuses.
 
         node: the key of that computer's node.
-        group: the id of the group, which is a council of its own.
+        group: the id of the subgroup, which is a council of its own.
         membership: the id of that member's membership.
         """
         if not await self._connect(node, ()):
@@ -109,9 +110,11 @@ class PeerExchange:
         return node in host.list_connected_peers()
 
     def is_busy(self, quiet: float) -> bool:
-        """Contact the computers that lack something, and return whether this process has to keep running for them.
+        """Return whether this hosted council's process has to keep running in order to sync with other computers.
 
-        quiet: the seconds since something new was stored here.
+        As a side effect, this contacts the computers that may be out of sync.
+
+        quiet: the seconds since a new operation was last stored here.
         """
         if quiet < _SETTLE_SECONDS:
             return True
@@ -120,9 +123,9 @@ class PeerExchange:
         return quiet < _CONTACT_SECONDS and self._contact_all()
 
     def _contact_all(self) -> bool:
-        """Contact each computer that may lack something or have something new.
+        """Start a sync with, or connect to, each computer whose operations may differ from this hosted council's.
 
-        Return whether one of them may still answer.
+        Return whether any of them is connected or may still answer.
         """
         connected, waiting = self._node.host.list_connected_peers(), False
         for peer in self._connections.list_unequal_peers():
@@ -135,9 +138,9 @@ class PeerExchange:
         return waiting
 
     def plan(self, now: int) -> int | None:
-        """Return when to connect to other computers next (ms since 1970), or None if there are none.
+        """Return when this hosted council next has to sync with its peers (ms since 1970), or None if it has none.
 
-        This also saves which operations they have, for the next process.
+        This also saves which operations the peers have, for the next start of the council's process.
         """
         resting = self._connections.resting
         resting.save()

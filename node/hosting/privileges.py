@@ -116,11 +116,11 @@ def is_room_user(user: int) -> bool:
 
 
 def choose_room_user(taken: Collection[int]) -> int:
-    """Return a user id for a new hosted council.
+    """Return a Unix user id for a new hosted council.
 
-    taken: the ids of the other hosted councils.
+    If possible it is higher than all ids in `taken`, so that a new council seldom gets the id of one that was deleted.
 
-    It is higher than all of them, so that a new council seldom gets the id of one that was deleted.
+    taken: the user ids of the other hosted councils.
     """
     first = find_host_user()
     used = {user for user in taken if first <= user < first + _MAX_USERS}

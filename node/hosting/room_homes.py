@@ -54,10 +54,9 @@ class RoomHomes:
                 os.chown(path, owner, owner, follow_symlinks=False)
 
     def close_other_files(self) -> None:
-        """Make the host's own files unreadable for the users of hosted councils.
+        """Make the host's own files, such as `settings.toml`, unreadable for the Unix users of hosted councils.
 
-        While no other user could enter the host's data folder, the mode of a file in it, such as `settings.toml`, did
-        not matter.
+        These users can enter the host's data folder, so the folder's mode no longer protects the files in it.
         """
         if not self.is_separate:
             return

@@ -162,10 +162,10 @@ class RoomLauncher:
             self._certificate.refresh()
             process = os.fork()
             if process == 0:
-                self._be_room(request, line, user)
+                self._run_room_and_exit(request, line, user)
             self._running[process] = label
 
-    def _be_room(self, request: StartRoom, line: socket.socket, user: int) -> NoReturn:
+    def _run_room_and_exit(self, request: StartRoom, line: socket.socket, user: int) -> NoReturn:
         """Run a hosted council in this process, which was just forked, and then exit.
 
         line: the socket to the gateway process.

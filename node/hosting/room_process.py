@@ -145,8 +145,9 @@ class WakeObserver:
     """Saves the next deadline of a hosted council's votes whenever new operations arrive.
 
     With that time, the host can start the council's process before the vote ends. The deadline is on disk before anyone
-    learns that the operation that opened the vote was accepted. `last_saved` is the time of the latest operation, after
-    which the process keeps running for a while.
+    learns that the operation that opened the vote was accepted.
+
+    last_saved: when an operation was last stored. The process keeps running for a while after that.
     """
 
     def __init__(self, home: Path, tasks: RoomTasks, duty: CountingDuty) -> None:
@@ -260,10 +261,11 @@ async def _run(config: Config, start: StartRoom, certificate: ssl.SSLContext | N
 
 
 def _confirm_home(node: Node, start: StartRoom) -> None:
-    """Confirm to a hosted council's node that no other computer uses its data, and that the clock is right.
+    """Confirm to a hosted council's node that no other computer has newer data, and that the clock is right.
 
-    An ordinary node asks its administrator both. Here the first is certain, because a restored host starts no council
-    until its own administrator has confirmed it. The clock is only confirmed if the host trusts it.
+    An ordinary node asks its administrator these two questions. Here the first answer is certain, because a restored
+    host starts no council until its own administrator has confirmed it. The clock is only confirmed if the host trusts
+    it.
     """
     for council in node.teller.list_councils():
         node.teller.confirm_no_newer_copy(council)

@@ -76,10 +76,11 @@ class RoomTasks:
         return any(at <= now for at in self._list_errands())
 
     def plan(self, exchange: int | None = None) -> WakeRecord:
-        """Return when the host has to start this council's process again.
+        """Return when the host has to start this council's process again, to count a vote or to do another task.
 
-        exchange: when to connect to other computers (ms since 1970), or None if there are none. Tasks that should have
-        been done by now are tried again soon.
+        Tasks that are overdue are scheduled for a retry soon.
+
+        exchange: when to sync with other computers (ms since 1970), or None if there are none.
         """
         now, counts = self._node.service.clock(), self._list_counts()
         others = [*self._list_errands(), *self._list_missed_ends(now), self.find_removal_time()]

@@ -32,7 +32,7 @@ class Administration(HostInterface, Protocol):
 
 
 class StartPage:
-    """Answers phones that open the server's own name, or a hosted council that is not available.
+    """Serves the page on which people start a council, and a notice for hosted councils that are not available.
 
     application: the web application with these pages.
     """
@@ -49,10 +49,9 @@ class StartPage:
         self._come, self._phones = trio.open_memory_channel[PhoneConnection](0)
 
     async def accept_phone(self, phone: trio.SocketStream, mark: str, said: bytes) -> None:
-        """Answer a phone.
+        """Take over a phone's connection, and queue it for the web server of the start page.
 
-        mark: its client token (a text that stands for its IP address).
-
+        mark: the phone's client token (a text that stands for its IP address).
         said: the bytes that were already read from its connection.
         """
         own = socket.socket(fileno=os.dup(phone.socket.fileno()))  # the gateway closes the other one

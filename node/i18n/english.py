@@ -120,16 +120,16 @@ class Language:
         )
 
     def adapt_to_values(self, text: str, values: dict[str, Any]) -> str:
-        """Return a text adapted to the values that will replace its placeholders.
+        """Adapt the words before a text's placeholders to their values, as French turns `de Ana` into `d’Ana`.
 
-        In some languages, the word before a name depends on the name.
+        English returns the text unchanged.
         """
         return text
 
     def isolate_values(self, values: dict[str, Any]) -> dict[str, Any]:
-        """Put invisible marks around values that are written in the other direction, such as an Arabic name in English.
+        """Return `values` with Unicode isolation marks around texts in the opposite writing direction.
 
-        Otherwise they would reorder the text around them.
+        Otherwise an Arabic name in an English sentence, for example, would reorder the words around it.
         """
         return {name: self._isolate(value) if isinstance(value, str) else value for name, value in values.items()}
 

@@ -66,15 +66,17 @@ from node.tellers.clock import read_wall_clock
 
 @dataclass(frozen=True, slots=True)
 class Backup:
-    """The contents of a backup file, and what restoring it brought back.
+    """A summary of a backup file, and of what restoring it brought back.
 
     made: when it was created (ms since 1970).
     bytes: the size of the file.
     node: whether it has the node's keys.
-    people: those whose keys it has. `restored_operations`: how many operations were missing in the data folder, or None
-        if everything was restored. `restored_notes`: how many names, addresses and signatures of the teller were
-        missing there. `keys`: the key files that were restored. `earlier`: where the previous backup is kept, if it was
-        made before the database was repaired and this one replaced it.
+    people: the names of the people whose keys it has.
+    restored_operations: how many operations were missing in the data folder, or None if everything was restored.
+    restored_notes: how many names, addresses and signatures of the teller were missing there.
+    keys: the key files that were restored.
+    earlier: where the previous backup is kept, if it was made before the database was repaired and this one replaced
+        it.
     """
 
     made: int
@@ -109,11 +111,14 @@ def create_backup(config: Config, file: Path, now: int, waits: Callable[[], None
     """Write a backup of a node's data folder to `file`, completely or not at all. The node may be running.
 
     If the backup that is there was made before the database was repaired, it is kept beside the new one, since it may
-    be all that is left of the lost data. If several backups are made in one folder at once, each calls `waits` and
-    starts when the one before is done. Otherwise the older state could replace the newer one.
+    be all that is left of the lost data. Backups to the same folder run one at a time. Otherwise the older state could
+    replace the newer one.
 
-    now: in ms since 1970. Raise `Refused` if there is nothing to back up, the database is damaged or lost, or `file`
-        cannot be written or is not a backup of this node.
+    Raise `Refused` if there is nothing to back up, the database is damaged or lost, or `file` cannot be written or is
+    not a backup of this node.
+
+    now: in ms since 1970.
+    waits: called before waiting for another backup to finish.
     """
     with contextlib.ExitStack() as stack:
         with contextlib.suppress(OSError):  # errors about the folder are reported below
@@ -169,7 +174,7 @@ def _write_backup(config: Config, file: Path, now: int) -> Backup:
 
 
 def _list_receipts(config: Config) -> list[str]:
-    """Return the paths, relative to the data folder, of all copies of receipts in it."""
+    """Return the paths of the stored copies of receipts for payments, relative to the data folder."""
     found = sorted(config.receipts_path.glob("*/*"))
     return [
         name for path in found if ALLOWED_NAME.fullmatch(name := str(path.relative_to(config.home))) and path.is_file()
@@ -189,12 +194,12 @@ def _find_repair_backup_path(file: Path, repaired_at: int) -> Path | None:
 
 
 def _check_place(config: Config, file: Path, node: str | None) -> float:
-    """Raise `Refused` unless `file` is a good place for a backup of this node.
+    """Raise `Refused` if `file` is inside the data folder, or would replace anything but a backup of this node.
 
-    It must be outside the data folder, and must not replace anything but a backup of the same node.
+    Return when the existing backup at `file` was made, in ms since 1970, or infinity if there is none or it is
+    incomplete.
 
-    node: the digest of this node's key file. Return when the backup that is there was made, in ms since 1970, or
-        infinity if there is none or it is incomplete.
+    node: the digest of this node's key file.
     """
     if file.resolve().is_relative_to(config.home.resolve()):
         raise Refused(
@@ -320,7 +325,7 @@ def restore_backup(config: Config, file: Path) -> Backup:
                 finally:
                     store.close()
             if unused:
-                _make_room(config)
+                _set_aside_unused_files(config)
             # Restore the database last. If this is interrupted earlier, the home does not count as one with its own
             # node.
             lacking = [name for name in manifest.files if name == DATABASE_FILE or _needs_restoring(config, name)]
@@ -338,7 +343,7 @@ def is_unused_home(config: Config) -> bool:
     return is_unused(config.database_path, REPAIR_FACT) and not Keystore(config.keys_dir).files()
 
 
-def _make_room(config: Config) -> None:
+def _set_aside_unused_files(config: Config) -> None:
     """Move the files of a node that no one has used to a folder of their own, so that a backup can be restored."""
     folder = private_files.find_unused_path(config.home, "unused-*")
     private_files.create_folder(folder)
@@ -354,9 +359,11 @@ def _make_room(config: Config) -> None:
 
 
 def _needs_restoring(config: Config, name: str) -> bool:
-    """Return whether a small file of the data folder is missing, or contains keys or names and is damaged.
+    """Return whether to restore a file from the backup: it is missing, or is a damaged file of keys or host names.
 
-    name: its path in the data folder. Other damaged files are not replaced, since they may be newer than the backup's.
+    Other damaged files are not replaced, since they may be newer than the backup's.
+
+    name: the file's path in the data folder.
     """
     path = config.home / name
     if not path.exists():
@@ -399,7 +406,7 @@ def _check_backup(
 ) -> None:
     """Raise `Refused` if the backup `file` is not from this node, and the data folder already has a node's data.
 
-    existing_files: those in the data folder.
+    existing_files: the files with a node's data that are already in the data folder.
     has_lost_database: whether the data folder has a node's keys but has lost its database.
     unpacked: the folder with the backup's small files, such as the node's key.
     manifest: the backup's list of files.

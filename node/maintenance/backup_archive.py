@@ -145,10 +145,10 @@ def read_manifest(entry: tarfile.TarInfo | None, tar: tarfile.TarFile, file: Pat
 def choose_format_version(files: object) -> int:
     """Return the lowest version of the backup format that can contain these files.
 
-    Older programs would report the files of gateways, or receipts, as damage. The version tells them that they are too
-    old.
+    Older programs would report a gateway's files or copies of receipts as damage. A higher version makes them ask for
+    an update instead.
 
-    files: a mapping with their names.
+    files: a dict whose keys are the file names. Anything else gives version 1.
     """
     if not isinstance(files, dict):
         return 1

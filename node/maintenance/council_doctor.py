@@ -117,7 +117,12 @@ def examine_stray_tellers(name: str, council: CouncilAnswer) -> Iterator[Finding
 
 
 def _examine_quorum(name: str, council: CouncilAnswer) -> Iterator[Finding]:
-    """Yield a finding if this node reaches too few tellers for any decision. Other nodes may reach more."""
+    """Yield a finding if this node reaches fewer tellers (nodes that count votes) than a decision needs.
+
+    Other nodes may reach more.
+
+    name: the council's name.
+    """
     reachable = sum(teller.connected or teller.here for teller in council.tellers)
     if len(council.tellers) > 1 and reachable < council.quorum:
         yield build_note_finding(
@@ -130,7 +135,7 @@ def _examine_quorum(name: str, council: CouncilAnswer) -> Iterator[Finding]:
 def _examine_missing_data(client: Client, name: str, council: CouncilAnswer) -> Iterator[Finding]:
     """Yield findings about operations and attachments that this node knows of, but has not received.
 
-    name: the council's.
+    name: the council's name.
     """
     if council.waiting:
         yield build_note_finding(

@@ -340,7 +340,7 @@ def _examine_pages(client: Client) -> Iterator[Finding]:
 
 
 def _examine_faults(config: Config, answer: NodeAnswer) -> Iterator[Finding]:
-    """Yield a finding about each error that the node has logged, and after which it continued."""
+    """Yield a finding for each subsystem in which the running node has logged errors that it survived."""
     for line in answer.faults:
         did = PART_DESCRIPTIONS.get(line.part, "worked")
         often = "once" if line.count == 1 else f"{line.count} times"

@@ -24,7 +24,6 @@ def build_problem_finding(check: str, message: str, advice: str | None = None) -
     """Build a finding about a problem.
 
     check: the name of the check.
-
-    advice: how to fix it, unless the message says so.
+    advice: how to fix the problem, unless the message says so.
     """
     return Finding(check=check, state="bad", message=message, advice=advice)

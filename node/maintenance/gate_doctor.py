@@ -105,10 +105,7 @@ def _examine_indoor_phones(status: LookAnswer, ip: str) -> Iterator[Finding]:
 
 
 def examine_gate(answer: GateAnswer) -> Iterator[Finding]:
-    """Yield findings about this node's work as a gate, or nothing if it is none.
-
-    A gate is a public server through which phones reach halls, the web servers of groups.
-    """
+    """Yield findings about this node's gateway, which relays phones to groups' web servers. Nothing if it runs none."""
     if not answer.gate:
         return
     if answer.trouble:

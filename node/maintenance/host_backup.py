@@ -41,8 +41,10 @@ class HostBackup:
 def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
     """Write backups of a server and the councils that it hosts to `folder`. All of them can be running.
 
-    now: in ms since 1970. If a council cannot be copied, the others still are. Raise `Refused` if the server's own data
-    folder cannot be copied.
+    If a council cannot be copied, the others still are. Raise `Refused` if the server's own data folder cannot be
+    copied.
+
+    now: in ms since 1970.
     """
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     # The host comes first. It finds a council that is missing in its list, but not one that is missing on the disk.

@@ -94,11 +94,13 @@ def build_host_setup(
     mail: str | None,
     service: str | None,
 ) -> HostSetup:
-    """Return the setup of a server that hosts councils with these choices. None stands for the current setting.
+    """Build the setup of a server that hosts councils from its administrator's choices. None keeps the current setting.
 
-    service: the DNS service, as `lego dnshelp` calls it. Raise `Refused` if this node cannot host councils.
+    Raise `Refused` if this node cannot host councils.
+
     rooms: how many councils the server hosts at most.
-    name, address, mail: those of the people who run it.
+    name, address, mail: the name, postal address and email address of the people who run it.
+    service: the DNS provider, as `lego dnshelp` calls it.
     """
     now, unit = config.settings, find_shared_unit()
     domain = gate_setup.parse_gate_domain(config, domain)

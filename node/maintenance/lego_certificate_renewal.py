@@ -135,7 +135,7 @@ def check_hall_name(config: Config, name: str) -> None:
             "hall-name",
             f"This hall is called {config.settings.hall}, and phones store their keys under that name. With another name, everyone has to sign in again. If you want that, change 'hall' in {config.settings_path} yourself, and type this again.",
         )
-    if (lent := _lent(config)) not in ("", name):
+    if (lent := _read_leased_name(config)) not in ("", name):
         raise Refused(
             "hall-name",
             f"Phones reach this hall at {lent}, through a gate, and store their keys under that name. With another name, everyone would have to sign in again.",
@@ -146,11 +146,8 @@ def check_hall_name(config: Config, name: str) -> None:
         )
 
 
-def _lent(config: Config) -> str:
-    """Return the host name that a gate lends this hall, without a port. Empty if there is none.
-
-    A gate is a public server through which phones reach halls, the web servers of groups.
-    """
+def _read_leased_name(config: Config) -> str:
+    """Return the host name that this web server has leased from a public gateway, without a port. Empty if none."""
     try:
         kept = msgspec.json.decode((config.hall_path / "gate.json").read_bytes())
         return str(kept["holds"]["loans"][-1]["name"]).partition(":")[0]

@@ -21,8 +21,10 @@ _NOTES: Final = ("petnames", "peers", "signed_epochs", "receipts")
 
 
 class MergeResult(NamedTuple):
-    """The size of an older database, and how much of it was missing in the newer one.
+    """The result of restoring lost data from an older database of a node to its newer one.
 
+    councils, operations: how many the older database contains.
+    restored_operations: how many of these operations were missing in the newer one.
     restored_notes: how many names, addresses and signatures of the teller were missing.
     """
 

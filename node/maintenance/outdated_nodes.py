@@ -19,12 +19,13 @@ _OFTEN_OFF: Final = (
 
 
 def examine_outdated_nodes(client: Client, name: str, line: CouncilLine) -> Iterator[Finding]:
-    """Yield a finding if the program on some nodes is too old for a council's rules.
+    """Yield a finding if some nodes run a program too old for the version of the protocol rules that a council uses.
+
+    If the council does not use the newest version, also yield a finding about that, with the nodes that are too old for
+    it.
 
     name: the council's name.
-
-    If the council has not chosen the newest rules, also yield a finding about that, with the nodes that are too old for
-    them.
+    line: the council's entry in the API's list of councils.
     """
     path = f"/v1/councils/{line.council}"
     rules = client.get(f"{path}/charter", CharterAnswer).charter["rules"]

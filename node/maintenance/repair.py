@@ -44,10 +44,11 @@ _MOST_NODES: Final = 16
 class RepairedCouncil:
     """What is left of one council after the repair of a database.
 
-    `operations`: the number of operations that are in its log. `lost`: the number of those that could be read but were
-    not valid. `unplaced`: the number of valid ones that build on missing operations; they are kept, and added once
-    those are back. `council`: None if not even its first operation survived. `fetched`: whether other nodes are known
-    that may have it, so that it comes back from them.
+    council: None if not even its first operation survived.
+    operations: the number of operations in its log.
+    lost: the number of operations that could be read but were not valid.
+    unplaced: the number of valid operations that build on missing ones. They are kept, and added once those are back.
+    fetched: whether other nodes are known that may have the lost council, so that it can be fetched from them.
     """
 
     id: bytes
@@ -67,9 +68,12 @@ class RepairedCouncil:
 class RepairResult:
     """The result of checking a database, and of repairing it if it was damaged.
 
-    If `damage` is empty, nothing was changed. `contents`, `contents_lost`, `contents_missing`: the numbers of
-    attachments that are intact, that differed from what was signed, and that belong here but are missing. `kept`: where
-    the damaged file is now, if there was one. `renewed`: whether the node has new keys, since its own were lost.
+    damage: descriptions of what was wrong. If it is empty, nothing was changed.
+    contents: the number of intact attachments.
+    contents_lost: the number of attachments that differed from what was signed.
+    contents_missing: the number of attachments that should be here but are missing.
+    kept: where the damaged file is now, if there was one.
+    renewed: whether the node has new keys, since its own were lost.
     """
 
     damage: list[str] = field(default_factory=list)
@@ -84,9 +88,11 @@ class RepairResult:
 def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
     """Check a node's database, and repair it if anything is wrong. The node must not be running.
 
+    Raise `Refused` if `anew` is necessary but not set, if there never was a database, if a node is using it, or if
+    there is no disk space for a second one.
+
     anew: whether to start with an empty database if nothing can be read, and to create new keys for a node that lost
-    its own. Raise `Refused` if that is necessary without `anew`, if there never was a database, if a node is using it,
-    or if there is no room for a second one.
+        its own.
     """
     database = config.database_path
     if not database.exists() and check_database_present(config) is None:
@@ -321,9 +327,9 @@ class _DatabaseRepair:
                 self._batch.rivals.append((number, id, raw))
 
     def _request_lost_councils(self) -> None:
-        """Request copies of the councils of which nothing is left, from other nodes.
+        """Arrange for the councils that were lost completely to be fetched again from other nodes.
 
-        These are the nodes from which the councils were requested before, and those that were connected last.
+        The nodes to ask are those from which a council was fetched before, and those that were connected most recently.
         """
         peers = sorted(self._store.load_peers(), key=lambda peer: -(peer.seen or 0))
         met = {peer.node: peer.addresses for peer in peers if peer.addresses}

@@ -10,11 +10,12 @@ from node.maintenance import systemd
 
 
 def use_shared_home(*words: str, root: bool = False) -> None:
-    """Use the node that this computer runs for all its users, if there is one and the user has none of their own.
+    """Point `MOOT_HOME` at this computer's system-wide node, if there is one and the user has no node of their own.
 
-    words: the command that was typed.
-    root: whether it has to be run as root. Raise `Refused` with the command to type if the user has no access to that
-        node's data folder.
+    If the user has no access to that node's data folder, raise `Refused` with the command to type instead.
+
+    words: the arguments of the `moot` command that was typed.
+    root: whether the suggested command has to be run as root.
     """
     own = configs.load_config()
     if os.environ.get("MOOT_HOME") or own.database_path.exists() or own.keys_dir.exists():

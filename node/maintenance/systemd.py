@@ -125,9 +125,9 @@ class Unit:
         return "\n".join(lines)
 
     def check_available(self) -> Refused | None:
-        """Return why this unit cannot be installed, or None if it can.
+        """Return an error if a unit for another data folder is already installed at this unit's path, otherwise None.
 
-        It cannot replace the unit of a node with another data folder: that node would be stopped, and not start again.
+        Replacing that unit would stop its node, which would not start again.
         """
         try:
             there = re.search(r'^Environment="?MOOT_HOME=(.*?)"?$', self.path.read_text(), re.MULTILINE)

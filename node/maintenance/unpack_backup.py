@@ -15,11 +15,11 @@ from node.maintenance.backup import restore_backup
 
 
 def restore_uploaded_backup(home: Path, file: Path) -> dict[str, int | str]:
-    """Restore a backup into the data folder `home`.
+    """Restore the backup `file` into the data folder `home`.
 
-    Return `{"made": ms since 1970}` with the time of the backup, or `{"rule": ...}` with the rule that it broke. A
-    backup without a council is refused. If a council were founded with it, someone else could have the keys of its
-    teller.
+    Return `{"made": ms since 1970}` with the time of the backup, or `{"rule": ...}` with an error code such as
+    `backup-damaged`. A backup without a council is refused: if a council were later founded on the restored node,
+    someone else could have the keys of its teller.
     """
     try:
         done = restore_backup(Config(home), file)

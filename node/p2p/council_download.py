@@ -119,11 +119,10 @@ class CouncilDownloads:
                     self._nursery.start_isolated(self._send_request, pending)
 
     def resend_requests(self, peer: bytes, council: bytes) -> None:
-        """Send open requests to join a council again to a peer that asked about it, since it may know the invitation by
-        now.
+        """Resend this node's undelivered requests to join a council, because `peer` has asked about that council.
 
-        The peer has no more of the council than we do, or says so. Nothing else is sent: two nodes that wait for the
-        same council would otherwise ask each other without end.
+        The peer may know the invitation by now. It has no more of the council than this node, or says so. Nothing else
+        is sent: two nodes that wait for the same council would otherwise ask each other without end.
         """
         for pending in self._service.list_open_joins():
             waits = pending.council == council and pending.raw and pending.state != "delivered"
@@ -148,9 +147,10 @@ class CouncilDownloads:
         return [peer for peer, _ in pending.nodes if peer in connected]
 
     async def _download(self, request_id: bytes) -> None:
-        """Send a request to join to the nodes that its invitation names, and ask them for the council until it is here.
+        """Keep sending a request to join to the nodes that its invitation names, and ask them for the council.
 
-        If the council can be fetched without a request, only ask for it.
+        This ends when the council is here or the request has failed for good. A council that can be fetched without a
+        request is only fetched.
         """
         wait, pursuit = self._intervals.ask, self._downloads[request_id]
         good = 0  # ms; when the request was last not refused, or 0 if not since this start
@@ -203,7 +203,7 @@ class CouncilDownloads:
         return pending is not None and pending.message == _UNKNOWN
 
     def _find_open(self, request: bytes) -> PendingJoin | None:
-        """Return the request to join with this id, or None if it cannot be granted any more, or has been."""
+        """Return the open request to join with this id, or None if it was granted or has failed for good."""
         return next((pending for pending in self._service.list_open_joins() if pending.request == request), None)
 
     async def _send_to(self, peers: Iterable[bytes], pending: PendingJoin) -> None:

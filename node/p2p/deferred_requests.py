@@ -56,10 +56,7 @@ class DeferredRequests:
                 self._nursery.start_isolated(self._notify_peer, peer, came[dep])
 
     async def _notify_peer(self, peer: bytes, council: bytes) -> None:
-        """Start a sync about a council with a peer, and end it after the greetings.
-
-        This makes the peer send its request to join that council again.
-        """
+        """Prompt a peer to resend its request to join a council, by starting a sync and ending it after `Hello`."""
         try:
             async with await self._host.open(peer, SYNC_PROTOCOL) as stream:
                 await stream.send(encode_frame(Hello(council, 0, 0, ())))

@@ -122,7 +122,7 @@ class Gossip:
             self._queue_all(council, list(some))
 
     def _queue_all(self, council: bytes, arrivals: Sequence[StoredOperation]) -> None:
-        """Queue the new operations of one council."""
+        """Queue a council's new operations for its connected nodes and, if it is public, for its GossipSub topic."""
         public = self._topic_queues.get(council)
         through_topic: set[bytes] = set()
         if public is not None and self._is_public(council):
@@ -261,14 +261,14 @@ class Gossip:
                 if stream.peer not in self._list_enrolled_nodes(council):
                     news = [a for a in news if a.id in queue.removal_epochs]
                 if not self._service.can_read_texts(council, stream.peer):
-                    news = self._without_words(council, news)
+                    news = self._without_texts(council, news)
                 for envelopes in _batches(news, BATCH_BYTES):
                     queue.sent_councils.add(council)
                     await stream.send(encode_frame(NewOperations(council, envelopes)))
             queue.removal_epochs.difference_update(a.id for a in waiting)
             queue.sending = []
 
-    def _without_words(self, council: bytes, news: Sequence[StoredOperation]) -> list[StoredOperation]:
+    def _without_texts(self, council: bytes, news: Sequence[StoredOperation]) -> list[StoredOperation]:
         """Return new operations without the texts that people wrote, for a node that may not read them."""
         bare = self._service.load_envelopes(council, [one.id for one in news], with_texts=False)
         return [
@@ -301,7 +301,7 @@ class Gossip:
                 del self._open_streams[peer]
 
     async def _take(self, peer: bytes, frame: NewOperations) -> bool:
-        """Submit the operations that a peer pushed.
+        """Check and store the operations that a peer pushed.
 
         Return False if the peer may not send them, or if one of them was refused.
         """

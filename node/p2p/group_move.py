@@ -30,7 +30,11 @@ ListingProof = tuple[Annotated[bytes, msgspec.Meta(min_length=64, max_length=64)
 
 
 class _Origin(msgspec.Struct, frozen=True):
-    """A hosted council that moves to this node, and the nodes that had it then, each with its key and addresses."""
+    """The stored record of a council that is moving from a hosting server to this node.
+
+    council: its id.
+    nodes: `(key, addresses)` of the nodes that had the council when the move began.
+    """
 
     council: bytes
     nodes: list[tuple[bytes, tuple[str, ...]]]
@@ -52,7 +56,10 @@ def _load_origin(service: CouncilService) -> _Origin | None:
 
 
 def list_former_servers(service: CouncilService) -> set[bytes]:
-    """Return the key of the server from which a council has moved to this node. Empty if none has moved yet."""
+    """Return a set with the node key of the server that hosted a council before it moved to this node.
+
+    Empty if no council has moved yet.
+    """
     origin = _load_origin(service)
     if origin is None:
         return set()

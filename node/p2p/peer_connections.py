@@ -58,7 +58,7 @@ class KnownPeer:
     source: where its most trusted addresses come from (see `ADDRESS_SOURCES`).
     seen: when it was last connected, in ms since 1970.
     problem: why the last attempt to connect failed, or why a connected node cannot be used.
-    rules: those that its program knows, such as `folkmoot/5`, or None until it has sent them.
+    rules: the versions of the protocol rules that it supports, such as `folkmoot/5`, or None until it has sent them.
     """
 
     peer: bytes
@@ -209,13 +209,13 @@ class PeerConnections:
         return self.resting.had_copy(council, peer)
 
     def is_resting(self, peer: bytes) -> bool:
-        """Return whether a peer ends its process while it has nothing to do, as hosted councils do."""
+        """Return whether a peer exits when idle and is woken by a connection, as hosted councils are."""
         return self.resting.is_resting(peer)
 
     def contact(self, peer: bytes) -> bool:
-        """Start to connect to a peer now, even if it has ended its process because it was idle. Does not wait.
+        """Start connecting to a peer in the background. This also wakes a peer that has exited because it was idle.
 
-        Return False if an attempt has failed since the first call for this peer.
+        Return False if an attempt to connect has failed since the first call for this peer.
         """
         route = self._get_route(peer)
         if peer not in self._contacted:
@@ -248,15 +248,15 @@ class PeerConnections:
             self._routes[peer].dial_now()
 
     def handle_version_mismatch(self, peer: bytes, why: str) -> None:
-        """Store that a connected peer cannot be used, because it runs another version.
+        """Mark a connected peer as unusable because it runs an incompatible version.
 
-        why: a sentence about that, to be shown to the user.
+        why: an explanation for the user.
         """
         log.warning("%s", why)
         self._get_route(peer).version_error = why
 
     def handle_known_rules(self, peer: bytes, rules: tuple[str, ...]) -> None:
-        """Store which rules, such as `folkmoot/5`, a peer's program knows."""
+        """Record which versions of the protocol rules a peer supports, such as `folkmoot/5`."""
         route = self._get_route(peer)
         if route.known_rules != rules:
             route.known_rules = rules
@@ -322,9 +322,7 @@ class PeerConnections:
         )
 
     def refresh_routes(self) -> None:
-        """Update the peers' addresses from the councils' lists of nodes and from invitations, and start to dial new
-        peers.
-        """
+        """Update peers' addresses from the councils' lists of nodes and from invitations, and dial new peers."""
         asked: dict[bytes, list[str]] = {}
         # Settled tickets come last, since an old one may have a former address.
         for pending in (*self._service.list_open_joins(), *self._service.list_pending_joins()):
@@ -379,7 +377,7 @@ class PeerConnections:
             route.dial_now()
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
-        """Connect to peers that have ended their process, because they may lack these new operations.
+        """Wake the peers that exit when idle (hosted councils), because they may lack these newly stored operations.
 
         Changes of the roll (the list of members and their nodes) are handled separately, as events.
         """
@@ -495,7 +493,7 @@ class PeerConnections:
             self.resting.note_end(peer)
 
     async def _note_resting(self, stream: Stream) -> None:
-        """Note that a peer ends its process while it has nothing to do, and store the addresses that start it again."""
+        """Handle a peer's announcement that it exits when idle, and remember the addresses at which it can be woken."""
         peer = stream.peer
         await stream.receive(1)
         try:
@@ -509,9 +507,9 @@ class PeerConnections:
             self._adopt_resting_peer(peer)
 
     def _adopt_resting_peer(self, peer: bytes) -> None:
-        """Store the addresses of a peer that ends its process while it has nothing to do, so that it can be started.
+        """Mark a peer as one that exits when idle, and save the addresses that it announced, so that it can be woken.
 
-        This is only for peers that are not strangers.
+        Call this only for known peers, and not for strangers.
         """
         self.resting.note_resting(peer)
         addresses = self._announced.pop(peer)
@@ -520,9 +518,9 @@ class PeerConnections:
         self._set_addresses(peer, "met", addresses)
 
     def _is_commune_teller(self, peer: bytes) -> bool:
-        """Return whether a peer is the teller of another council with the same parent.
+        """Return whether this node and a peer are tellers of councils that are members of the same parent council.
 
-        No roll (the list of members and their nodes) has its addresses.
+        No roll (list of members and their nodes) on this node has the addresses of such a peer.
         """
         return any(peer in _list_commune_tellers(one, self._host.peer) for one in self._service.councils.values())
 

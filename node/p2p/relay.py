@@ -199,9 +199,9 @@ class Relay:
             self._relayed += Counter[bytes]()  # drops those at 0
 
     async def _accept_relayed(self, stream: Stream, peer: bytes) -> None:
-        """Accept a connection from `peer`, which cannot dial this node and comes through a relay.
+        """Accept a connection from `peer`, which cannot dial this node directly.
 
-        stream: that of the relay.
+        stream: the stream to the relay, which carries the connection.
         """
         await stream.send(encode_frame(Acknowledgement(1)))
         near, far = _create_pipe()

@@ -46,9 +46,9 @@ _UNKNOWN: Final = _PeerRecord()
 
 
 class RestingPeers:
-    """Records which peers rest, and whether this node or a peer has operations that the other one lacks.
+    """Tracks which peers exit when idle, as hosted councils do, and which peers are in sync with this node.
 
-    A peer *rests* if it ends its process while it has nothing to do.
+    A peer that exits when idle is said to *rest*. It is only woken if it or this node may lack operations.
     """
 
     def __init__(self, service: CouncilService) -> None:

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 class RetryIntervals:
     """The times, in seconds, after which a node contacts others again.
 
-    every: between regular rounds of syncs (see `Syncer`).
-    courtesy: how long the node with the greater key waits for the other one to start.
-    again: after a peer was busy.
-    ask, ask_most: between questions whether a request to join was granted; the time grows from `ask` to `ask_most`
+    every: the interval between regular rounds of syncs (see `Syncer`).
+    courtesy: how long the node with the greater key waits for the other one to start a sync.
+    again: the delay before retrying a peer that was busy.
+    ask, ask_most: the interval for asking whether a request to join was granted. It grows from `ask` to `ask_most`
         while nothing changes.
     carry: how long a node waits for each other node that could write the same decision into another council's log.
     recall, recall_most: how long a teller waits at most, after a start, for other nodes to send what it signed last;

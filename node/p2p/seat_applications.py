@@ -48,14 +48,13 @@ async def send_application(host: Host, peer: bytes, council: bytes, paper: bytes
 async def answer_application(
     node: bytes, take: Callable[[bytes, bytes, bytes], Refusal | None], stream: Stream
 ) -> None:
-    """Receive one application for a seat in this node's council, and answer.
-
-    A seat is a council's place in another council.
+    """Receive another council's application to become a member of a council on this node, and send the reply.
 
     Raise `Malformed` if the peer breaks the protocol, after sending it the reason.
 
-    take: called with the id of the council, the application and the peer's key; returns why the application is refused,
-        or None if it is accepted.
+    node: this node's key.
+    take: called with the id of the parent council, the application and the peer's key; returns why the application is
+        refused, or None if it is accepted.
     """
     data = await stream.receive(MAX_FRAME, timeout=_PATIENCE)
     if data is None:

@@ -59,28 +59,28 @@ class SyncObserver(Protocol):
     """Interface for objects that are notified of what happened in syncs with peers."""
 
     def handle_violation(self, peer: bytes, error: Malformed) -> None:
-        """Handle that the peer broke the protocol."""
+        """Called when a peer has violated the sync protocol."""
 
     def handle_version_mismatch(self, peer: bytes, why: str) -> None:
-        """Handle that the peer runs an incompatible version.
+        """Called when a peer turns out to run an incompatible version.
 
-        why: a sentence about that, to be shown to the user.
+        why: an explanation for the user.
         """
 
     def handle_clock_offset(self, peer: bytes, ahead: int) -> None:
-        """Handle that the peer's clock is ahead of ours by at least `ahead` ms. Negative if it is behind."""
+        """Called when a peer's clock is found to be at least `ahead` ms ahead of ours (negative if it is behind)."""
 
     def handle_known_rules(self, peer: bytes, rules: tuple[str, ...]) -> None:
-        """Handle the list of rules, such as `folkmoot/5`, that the peer's program knows."""
+        """Called with the versions of the protocol rules that a peer supports, such as `folkmoot/5`."""
 
     def handle_synced(self, council: bytes, peer: bytes) -> None:
-        """Handle the end of a sync that this node started: everything that the peer has of the council is here."""
+        """Called after a sync that this node started, when it has all of the peer's operations of the council."""
 
     def handle_answered(self, council: bytes, peer: bytes) -> None:
-        """Handle the successful end of a sync that the peer started."""
+        """Called after the successful end of a sync that the peer started."""
 
     def handle_equal(self, council: bytes, peer: bytes) -> None:
-        """Handle that the peer has the same operations of a council as this node."""
+        """Called when a peer is found to have the same operations of a council as this node."""
 
 
 @dataclass(slots=True)
@@ -322,9 +322,7 @@ class Syncer:
         return sorted(tellers & self._list_peers_of(known)) if self._service.node in tellers else []
 
     async def _follow_rolls(self) -> None:
-        """Whenever a council adds a node to its list of members' nodes (roll), sync with that peer, even if it was
-        already connected.
-        """
+        """Sync with each peer that a council adds to its list of members' nodes (roll), even if already connected."""
         with self._service.subscribe(subjects={EpochEntered}) as feed:
             self._update_rolls(self._service.councils)
             async for first in feed:
@@ -365,8 +363,10 @@ class Syncer:
                     await self.sync_now(peer, council)
 
     def _is_worth_asking(self, peer: bytes, council: bytes) -> bool:
-        """Return whether to run a scheduled sync: the peer is still one with which this council is synced or, if the
-        council is not on this node, it is still to be fetched.
+        """Return whether a scheduled sync of a council with a peer is still needed.
+
+        It is if the peer is still one of the council's sync partners or, for a council that is not on this node, if the
+        council is still to be fetched.
         """
         known = self._service.councils.get(council)
         if known is None:
@@ -420,8 +420,9 @@ class Syncer:
         return report
 
     def _note_equality(self, peer: bytes, council: bytes, count_before: int, report: SyncReport) -> None:
-        """After a complete sync, tell the observer that the peer has the same operations, unless some arrived here
-        meanwhile.
+        """Notify the observer that a peer has the same operations of a council as this node, if a sync has shown that.
+
+        The sync must be complete, and no operations may have arrived here during it.
 
         count_before: how many operations of the council this node had when the sync began.
         """
@@ -429,9 +430,7 @@ class Syncer:
             self._observer.handle_equal(council, peer)
 
     async def _offer_founding(self, peer: bytes, peer_state: _Peer, council: bytes) -> None:
-        """Send a council's founding operation to a peer that it names as one of the first tellers, and that may not
-        have it yet.
-        """
+        """Send a council's founding operation to a peer that is one of its first tellers, and may not have it yet."""
         known = self._service.councils.get(council)
         if known is None or council in peer_state.offered or peer not in {t.node for t in known.founded.tellers}:
             return

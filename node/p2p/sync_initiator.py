@@ -65,10 +65,10 @@ class SyncInitiator(SyncSession):
         self._partial_attachments = {} if begun is None else begun
 
     async def run(self, council: bytes, shared: int = 0) -> SyncReport:
-        """Fetch the operations of a council that this node lacks, and send those that the other side lacks.
+        """Fetch the operations of a council that this node lacks, and send those that the peer lacks.
 
-        shared: the number of the last epoch (a numbered, signed state of the council) that the other side is known to
-        have (`SyncReport.shared_epoch`).
+        shared: the number of the last epoch (a numbered, signed state of the council) that the peer is known to have
+            (`SyncReport.shared_epoch`).
         """
         self._council = council
         self._epoch = shared

@@ -50,12 +50,13 @@ MAX_RULE: Final = 40
 
 @dataclass(frozen=True, slots=True)
 class Hello:
-    """The greeting of one side of a sync, which says what it has of a council.
+    """The first message of each side in a sync, which summarizes what the sender has of a council's log.
 
-    `operations`: how many it has, or 0 if it does not have the council yet. `epochs`: the digests of its latest epochs
-    (numbered, signed states of the council), from number `first` on. `clock`: its time, in ms since 1970, if it sends
-    that. `rest`: whether it can send the rest of an attachment, which older versions cannot. `rules`: those that its
-    program knows, such as `folkmoot/5`; empty if it does not send them.
+    operations: how many operations it has, or 0 if it does not have the council yet.
+    first, epochs: the digests of its latest epochs (numbered, signed states of the council), from number `first` on.
+    clock: its time, in ms since 1970, or None if it does not send that.
+    rest: whether it can resume the transfer of an attachment, which older versions cannot.
+    rules: the versions of the protocol rules that it supports, such as `folkmoot/5`; empty if it does not send them.
     """
 
     council: bytes
@@ -70,9 +71,10 @@ class Hello:
 
 @dataclass(frozen=True, slots=True)
 class RefusalFrame:
-    """The answer to a question that the sender refuses.
+    """The reply with which a node refuses a peer's request.
 
-    `rule` names the reason, `message` explains it in a sentence.
+    rule: a short code for the reason, such as `later`.
+    message: the reason in a sentence.
     """
 
     rule: str
@@ -119,7 +121,7 @@ class OperationRangeRequest:
 
 @dataclass(frozen=True, slots=True)
 class Operations:
-    """Envelopes that answer a request, sorted by depth and id.
+    """A message with a batch of encoded operations (envelopes), sorted by depth and id.
 
     An operation's depth is the length of the longest chain of operations that leads to it.
     """
@@ -181,9 +183,10 @@ class JoinFrame:
 
 @dataclass(frozen=True, slots=True)
 class SeatApplicationFrame:
-    """An application for a seat in the council with the id `council`. `paper` is the application, as a file.
+    """A message with which one council applies to become a member of another.
 
-    A seat is a council's place in another council.
+    council: the id of the council that it wants to join.
+    paper: the application, as a file.
     """
 
     council: bytes

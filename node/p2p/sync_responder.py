@@ -159,11 +159,10 @@ class SyncResponder(SyncSession):
         return self._find_last_shared_epoch(council, peer_hello)
 
     def _find_last_shared_epoch(self, council: Council, peer_hello: Hello) -> int | None:
-        """Return the number of the last signed state (epoch) that both sides have, or None unless the other side has
-        later ones.
+        """Return the number of the last signed state (epoch) that both sides have, if the peer also has later ones.
 
-        This is only needed after a person confirmed that there is no newer copy of this node. The later epochs then
-        prove that there is one.
+        Otherwise return None. This only applies to a restored node, after a person has confirmed that there is no newer
+        copy of it: the peer's later epochs then prove that there is one.
         """
         if self._service.load_fact(NO_NEWER_COPY + council.id.hex()) is None or self._service.count_new_rivals(
             council.id

@@ -68,15 +68,18 @@ FAULT_RULES: Final = frozenset({"signature", "canonical", "content-hash", "envel
 
 @dataclass(slots=True)
 class SyncReport:
-    """The result of a sync.
+    """The result of syncing one council with one peer.
 
-    `received`, `sent`: the numbers of operations, including received ones that were not new. `contents`: the number of
-    attachments received. `refused`: the other side's refusal, if it sent one. `complete`: whether both sides have the
-    same operations now. `clock_offset`: by how many ms, at least, the other side's clock is ahead of ours (negative if
-    behind), if it sent its time. `shared_epoch`: the number of the last epoch (a numbered, signed state of the council)
-    that both had at the beginning, as far as known. `known_rules`: the rules, such as `folkmoot/5`, that the other
-    side's program knows, or None before its greeting. `is_peer_empty`: whether the other side had nothing of the
-    council in its greeting.
+    received, sent: the numbers of operations, including received ones that were not new.
+    contents: the number of attachments received.
+    complete: whether both sides have the same operations now.
+    refused: the peer's refusal, if it sent one.
+    clock_offset: by how many ms, at least, the peer's clock is ahead of ours (negative if behind), if it sent its time.
+    shared_epoch: the number of the last epoch (a numbered, signed state of the council) that both had at the beginning,
+        as far as known.
+    known_rules: the versions of the protocol rules that the peer supports, such as `folkmoot/5`; None before its
+        `Hello`.
+    is_peer_empty: whether the peer's `Hello` said that it had nothing of the council.
     """
 
     received: int = 0
@@ -124,11 +127,14 @@ def build_version_refusal(here: bytes, peer: bytes, theirs: int) -> RefusalFrame
 
 
 class SyncSession:
-    """One side of a sync. `stream` is open, and the caller finishes or resets it.
+    """Base class for the two sides of a sync, in which two nodes exchange the operations of one council.
 
-    `fetching`: councils that this node is fetching for the first time, each from one peer only; shared by all its
-    syncs. The methods raise `Malformed` if the other side breaks the protocol, after telling it which rule, what
-    `Stream` raises if it disconnects or stalls, and `StoreFailed` if our disk fails.
+    The methods raise `Malformed` if the peer breaks the protocol, after sending it the reason. They raise the errors of
+    `Stream` if it disconnects or stalls, and `StoreFailed` if our disk fails.
+
+    stream: an open stream to the peer. The caller finishes or resets it.
+    fetching: the ids of the councils that this node is fetching for the first time, each from one peer only. All syncs
+        of the node share this set.
     """
 
     def __init__(self, service: CouncilService, stream: Stream, fetching: set[bytes] | None = None) -> None:
@@ -196,10 +202,10 @@ class SyncSession:
         return self._asked_for
 
     def _build_hello(self, since: int = 0) -> Hello:
-        """Build this side's greeting.
+        """Build the `Hello` message, which tells the peer how much of the council's log this node has.
 
-        since: the number of an epoch (a numbered, signed state of the council) that the other side has, so earlier ones
-        are left out.
+        since: the number of an epoch (a numbered, signed state of the council) that the peer has. The digests of
+            earlier ones are left out.
         """
         council = self._known_council
         if council is None:
@@ -328,11 +334,11 @@ class SyncSession:
                 raise build_wrong_council_error()
 
     async def _take_to_end(self, frame: Frame) -> None:
-        """Receive and store operations until the other side ends the series.
+        """Receive and store operations until the peer sends `EndOfOperations`.
 
-        frame: the first frame of the series.
+        Raise `Malformed` if their total size exceeds the limit.
 
-        Raise `Malformed` if they are too large together.
+        frame: the first frame, which was already received.
         """
         room = _MAX_EPOCH_BYTES
         while not isinstance(frame, EndOfOperations):
@@ -345,8 +351,9 @@ class SyncSession:
             frame = await self._expect()
 
     async def _send_between(self, old: int, new: int) -> None:
-        """Send the operations that the signed state (epoch) number `new` adds to number `old`, then that epoch itself,
-        and `end`.
+        """Send the operations that lead from the council's signed state (epoch) `old` to the epoch `new`.
+
+        The last operation is the epoch `new` itself, and `EndOfOperations` follows. Epochs are given by their numbers.
         """
         council = self._known_council
         assert council is not None

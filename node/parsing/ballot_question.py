@@ -51,14 +51,15 @@ def get_rule(question: BallotQuestion) -> CountingRule:
 def parse_question(
     rule: str | None, options: Sequence[str], seats: int, settings: Sequence[str], people: int
 ) -> BallotQuestion:
-    """Build and check the question that the options of the command describe.
-
-    people: how many may vote.
+    """Build and check a ballot's question from command-line arguments.
 
     Raises `Refused`, which says what to write instead.
 
-    rule: the name of the counting rule, or None for the usual one.
+    rule: the name of the counting rule, or None for the default.
+    options: the answers from which voters choose; empty for a yes-or-no question.
     seats: how many options can win.
+    settings: settings of the counting rule, such as `quorum=at_least:1/2`.
+    people: how many may vote.
     """
     if rule is None and len(options) == 1:
         raise Refused(
@@ -187,7 +188,7 @@ def describe_terms(question: BallotQuestion) -> list[str]:
 
 
 def has_unnamed_last(rule: CountingRule) -> bool:
-    """Return whether the command adds a shared last place for the options that a voter leaves out.
+    """Return whether, under this counting rule, options that a voter leaves out of a typed ranking share last place.
 
     Schulze's method itself does not rank omitted options below the others, but people expect that of a vote for one
     option. Programs can still cast a vote without the last place.
@@ -196,7 +197,7 @@ def has_unnamed_last(rule: CountingRule) -> bool:
 
 
 def ends_at_equals(rule: CountingRule) -> bool:
-    """Return whether a ranking is only counted down to the first place that two options share, as in Scottish law."""
+    """Return whether this counting rule ignores a voter's ranking from the first tie on, as Scottish STV law does."""
     return rule.name.startswith("stv-")
 
 
@@ -208,7 +209,8 @@ def _format_option(option: str, number: int, options: Sequence[str]) -> str:
 
 
 def describe_answer_format(question: BallotQuestion, people: int = _DEFAULT_PEOPLE) -> str:
-    """Describe what a voter types, with the question's own options.
+    """Return a hint on how to type a vote on this question, such as `"Oak > Larch", best first`.
+
     Options are named by number if a shell would interpret characters of their names.
 
     people: how many are asked, if that is known.

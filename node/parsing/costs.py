@@ -13,10 +13,16 @@ _MAX_AMOUNT_WORDS: Final = 5
 
 
 class UnclearCost(NamedTuple):
-    """A cost that cannot be read: the text as it was typed, and what to write instead, if that is known.
+    """Explains why the typed cost of a ballot option, as in `A bench = 300`, cannot be parsed.
 
-    rule: `none`: there is no amount. `begin`: the amount could begin at several places. `ways`: it can be read as two
-    amounts. `cents`: it is not a whole number. `amount`: it is not an amount that can be spent.
+    rule: the reason, one of:
+        `none`: there is no amount.
+        `begin`: the amount could begin at several places.
+        `ways`: it can be read as two different amounts.
+        `cents`: it is not a whole number.
+        `amount`: it is not an amount that can be spent.
+    typed: the text as it was typed.
+    suggestion: what to write instead; empty if that is unknown.
     """
 
     rule: Literal["none", "begin", "ways", "cents", "amount"]

@@ -11,10 +11,13 @@ from node.errors import Refused
 def parse_classes(
     given: Sequence[str], shares: Sequence[str], member_of: Callable[[str], str]
 ) -> dict[str, Any] | None:
-    """Parse `--class NAME=WHO,WHO`, `--class NAME` and `--share NAME=1/3` into plain data, or None if there are none.
+    """Parse the command-line options that divide a ballot's voters into classes, such as workers and residents.
 
-    member_of: returns a person's membership as text. Raises `Refused`, which says what to write instead.
-    given, shares: the values of the two options.
+    Return plain dicts and lists, or None if there are no classes. Raises `Refused`, which says what to write instead.
+
+    given: the values of `--class`, each `NAME=WHO,WHO` or `NAME`.
+    shares: the values of `--share`, such as `NAME=1/3`.
+    member_of: returns the id of a person's membership as text, given their name.
     """
     parts = dict(map(_parse_share, shares))
     named: dict[str, dict[str, Any]] = {}
@@ -69,9 +72,10 @@ def _check_classes(data: dict[str, Any]) -> dict[str, Any]:
 
 
 def describe_classes(data: Mapping[str, Any], name_of: Callable[[str], str]) -> str:
-    """Describe classes (plain data) in a sentence without its full stop.
+    """Describe the classes into which a ballot's voters are divided, in a sentence without its full stop.
 
-    name_of: returns the name of a member, given the membership as text.
+    data: the classes, as `parse_classes` returns them.
+    name_of: returns the name of a member, given the id of the membership as text.
     """
     named = []
     for one in data["of"]:
@@ -87,11 +91,11 @@ def describe_classes(data: Mapping[str, Any], name_of: Callable[[str], str]) -> 
 
 
 def describe_weights(record: Mapping[str, Any], stated: Sequence[tuple[Any, int, int]]) -> list[str]:
-    """Describe how much votes weigh, in sentences without full stops. Empty if all weigh 1.
+    """Describe the weights of the votes in a ballot, in sentences without full stops. Empty if all weigh 1.
 
-    record: the signed result of a ballot. If classes vote, its `weights` have the name, the number of people and the
-        weight of a vote for each class.
-    stated: the weights that the ballot's opener set, each as a voter, a numerator and a denominator.
+    record: the signed result of the ballot. If voters are divided into classes, its `weights` have the name, the number
+        of people and the weight of a vote for each class.
+    stated: the weights that the member who opened the ballot set, each as `(voter, numerator, denominator)`.
     """
     if "weights" in record:
         return [

@@ -62,9 +62,11 @@ _CENTURY: Final = 100
 
 
 def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) -> datetime:
-    """Parse the time that `text` names, relative to `now`. Both are local times without a zone.
+    """Parse a typed date or time, such as `next Friday 8pm`, relative to `now`.
 
-    hour: the hour and minute to use if only a day is given. Raises `Refused` if it is no time, or could be two.
+    `now` and the result are naive local times. Raises `Refused` if the text is not a time, or is ambiguous.
+
+    hour: the hour and minute to use if only a day is given.
     """
     rest = _UnreadText(_replace_phrases(text))
     length = _take_duration(rest)
@@ -134,7 +136,7 @@ class _UnreadText:
 
 
 def _take_duration(unread: _UnreadText) -> int | None:
-    """Take a duration from the text, and return it in seconds, or None if there is none."""
+    """Consume a duration such as `3 days` from the text, and return it in seconds, or None if there is none."""
     total = None
     while True:
         # "20 heures" and "saat 20" are hours of the day, "dans 20 heures" and "20 saat" are not.
@@ -148,7 +150,7 @@ def _take_duration(unread: _UnreadText) -> int | None:
 
 
 def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
-    """Take a time of day from the text, and return its hour and minute, or None if there is none."""
+    """Consume a time of day such as `8:30 pm` from the text, and return `(hour, minute)`, or None if there is none."""
     if unread.take("@noon"):
         return _NOON, 0
     if unread.take("@midnight"):
@@ -198,9 +200,9 @@ def _take_hour_with_point(unread: _UnreadText) -> re.Match[str] | None:
 
 
 def _take_day(unread: _UnreadText, now: datetime, text: str) -> date | int | None:
-    """Take a day from the text, and return it as a date or as the number of a weekday, with Monday as 0.
+    """Consume a day such as `tomorrow`, `24.12.` or `Friday` from the text, or return None if there is none.
 
-    Return None if there is none.
+    The result is a date or, for a weekday alone, its number, with Monday as 0.
 
     text: what the user typed, for error messages.
     """

@@ -39,11 +39,11 @@ _AMOUNTS_PER_NEED: Final = 3
 
 
 class Need(NamedTuple):
-    """One thing that members are asked to contribute to, such as an amount of money.
+    """One thing for which members are asked to pledge in a ballot, such as 3500 euros or 40 hours of work.
 
-    name: empty if it is the only one.
-    whole: how much of it is needed.
-    worth: the amount that a mark of 1 in a vote stands for.
+    name: empty if the ballot asks for only one thing.
+    whole: the total amount that is needed.
+    worth: the amount that one point stands for, since a pledge is stored as the points (marks) of a score vote.
     """
 
     name: str
@@ -53,7 +53,7 @@ class Need(NamedTuple):
     """The most that one member can pledge: the whole need, or less if marks cannot be that high."""
 
     def each(self, people: int) -> int:
-        """Return what each person gives if all give the same: the smallest possible amount that is enough."""
+        """Return the smallest amount per person that covers this need if `people` members all pledge the same."""
         return -(-self.whole // (self.worth * max(people, 1))) * self.worth
 
     def example(self, people: int) -> list[int]:
@@ -67,9 +67,10 @@ class Need(NamedTuple):
 
 
 class PledgeQuestion(NamedTuple):
-    """What a ballot asks members to contribute to.
+    """The question of a ballot in which members pledge money or hours of work.
 
-    shares: the number of shares, if some members take two and others one.
+    needs: the things that are needed.
+    shares: the total number of shares among which the amount is divided, if some members take two and others one.
     days: the first and the last day on which the hours are to be worked, if it asks for hours.
     """
 
@@ -100,10 +101,11 @@ class PledgeQuestion(NamedTuple):
 
 
 class PledgeTotal(NamedTuple):
-    """The pledges for one need.
+    """The sum of all members' pledges for one thing that the group needs. Each member pledges three rising amounts.
 
+    need: the amount that is needed.
     sums: the totals of the first, second and third amounts.
-    enough: the index of the first total that is enough, or None.
+    enough: the index of the first total that covers `need`, or None if none does.
     """
 
     name: str
@@ -191,16 +193,16 @@ def build_pledge_question(
     shares: int | None = None,
     days: tuple[date, date] | None = None,
 ) -> BallotQuestion:
-    """Build the question of a ballot that asks members what they can give.
+    """Build the question of a ballot that asks members how much money or time they can give.
+
+    All options win (`seats` is their number), so that no lots are drawn, and programs that do not know such ballots do
+    not announce a winner.
 
     needs: names and amounts in whole units such as euros or hours; a single need has no name.
     people: how many are asked.
-    secret: whether the ballot is secret, which limits how high marks can be.
-    shares: the number of shares, if some members take two.
+    secret: whether the ballot is secret, which limits how many points (marks) a vote can give.
+    shares: the total number of shares, if some members take two.
     days: the first and the last day, if it asks for hours.
-
-    There are as many seats as options, so that no lots are drawn, and programs that do not know such ballots do not
-    announce a winner.
     """
     most = max(whole for _, whole in needs)
     worths = [(name, whole, _compute_mark_value(whole, people) if secret else 1) for name, whole in needs]
@@ -240,10 +242,10 @@ def _parse_days(setting: Any) -> tuple[date, date] | None:
 
 
 def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
-    """Return a ballot's question, as a `PledgeRound` if it asks what members can give and has no other effect.
+    """Return a ballot's question, as a `PledgeRound` if it only asks how much members can give.
 
-    Otherwise an election could be disguised as a pledge round. If votes had weights or were counted by classes, the
-    amounts would be multiplied.
+    A ballot with any other effect is never a `PledgeRound`, so that an election cannot be disguised as one. Nor is a
+    ballot whose votes have weights or are counted by classes, since the amounts would be multiplied.
     """
     question = body.question
     hangs = body.effect is not None or body.endorses is not None
@@ -254,9 +256,9 @@ def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
 
 
 def read_pledge_question(question: QuestionLike) -> PledgeQuestion | None:
-    """Return what a question asks members to contribute to.
+    """Return the amounts for which a ballot asks members to pledge, or None if its question is not a `PledgeRound`.
 
-    question: a ballot's question, or the API's answer about it. None unless it is a `PledgeRound`.
+    question: a ballot's question, or its representation in the API.
     """
     return _parse_pledge_settings(question) if getattr(question, "round", False) else None
 

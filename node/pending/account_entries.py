@@ -46,9 +46,11 @@ class UnconfirmedEntry(NamedTuple):
     silent: bool = False
 
     def announce(self, snapshot: CouncilSnapshot, request: ActionRequest, says: str) -> ActionRequest:
-        """Return a request to confirm the entry, turned into a mere notice if silence counts as consent.
+        """Turn a request to confirm this accounting entry into a mere notice, if silence counts as consent.
 
-        says: the sentence for that notice, in which `%(words)s` stands for the time that is left to object.
+        Otherwise return `request` unchanged.
+
+        says: the sentence for the notice, in which `%(words)s` stands for the time that is left to object.
         """
         if not self.silent:
             return request
@@ -63,7 +65,7 @@ class UnconfirmedEntry(NamedTuple):
         return request._replace(says=says, words=words, fresh=True)
 
     def list_confirmers(self, snapshot: CouncilSnapshot, among: MemberSet) -> MemberSet:
-        """Return those of `among` who may confirm the entry for the whole council, and did not call it wrong."""
+        """Return the members in `among` who may confirm this entry for the whole council, and have not disputed it."""
         return self._list_possible_confirmers(snapshot, among) - self.denied_by
 
     def _list_possible_confirmers(self, snapshot: CouncilSnapshot, among: MemberSet) -> MemberSet:
@@ -71,9 +73,9 @@ class UnconfirmedEntry(NamedTuple):
         return frozenset(who for who in among if book.may_say(Membership(who), self.entry.id))
 
     def build_denial_requests(self, snapshot: CouncilSnapshot, sort: str) -> list[ActionRequest]:
-        """Return a list with the request that tells the author that the entry is disputed. Empty if it is not.
+        """Return a list with one notice that tells this accounting entry's author that it is disputed, or else `[]`.
 
-        sort: the key of the `ItemKind` for this request, on whose page the author can undo the entry.
+        sort: the key of the `ItemKind` for the notice, on whose page the author can undo the entry.
         """
         author = snapshot.members & {self.entry.author}
         return (
@@ -85,12 +87,12 @@ class UnconfirmedEntry(NamedTuple):
     def build_item(
         self, snapshot: CouncilSnapshot, requests: Collection[ActionRequest], able: MemberSet
     ) -> PendingItem:
-        """Build the pending item for this accounting entry.
+        """Build the inbox item (pending item) that asks members to confirm this accounting entry.
 
-        As long as the entry does not count, members who disputed it can still confirm it, and its author can undo it.
+        Until the entry is confirmed, members who disputed it can still confirm it, and its author can undo it.
 
         requests: what members are asked to do about it.
-        able: who may confirm it on behalf of the whole council.
+        able: the members who may confirm it on behalf of the whole council.
         """
         can = self.asked | able | self._list_possible_confirmers(snapshot, self.denied_by & snapshot.members)
         some = tuple(ask for ask in requests if ask.members)

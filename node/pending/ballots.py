@@ -58,9 +58,9 @@ def build_vote_requests(
 
 
 class _VoterStatus(NamedTuple):
-    """What an open ballot means for one voter.
+    """The status of one voter in an open ballot: the request that they see, and whether they can vote.
 
-    ask: what the voter is asked to do; None if nothing.
+    ask: the request, such as to vote or to vote again; None if there is none.
     can: whether they can vote now, or change their vote.
     """
 

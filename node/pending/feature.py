@@ -24,9 +24,10 @@ NO_MEMBERS: Final[MemberSet] = frozenset()
 
 
 class CouncilSnapshot:
-    """A council at one moment, for all its members who read one language.
+    """A council at one moment: the input from which features compute the votes and tasks that await its members.
 
-    Values computed from it are valid until `valid_until` (ms), unless the council changes before.
+    It can be shared by all members who read the same language. Values computed from it are valid until `valid_until`
+    (ms), unless the council changes earlier.
 
     zone: the time zone in which days begin.
     me: the only member whose debts are needed; None for all.

@@ -55,8 +55,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _get_remaining_assents(count: MotionCount) -> tuple[int, int]:
-    """Return the key by which motions are sorted: how many more members have to agree; if equal, the motion with more
-    supporters comes first.
+    """Return a sort key that puts the motions closest to passing first.
+
+    It compares how many more members have to agree and then, in descending order, how many have agreed.
     """
     return 1 if count.idle else count.needed - len(count.yes), -len(count.yes)
 

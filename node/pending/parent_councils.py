@@ -129,10 +129,10 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _build_ending_requests(snapshot: CouncilSnapshot, mandate: MandateAnswer, since: int) -> Iterator[ActionRequest]:
-    """Ask a delegate whether they will carry on, and tell the other members that the term is ending.
+    """Yield inbox requests that ask a delegate whose term is ending whether to carry on, and inform the others.
 
     mandate: the delegate's term in a parent council.
-    since: the time from which on members see these requests, ms.
+    since: when members begin to see these requests (ms since 1970).
     """
     first = mandate.delegates[0]
     own = _find_delegate_membership(snapshot, mandate)
@@ -194,10 +194,11 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
 
 
 def _build_hidden_vote_item(snapshot: CouncilSnapshot, parent: Council, ballot: Ballot, vote: SeatVote) -> PendingItem:
-    """Build the notice on members' first pages about a parent council's ballot in which the votes stay hidden until the
-    end.
+    """Build the inbox notice about a parent council's ballot whose votes stay hidden until it ends.
 
-    This council cannot decide how to vote in it, so its delegate decides alone. Members are informed once.
+    This council cannot decide how to vote in such a ballot, so its delegate decides alone. Members are informed once.
+
+    vote: the state of this council's vote in that ballot.
     """
     whom = snapshot.members - _list_voting_delegates(snapshot, parent, vote)
     says = _VOTE_MISSING if vote.delegate is None else None
@@ -229,13 +230,13 @@ def _list_voting_delegates(snapshot: CouncilSnapshot, parent: Council, vote: Sea
 def _build_instruction_item(
     snapshot: CouncilSnapshot, ballot: bytes, ask: ActionRequest, decided: bool, besides: frozenset[bytes] = NO_MEMBERS
 ) -> PendingItem:
-    """Build the question on members' first pages that asks how their council should vote in a parent council's ballot.
+    """Build the inbox item that asks members how their council should vote in a parent council's ballot.
 
-    ballot: its id.
+    ballot: the id of that ballot.
     ask: the request to the members.
-    decided: whether the council has already decided this. The question is then open only if some members propose
+    decided: whether the council has already decided how to vote. The question is then open only if some members propose
         another vote.
-    besides: members who are not asked, since they have already voted there as delegates.
+    besides: members who are not asked, since they have already voted in that ballot as delegates.
     """
     wanted = list_proposed_instructions(snapshot.council, ballot)
     best = wanted[0] if wanted else None

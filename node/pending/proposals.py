@@ -186,9 +186,9 @@ def _build_item(
 
 
 def _list_latest_editors(snapshot: CouncilSnapshot, latest: Sequence[Version]) -> MemberSet:
-    """Return the members who wrote one of the latest versions as a change.
+    """Return the members whose amendments are the latest versions of a proposal.
 
-    They can undo it, which restores the old text.
+    They can undo their amendment, which restores the previous text.
     """
     return snapshot.members & {one.author for one in latest if one.replaces is not None}
 
@@ -226,7 +226,10 @@ def _list_ballot_voters(council: Council, latest: Sequence[Version]) -> MemberSe
 def _list_silent_authors(
     council: Council, standings: ProposalStatuses, proposal: Proposal, latest: Sequence[Version]
 ) -> MemberSet:
-    """Return the authors of the latest versions who never agreed to them. They know the text already."""
+    """Return the members who wrote one of a proposal's latest versions, but never signed their consent to any of them.
+
+    These members know the text already.
+    """
     texts, pending = {one.id for one in latest}, council.pending().motions
     about = [fact for fact in standings.adoptions.get(proposal.id, ()) if get_adoption(fact).version in texts]
     gave = {member for fact in about if fact.id in pending for member, _ in pending[fact.id].assents.values()}
@@ -235,12 +238,12 @@ def _list_silent_authors(
 
 
 def _is_request_void(council: Council, fact: GoverningOperation) -> bool:
-    """Return whether a motion (`fact`) is void because its author got new keys. The author then has to agree again."""
+    """Return whether the motion `fact` is void because its author has new keys. The author then has to agree again."""
     return fact.id not in council.settled and fact.id not in council.pending().motions
 
 
 def _list_adopters(council: Council, standings: ProposalStatuses, proposal: Proposal) -> MemberSet:
-    """Return the members whose consent adopted the version that is in force."""
+    """Return the members whose consent adopted the version of a proposal that is now in force. Empty if none is."""
     adopted = council.head.adopted.get(proposal.id)
     if adopted is None:
         return frozenset()

@@ -58,10 +58,11 @@ class _CachedItems(NamedTuple):
 
 
 class OpenRequests(NamedTuple):
-    """The pending items that ask members to do something or bring them news, with a cache of their inbox entries.
+    """The open votes, tasks and news of a council (pending items), with a cache of the inbox entries built from them.
 
+    open: the items that ask members to do something, or bring them news.
     told: the inbox entries built so far, which are the same for all members. Callers add those that they build. The
-    keys are `(id(item), id(request))`; both objects live as long as this one.
+        keys are `(id(item), id(request))`; both objects live as long as this one.
     """
 
     open: list[PendingItem]
@@ -112,11 +113,12 @@ def find_next_change(service: CouncilService, council: Council, zone: tzinfo | N
 def get_member_actions(
     service: CouncilService, council: Council, id: str, me: bytes, zone: tzinfo | None = None
 ) -> MemberActions:
-    """Return what the membership `me` can do about a ballot, a proposal or the like.
+    """Return the actions, such as agreeing, that the member `me` can take or undo on a ballot, proposal or the like.
 
-    id: its id in the API.
+    The result is empty if the item is not open.
 
-    Empty if it is not open.
+    id: the item's id in the API.
+    me: the id of the membership.
     """
     found = _load_items(service, council, zone)
     every = [found.open[place] for place in found.by_id.get(id, ())]
@@ -185,7 +187,7 @@ def _load_items(service: CouncilService, council: Council, zone: tzinfo | None) 
 def list_responsibilities(
     service: CouncilService, council: Council, zone: tzinfo | None = None
 ) -> Iterator[Responsibility]:
-    """List the responsibilities of current members."""
+    """Yield the future duties of a council's current members, such as shifts and offices."""
     snapshot = CouncilSnapshot(service, council, zone)
     yield from (one for one in _collect(snapshot, "list_responsibilities") if one.who in snapshot.members)
 
@@ -202,10 +204,11 @@ def list_debts(service: CouncilService, council: Council, me: Membership | None 
 def _collect(
     snapshot: CouncilSnapshot, what: Literal["list_items", "list_responsibilities", "list_debts"]
 ) -> list[Any]:
-    """Collect the open votes and tasks (pending items), responsibilities or debts that all features declare for a
-    council.
+    """Collect a council's open votes and tasks (pending items), responsibilities or debts from all features.
 
-    what: which of the three. If a feature fails, its fault is logged and counted, and it is left out.
+    If a feature raises an exception, that is logged and counted, and the feature is skipped.
+
+    what: the name of the function of `Feature` to call.
     """
     found = list[Any]()
     for name, feature in load_features().items():

@@ -94,8 +94,7 @@ def list_missing(council: Council, have: Iterable[bytes]) -> list[bytes]:
 
 
 def add_dependencies(service: CouncilService, council: Council, operations: Iterable[bytes], room: int) -> list[bytes]:
-    """Return the ids of `operations` and of as many operations that they build on as fit into a bundle file of `room`
-    bytes.
+    """Return the ids of `operations`, plus as many of their dependencies as fit into a bundle file of `room` bytes.
 
     Operations by the same authors are added first, then the latest ones by others that no signed state (epoch) of the
     council contains yet, since other nodes may lack them. The result is in the log's `(depth, id)` order.
@@ -144,11 +143,11 @@ def pack_bundle(
 
 
 def pack_join_requests(council: bytes, requests: Iterable[bytes]) -> bytes:
-    """Return a bundle (a file with operations) with requests to join a council.
+    """Pack requests to join a council into a bundle (a file with operations).
 
-    requests: their envelopes.
+    This is for an applicant who does not have the council's log yet.
 
-    It is for an applicant who does not have the council's log yet.
+    requests: the encoded envelopes of the requests.
     """
     envelopes = [decode_envelope(request) for request in requests]
     head = BundleHeader(council, len(envelopes), tuple(envelope.operation.id for envelope in envelopes))
@@ -156,17 +155,14 @@ def pack_join_requests(council: bytes, requests: Iterable[bytes]) -> bytes:
 
 
 def format_slip(bundle: bytes) -> str:
-    """Return a small bundle in the form of a text, which begins with `mootslip1`.
-
-    A bundle is a file with operations.
-    """
+    """Encode a small bundle (a file with operations) as a text to copy, which begins with `mootslip1`."""
     return encode_checksummed(SLIP_PREFIX, bundle)
 
 
 def parse_slip(text: str) -> bytes:
-    """Return the bundle in a text that begins with `mootslip1`. Raises `Malformed` if it was mistyped.
+    """Decode a text that begins with `mootslip1` into a bundle (a file with operations).
 
-    A bundle is a file with operations.
+    Raises `Malformed` if it was mistyped.
     """
     return _decode_text(SLIP_PREFIX, text, "a slip")
 

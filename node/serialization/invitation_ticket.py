@@ -68,9 +68,10 @@ class TicketNode:
 class Ticket:
     """An invitation to a council, with everything that is needed to ask to join it.
 
-    `invitation` is the id of the operation with the invitation, and `seed` its secret key. A request to join names this
-    operation as its only dependency, and has the depth `depth + 1`. `nodes` accept such requests. An operation's depth
-    is the length of the longest chain of operations that leads to it.
+    invitation: the id of the operation with the invitation. A request to join names it as its only dependency.
+    seed: the invitation's secret key.
+    depth: the length of the longest chain of operations that leads to the invitation. A request has `depth + 1`.
+    nodes: the nodes that accept requests to join.
     """
 
     council: bytes
@@ -120,9 +121,10 @@ class Ticket:
 
 
 def get_ticket_version(rules: Iterable[str]) -> int:
-    """Return the version of the format of invitation tickets for a council with these rules.
+    """Return the version of the ticket format to use for invitations to a council.
 
-    A rule that is not one of the versions `folkmoot/1` to `folkmoot/5` requires at least `NEWER_RULES_VERSION`.
+    rules: the names of the protocol rules that the council uses. Any name other than `folkmoot/1` to `folkmoot/5`
+        requires at least `NEWER_RULES_VERSION`.
     """
     return max(_RULES_VERSIONS.get(rule, NEWER_RULES_VERSION) for rule in rules)
 

@@ -163,8 +163,9 @@ class DelegateOffer:
 
 @dataclass(frozen=True, slots=True)
 class DevicePass:
-    """The data with which the owner of an enrolled device can add their node to the council, so that it gets the log.
+    """The data that a member's newly enrolled computer needs to add its node to the council and fetch the log.
 
+    name: the council's name.
     operation: the id of an operation with a signed state (epoch) of the council that lists the device.
     depth: the depth of this operation in the log.
     nodes: `(node key, addresses)` of nodes that have the log.
@@ -216,9 +217,10 @@ class DevicePass:
 
 @dataclass(frozen=True, slots=True)
 class CouncilAddress:
-    """The nodes at which a council can be reached, for members of its member councils.
+    """Tells the members of a council's member councils at which nodes they can reach it.
 
-    `nodes` are `(node key, addresses)`.
+    council, name: the id and the name of the parent council.
+    nodes: `(node key, addresses)` of its nodes.
     """
 
     council: bytes
@@ -245,11 +247,9 @@ class CouncilAddress:
 
 
 def parse_seat_invitation(letter: str) -> tuple[CouncilAddress, str]:
-    """Return the council's address from an invitation to apply for a seat there, and the text before the address.
+    """Parse a letter that invites a council to join a parent council, into `(address, text)`.
 
-    A seat is a council's place in another council.
-
-    letter: the text of the invitation. Raises `Malformed` if it contains no address.
+    These are the parent's address and the text before it. Raises `Malformed` if the letter contains no address.
     """
     words, head, rest = letter.partition(WAY_PREFIX)
     parts = (head + rest).split()

@@ -54,12 +54,12 @@ class LogHead:
 
 @dataclass(slots=True)
 class LogCheck:
-    """The result of checking an exported log.
+    """The result of verifying the hashes, signatures and rules in a council's exported log.
 
-    contents, absent: how many attachments the file has, and how many it lacks. `faults` has one sentence each, at most
-        100 of them, and is empty if everything is correct.
-    unknown_rules: the names of the council's rules that this program does not know, or empty. Then `unverified` says in
-        sentences what it could not check.
+    contents, absent: how many attachments the file has, and how many it lacks.
+    faults: one sentence for each error, at most 100 of them; empty if everything is correct.
+    unknown_rules: the names of the council's rules that this program does not know, or empty.
+    unverified: sentences that say what could not be checked because of unknown rules.
     """
 
     council: bytes
@@ -304,11 +304,10 @@ def _check_content(item: bytes, last: Envelope | None, absent: dict[bytes, set[i
 
 
 def pack_log(head: LogHead, log: Iterable[tuple[Envelope, Iterable[bytes]]]) -> Iterator[bytes]:
-    """Yield an exported log in pieces.
+    """Yield the bytes of a council's exported log, in pieces.
 
+    head: the first item of the file, which describes the log.
     log: each envelope, with the encoded items of its larger attachments.
-
-    head: the first item, which describes the log.
     """
     yield pack_head(head)
     for envelope, larger in log:

@@ -23,19 +23,19 @@ _MAX_APPLICATION_BYTES: Final = 64 * 1024 * 1024
 
 
 def pack_application(paper: ApplicationParts) -> bytes:
-    """Return a council's application to become a member of another council in the form of a file.
+    """Encode a council's application to become a member of another council as the contents of a file.
 
-    paper: the parts of the council's log that belong to it.
+    paper: the applying council's founding operation and signed states (epochs).
     """
     return encode({"version": 1, "sort": _FORMAT, "founding": paper.founding, "epochs": list(paper.epochs)})
 
 
 def format_application(data: bytes) -> str | None:
-    """Return an application for a seat in another council as a text, which begins with `mootseat1`.
-
-    data: the application as a file.
+    """Encode a council's application to join another council as a text that begins with `mootseat1`.
 
     Return None if it is too long for a text.
+
+    data: the application as a file.
     """
     return None if len(data) > MAX_TEXT else encode_checksummed(APPLICATION_PREFIX, data)
 

@@ -15,9 +15,10 @@ _CURRENCY_FIRST: Final = re.compile(r"(?P<money>[^\W\d_]{1,4}|[^\w\s.,()+-])\s*(
 
 
 class AmountReader:
-    """Reads the amounts of one table.
+    """Parses the amounts of money in one table.
 
-    cells: its amounts, or those of the part that one program wrote. They show whether it uses decimal points or commas.
+    cells: sample amounts, which show whether the table uses decimal points or commas. If several programs wrote the
+        table, pass only the part that one of them wrote.
     """
 
     def __init__(self, cells: Iterable[str]) -> None:

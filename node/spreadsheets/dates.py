@@ -76,7 +76,7 @@ def _is_month_first(cell: str) -> bool | None:
 
 
 def _normalize_date(cell: str) -> str:
-    """Return `1. 4. 2026` without spaces, and with separators in place of East Asian characters."""
+    """Normalize a date for parsing: `1. 4. 2026` becomes `1.4.2026`, and `2026年4月1日` becomes `2026-4-1`."""
     text = " ".join(normalize_digits(cell).split()).removeprefix("'")
     return _SPACED_DATE.sub(r"\1\2", text if text.isascii() else _EAST_ASIAN_DATE.sub(r"\1-\2-\3", text))
 

@@ -158,7 +158,11 @@ def _decode_by_line(data: bytes) -> tuple[str, tuple[str, ...]]:
 
 
 class LineError(Malformed):
-    """A line of a file, counted from 1, that cannot be read, and possibly the cell with the problem."""
+    """Raised when a line of a file cannot be parsed.
+
+    line: its number, counted from 1.
+    cell: the cell with the problem, if it is a single one.
+    """
 
     def __init__(self, line: int, rule: str, message: str, cell: str = "") -> None:
         super().__init__(rule, f"Line {line}: {message}")

@@ -36,9 +36,11 @@ _SAMPLE_LINES = 100
 
 
 def parse_rows(lines: list[str], *, lists: bool = True) -> list[Row]:
-    """Return the rows that are not empty. Raises `Malformed` if quotation marks are not closed.
+    """Parse the lines of a CSV or drawn table into its non-empty rows, as `(line number, cells)`.
 
-    ``lists``: whether the table can be a single column whose cells have several names, separated by semicolons.
+    Raises `Malformed` if quotation marks are not closed.
+
+    lists: whether the table can be a single column whose cells have several names, separated by semicolons.
     """
     sign = None
     start = next((number for number, line in enumerate(lines) if line.strip()), None)
@@ -138,7 +140,7 @@ def _parse_csv_rows(lines: Iterable[str], sign: str) -> Iterator[Row]:
 def clean_cell(cell: str) -> str:
     """Return a cell without invisible characters and needless spaces. Its line breaks stay.
 
-    Programs write ``="007"`` so that a spreadsheet does not convert a text to a number.
+    ``="007"`` becomes ``007``: programs write that so that a spreadsheet does not convert a text to a number.
     """
     cell = cell.translate(_INVISIBLE_CHARACTERS)
     if cell.startswith('="') and cell.endswith('"'):

@@ -12,9 +12,9 @@ ZIP_ERRORS: Final = (BadZipFile, zlib.error, EOFError, NotImplementedError, Runt
 
 
 def read_parts(given: ZipFile, parts: Iterable[ZipInfo], most: int, large: Malformed) -> Iterator[bytes]:
-    """Yield the content of each part. Raises `large` if they have more than `most` bytes together.
+    """Yield the content of each of the files `parts` in the ZIP archive `given`.
 
-    given: the ZIP file.
+    Raises the error `large` if they have more than `most` bytes together.
     """
     left = most
     for part in parts:

@@ -29,9 +29,11 @@ class SavedPeer(NamedTuple):
 class PendingJoin(NamedTuple):
     """A request by a local user to join a council, or a council that is to be fetched without a request.
 
-    `request` is its id, and `raw` its envelope, which is empty if no request is needed. `nodes` are those that the
-    invitation names, as `(node key, addresses)`; there are none after a final refusal. `state` is "waiting" (none of
-    these nodes has received it yet), "delivered", "refused" or "admitted". `message` explains the state to the user.
+    request: the id of the request.
+    raw: its encoded envelope; empty if no request is needed.
+    nodes: the nodes that the invitation names, as `(node key, addresses)`; empty after a final refusal.
+    state: "waiting" (none of these nodes has received it yet), "delivered", "refused" or "admitted".
+    message: explains the state to the user.
     """
 
     request: bytes
@@ -81,10 +83,9 @@ class NodeMetadata(Database):
         )
 
     def save_peer_seen(self, node: bytes, now: int, address: str | None = None) -> None:
-        """Save that a peer was connected at the time `now` (ms since 1970).
+        """Record that a peer was connected at the time `now` (ms since 1970). A power cut may lose this record.
 
-        address: the one at which this node dialled it, or None if the peer dialled this node. A power cut may lose
-        this.
+        address: the address at which this node dialled the peer, or None if the peer dialled this node.
         """
         addresses = msgspec.json.encode([] if address is None else [address])
         with self._translate_errors(), self._without_sync():
@@ -184,10 +185,10 @@ class NodeMetadata(Database):
             self._execute(_SAVE_FACT, (name, value))
 
     def save_facts(self, facts: Mapping[str, bytes], *, wait_for_disk: bool = True) -> None:
-        """Save several values under their names in one transaction.
+        """Save several named values in one transaction.
 
-        wait_for_disk: whether to wait until they are on disk. Otherwise, a power cut may lose them.
         facts: the values by name.
+        wait_for_disk: whether to wait until they are on disk. Otherwise, a power cut may lose them.
         """
         with self._translate_errors(), nullcontext() if wait_for_disk else self._without_sync(), self._transaction():
             self._db.executemany(_SAVE_FACT, facts.items())

@@ -34,8 +34,10 @@ _LOG_SUFFIX: Final = "-wal"
 def copy_lone_log(path: Path, folder: Path) -> Path | None:
     """Copy a write-ahead log whose database is missing or empty into `folder`, so that SQLite can read it.
 
-    path: that of the database. Return the path of the copy, or None if there is no such log. SQLite deletes a log
-    without a database, but reads one beside an empty page.
+    SQLite deletes a log without a database, so a database of one empty page is created beside the copy. Return the path
+    of that database, or None if there is no such log.
+
+    path: the path of the missing or empty database.
     """
     log = path.with_name(path.name + _LOG_SUFFIX)
     if (path.exists() and path.stat().st_size) or not log.exists() or not log.stat().st_size:
@@ -129,10 +131,7 @@ class SalvageReader:
             self._note_damage("contents")
 
     def list_rivals(self) -> Iterator[tuple[int, bytes, bytes]]:
-        """Yield the operations of other branches, as (number of the council, id, envelope).
-
-        A branch is one of several conflicting histories of a council.
-        """
+        """Yield the operations from councils' conflicting histories (branches), as (council number, id, envelope)."""
         for row in self._list_rows("rivals", ["council", "id", "raw"]):
             if type(row[0]) is int and type(row[1]) is bytes and type(row[2]) is bytes:
                 yield row[0], row[1], row[2]

@@ -48,7 +48,9 @@ The key of an attachment in the tables is `row * KEYS_PER_OPERATION + index`.
 class SavedOperation(NamedTuple):
     """An operation as a row of the database.
 
-    It has the row's number, the number of the council, the operation's id, and its envelope without attachments.
+    row: the row's number.
+    council: the number that stands for its council in the tables.
+    raw: its encoded envelope, without attachments.
     """
 
     row: int
@@ -342,9 +344,9 @@ class Store(NodeMetadata):
         )
 
     def load_small_attachments(self, rows: Sequence[int]) -> dict[int, dict[int, Content]]:
-        """Return the attachments that are small enough for an envelope, as row -> index -> attachment.
+        """Return the attachments that are small enough to be sent inside an envelope, as row -> index -> attachment.
 
-        rows: those of the operations. Other rows can be included in the result.
+        rows: the row numbers of the operations. The result can include other rows too.
         """
         out: dict[int, dict[int, Content]] = {}
         for first, last in _list_spans(rows):
@@ -386,26 +388,20 @@ class Store(NodeMetadata):
         return [AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in found]
 
     def list_rivals(self, council: int) -> list[tuple[bytes, bytes]]:
-        """Return the stored operations that belong to other branches of a council, as `(id, envelope)`.
-
-        A branch is one of several conflicting histories of a council.
-        """
+        """Return the stored operations from conflicting histories (branches) of a council, as `(id, envelope)`."""
         found = self._fetch_all("select id, raw from rivals where council = ? order by id", (council,))
         return [(as_bytes(id), as_bytes(raw)) for id, raw in found]
 
     def replace_rival(self, council: int, id: bytes, raw: bytes) -> None:
-        """Replace the stored envelope of an operation from a conflicting history of a council (another branch) with
-        `raw`.
-        """
+        """Store `raw` as the new envelope of an operation from a conflicting history (branch) of a council."""
         self._execute("update rivals set raw = ? where council = ? and id = ?", (raw, council, id))
 
     # Signatures of this node's teller
 
     def load_signed_epoch(self, council: bytes, number: int, previous: bytes = b"") -> bytes | None:
-        """Return the envelope with which this node's teller signed an epoch (a state of the council), or None if it has
-        not signed it.
+        """Return the envelope with which this node's teller signed a state of a council (epoch), or None if it has not.
 
-        number: that of the epoch.
+        number: the epoch's number.
         previous: the digest of the epoch before it.
         """
         query = "select raw from signed_epochs where council = ? and number = ? and previous = ?"
@@ -413,11 +409,10 @@ class Store(NodeMetadata):
         return as_bytes(found[0][0]) if found else None
 
     def save_signed_epoch(self, council: bytes, number: int, raw: bytes) -> bytes:
-        """Save the envelope `raw` with an epoch (signed state of a council) before the teller publishes it, and return
-        the envelope to publish.
+        """Save a state of a council (epoch) that the teller has signed, and return the envelope to publish.
 
-        If one was saved before for the same number and previous epoch, return that one, so that the teller never
-        publishes two.
+        Call this before publishing. If an envelope was saved before for the same number and previous epoch, that one is
+        returned instead of `raw`, so that the teller never publishes two.
         """
         previous = read_previous_digest(raw)
         self._execute(
@@ -427,7 +422,7 @@ class Store(NodeMetadata):
         return self.load_signed_epoch(council, number, previous) or raw
 
     def load_receipts(self) -> dict[bytes, int]:
-        """Return when operations arrived (ms since 1970), by their ids. Only the saved times are included."""
+        """Return the recorded arrival times of operations on this node (ms since 1970), by operation id."""
         return {
             as_bytes(operation): as_int(at) for operation, at in self._fetch_all("select operation, at from receipts")
         }

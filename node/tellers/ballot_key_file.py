@@ -71,9 +71,9 @@ class BallotKeyFile:
         return None if found is None else int(found, 16)
 
     def forget(self, key: bytes, ballots: Iterable[bytes]) -> None:
-        """Delete a ballot key, and what was recorded about the ballots for which it was used.
+        """Delete a key for secret ballots, and the records of the ballots for which it was used.
 
-        key: the public part.
+        key: the public key.
         ballots: the ids of these ballots.
         """
         self._kept.keys.pop(key.hex(), None)
@@ -82,8 +82,9 @@ class BallotKeyFile:
         self._save()
 
     def pledge(self, ballot: bytes, value: bytes) -> bool:
-        """Record which list of votes this teller decrypts in a secret ballot, since it must never decrypt a second one.
-        Return False if another list was recorded before.
+        """Commit this teller to decrypting one particular list of votes in a secret ballot, and never a second one.
+
+        Return False if it has already committed to another list.
 
         value: identifies the list on which the tellers have agreed.
         """

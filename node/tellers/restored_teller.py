@@ -38,10 +38,11 @@ class RecoveryTimeouts(NamedTuple):
 
 
 class TellerRecovery:
-    """Decides after a start when a teller may sign again, since it may have forgotten what it signed last.
+    """Decides after a start when a teller may sign again, since a restored database may lack what it signed last.
 
-    Signs that the database is an older copy are stored until other nodes have answered. `steady` returns seconds that
-    do not change when the clock is set.
+    Any evidence that the database is an older copy is stored until other nodes have answered.
+
+    steady: a monotonic clock, in seconds.
     """
 
     def __init__(
@@ -73,11 +74,10 @@ class TellerRecovery:
         coming: bool = False,
         known: bool = False,
     ) -> None:
-        """Make this node's teller wait in a council until other nodes have sent it what it signed last, before it signs
-        again.
+        """Stop this node's teller from signing in a council until other nodes have sent it what it signed last.
 
         restored: whether the database is older than something that the teller has signed.
-        cut_off: whether it may be, because the node was not stopped normally.
+        cut_off: whether the database may be that old, because the node was not stopped normally.
         away: whether this node was off for so long that the members may have let others count in its place.
         coming: whether only the beginning of the log has arrived, and the rest will show which other nodes there are.
         known: whether another node is sending the log.
@@ -117,10 +117,10 @@ class TellerRecovery:
         return not others and not (restored and self._may_have_grown(council))
 
     def _may_have_grown(self, council: bytes) -> bool:
-        """Return whether nodes may have joined the council after the latest operation that is on this node.
+        """Return whether nodes unknown to this one may have joined the council since its latest stored operation.
 
-        Every member could have admitted one, even without an open invitation, so only a person knows. A member who is
-        alone, and has invited no one, has no other computer.
+        Any member could have admitted one, even without an open invitation, so only a person can rule that out. The
+        result is False only for a council with a single member and no open invitation.
         """
         known = self._service.get_council(council)
         invitations = known.pending().invitations.values()
@@ -204,9 +204,9 @@ class TellerRecovery:
         self._synced_peers.pop(council, None)
 
     def finish_expired(self) -> float | None:
-        """Let the teller sign in each council in which it has waited for other nodes for the longest time allowed.
+        """Let the teller sign again in each council in which its wait for other nodes has timed out.
 
-        Return the seconds until this is the case in the next council, or None if there is no such council.
+        Return the seconds until the next such timeout, or None if there is none.
         """
         for council in [council for council, at in self._incoming.items() if at <= self._steady()]:
             del self._incoming[council]

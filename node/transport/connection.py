@@ -32,9 +32,7 @@ _SLOW_WRITE = 0.1  # seconds; a connection that takes longer for a piece is slow
 
 
 class Connection:
-    """A connection to one peer, which may still be being set up, or already be closed.
-
-    `abandon` closes its socket.
+    """A connection to one peer, from its setup until after it is closed. `abandon` closes its socket.
 
     streams: limits how many streams the peer can open each second.
     """
@@ -132,7 +130,7 @@ class Connection:
 
 
 class StreamChannel:
-    """A libp2p stream as a `Channel`. Unlike libp2p, it distinguishes a clean end from a reset."""
+    """Adapts a libp2p stream to the `Channel` interface. Unlike libp2p, it distinguishes a clean end from a reset."""
 
     def __init__(self, stream: INetStream) -> None:
         assert isinstance(stream, NetStream)

@@ -52,8 +52,8 @@ class ConnectionAdmission:
     def admit(self, address: str, *, favoured: bool = False) -> bool:
         """Count a connection whose peer has proved its key. Return False if there are too many already.
 
-        favoured: whether the peer is known, and not a stranger. Strangers may have fewer connections, in total and for
-        each address, so that some are left for known peers.
+        favoured: whether the peer is known, and not a stranger. Strangers have lower limits, in total and for each
+            address, so that some connections are left for known peers.
         """
         strangers = self._strangers.total()
         if strangers + self._favoured >= self._most:

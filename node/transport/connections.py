@@ -206,11 +206,10 @@ class Connections:
         raise failures[0]
 
     async def _dial_once(self, where: Address, peer: PeerKey, through_gateway: bool) -> None:
-        """Connect to a peer at one address.
+        """Connect to a peer at the address `where`.
 
         through_gateway: whether to ask for the peer by name first, as is necessary if a gateway (a public server that
             forwards connections to nodes) answers at this address.
-        where: that address.
         """
         try:
             stream = await self._settings.connect(where.host, where.port)
@@ -230,7 +229,7 @@ class Connections:
         *,
         task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED,
     ) -> None:
-        """Set up one connection, and stay until it is closed.
+        """Perform the handshake on a new connection, register it, and wait until it is closed.
 
         expected: the key of the peer that we dialled, or None if the other side dialled us.
         relay: the node that relays the connection, or None if it is direct.

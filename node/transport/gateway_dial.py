@@ -41,9 +41,9 @@ def list_dial_modes(where: Address) -> list[bool]:
 async def request_node(stream: trio.SocketStream, name: str, peer: PeerKey) -> bool:
     """Ask a gateway (a public server that forwards connections to nodes) to connect `stream` to the node `peer`.
 
-    name: the host name under which the gateway serves it.
+    Return False, and close the stream, if that fails.
 
-    Return False, and close the stream, if the gateway does not.
+    name: the host name under which the gateway serves that node.
     """
     with suppress(trio.BrokenResourceError):
         await stream.send_all(build_client_hello(name, peer))

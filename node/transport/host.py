@@ -136,7 +136,7 @@ class Host:
         """Serve an incoming connection that was forwarded to this node, until it ends. Never raises.
 
         relay: the key of the node that relays it, or None if it comes from a gateway (a public server that forwards
-        connections).
+            connections).
         """
         await self._connections.accept(stream, relay)
 
@@ -156,9 +156,10 @@ class Host:
         self._gateway_addresses = [str(Address("dns", name, port, None)) for name, port in names]
 
     def reserve_places(self, ours: Callable[[PeerKey], bool]) -> None:
-        """Reserve connections for the peers for which `ours` returns True, in addition to those of earlier calls.
+        """Reserve connection slots for known peers, so that strangers cannot use up all of them.
 
-        So strangers cannot use up all connections. `ours` is called when a peer connects.
+        ours: called when a peer connects; returns whether it may use a reserved slot. Functions from earlier calls
+            still apply.
         """
         before = self._connections.is_favoured
         self._connections.is_favoured = lambda peer: before(peer) or ours(peer)
@@ -215,9 +216,8 @@ class Host:
     def block(self, peer: PeerKey, seconds: float) -> None:
         """Disconnect a peer, and block it for this number of seconds.
 
-        `math.inf` blocks it for good, and 0 lifts a block.
-
-        The peer has two seconds to read the last messages to it.
+        `math.inf` blocks it for good, and 0 lifts a block. The peer gets two seconds to read the messages that were
+        already sent to it.
         """
         self._connections.block(peer, seconds)
 

@@ -39,7 +39,7 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
             found |= {entry.id: entry for entry in alike[1:]}
     asked = defaultdict[tuple[str, str], list[SignedEntry[Entry]]](list)
     banked = defaultdict[tuple[object, ...], list[SignedEntry[Entry]]](list)
-    for entry in filter(stands, _list_repeatable_entries(council)):
+    for entry in filter(stands, _select_repeatable_entry(council)):
         if entry.body.mark is not None:
             banked[entry.body.day, entry.body.unit, *entry.body.lines].append(entry)
         elif _is_contribution_request(entry):
@@ -64,7 +64,7 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
 
 
 @cached_by_entry
-def _list_repeatable_entries(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
+def _select_repeatable_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
     """Return the entry itself if it is of a kind that two treasurers could both record, otherwise None.
 
     These kinds are requests for contributions, reversals, and lines of bank statements.
@@ -75,7 +75,7 @@ def _list_repeatable_entries(book: Book, entry: SignedEntry[Entry]) -> SignedEnt
 
 
 def _is_written_apart(council: Council, entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
-    """Return whether two people recorded these accounting entries, and neither knew about the other's."""
+    """Return whether two accounting entries have different authors, and neither author had received the other entry."""
     dag = council.dag
     return entry.author != other.author and not (
         dag.builds_on(entry.id, [other.id]) or dag.builds_on(other.id, [entry.id])

@@ -19,9 +19,9 @@ DUPLICATES_WARNING: Final = gettext_noop(
 
 
 def format_proposal_text(report: str) -> str:
-    """Format a report as the text of a proposal, with an empty line after each list.
+    """Return a financial report as the text of a proposal, by adding an empty line after each bulleted list.
 
-    Otherwise the next sentence would belong to its last item.
+    Otherwise the sentence after a list would become part of the list's last item.
     """
     return re.sub(r"^(- .*)\n(?!- )", r"\1\n\n", report, flags=re.MULTILINE)
 

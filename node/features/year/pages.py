@@ -120,20 +120,20 @@ def _format_total(asked: DueAnswer, money: Any) -> str:
 
 @post("/c/{council:str}/year/undo/{entry:str}", status_code=200, sync_to_thread=False)
 def get_reversal(visit: VisitDependency, entry: FromPath[str]) -> UndoAnswer:
-    """Return the reversal of an accounting entry, for the person who wants to undo it."""
+    """Return the amounts that would cancel an accounting entry, for the person who wants to undo it."""
     return build_reversal(visit.council, parse_operation_id(entry))
 
 
 @post("/c/{council:str}/year/closing", status_code=200, sync_to_thread=False)
 def get_closing(visit: VisitDependency) -> ClosingAnswer:
-    """Return the content of the operation `book.close`, which closes the accounts of a period, if it was signed now."""
+    """Return the data that a member has to sign (as a `book.close` operation) to close the accounts up to now."""
     return build_closing(visit.service, visit.council)
 
 
 def find_effect_link(visit: Visit, version: bytes) -> tuple[str, str] | None:
-    """Return a link to the yearly accounts as (label, path), if this version of a proposal closes a period.
+    """Return a link to the yearly accounts as (label, path) if a proposal closes an accounting period, otherwise None.
 
-    None for all other versions.
+    version: the id of a version of the proposal.
     """
     return (
         (get_reader(visit).language.gettext("Yearly accounts"), "year") if visit.council.book.closes(version) else None

@@ -21,7 +21,7 @@ _SAMPLE_SIZES: Final = (10, 20, 40)
 
 
 def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
-    """Show the page of one payment, or return None if the id is something else."""
+    """Show the page of one payment, or return None if `id` is not that of an accounting entry about money."""
     entry = visit.council.book.entry(id)
     if entry is None or not is_money(entry.body.unit):
         return None
@@ -48,10 +48,11 @@ def show_sample(
     unit: FromQuery[str] = "",
     count: FromQuery[int] = 20,
 ) -> Response[str]:
-    """Show payments that are drawn at random, for people who check the accounts.
+    """Show a random sample of payments, for people who audit the accounts.
 
-    lot: any text. The same text draws the same payments on every computer. year, unit, count: from which year and in
-    which currency they are drawn, and how many.
+    lot: the random seed, any text. The same text selects the same payments on every computer.
+    year, unit: the year and the currency of the payments.
+    count: the approximate size of the sample.
     """
     reader, book = get_reader(visit), visit.council.book
     units = [one for one in book.units() if is_money(one)]

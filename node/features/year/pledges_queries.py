@@ -103,7 +103,10 @@ def _sum_pledges_by_home(council: Council, names: PeopleNames, ballot: Ballot, n
 
 
 def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
-    """Return the latest contributions of all households, without those that former members pledged in a ballot."""
+    """Return the monthly contributions to request from households next, which repeat the latest request.
+
+    A household is left out if it pledged its amount in a ballot, and all of its members have left the council.
+    """
     found, here = get_last_contributions(council), council.head.members.keys()
     gone = {_get_home_name(names, member) for member in _list_pledgers(council) - here}
     if gone:
@@ -112,14 +115,17 @@ def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
 
 
 def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Membership, int]]:
-    """Yield the members who are asked for what they pledged in a ballot, and the amounts."""
+    """Yield `(member, amount)` for current members whose pledges in a non-secret ballot have become contributions.
+
+    The amount is what the member's household was last asked to pay.
+    """
     said = _list_pledgers(council) & council.head.members.keys()
     homes = {one.name: one.amount for one in get_last_contributions(council).homes} if said else {}
     yield from ((member, homes[name]) for member in sorted(said) if (name := _get_home_name(names, member)) in homes)
 
 
 def _list_pledgers(council: Council) -> frozenset[Membership]:
-    """Return the members who pledged in a non-secret ballot whose pledges were later requested as contributions."""
+    """Return the members who promised an amount in a non-secret ballot that led to requests for payment."""
     box = council.box.ballots
     rounds = [
         box[on] for entry in list_contribution_requests(council) if (on := entry.body.on) in box and not box[on].secret

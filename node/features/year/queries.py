@@ -178,9 +178,9 @@ def _merge_unfunded_accounts(
 
 
 def _find_opening_counts(written: Sequence[NamedEntry]) -> set[str]:
-    """Return the ids of the entries that record how much money a place, such as a bank account, had at the beginning.
+    """Return the ids of the accounting entries that record the opening balance of a bank account or cash box.
 
-    These are the first counts of places without earlier entries. The money is the opening balance, and not income.
+    Such an entry records counted money for a place that has no earlier entry. That money is not income.
     """
     seen, found = set[tuple[str, NamedAccount]](), set[str]()
     for one in written:
@@ -217,7 +217,10 @@ def _find_title(service: CouncilService, council: Council, version: bytes) -> st
 
 
 def build_reversal(council: Council, id: bytes) -> UndoAnswer:
-    """Return the reversal of an entry. Raises `Refused` if the id is not an entry about money."""
+    """Return the opposite amounts that would cancel the accounting entry `id`, and whether it was cancelled already.
+
+    Raises `Refused` if `id` is not an entry about money.
+    """
     found, wrong = council.book.entry(id), list_corrected_entries(council)
     if found is None or not is_money(found.body.unit):
         raise Refused("year-undo", "That is not an entry of money. To undo hours that you gave: moot hours undo ENTRY")
@@ -289,8 +292,9 @@ def get_last_contributions(requests: list[SignedEntry[Entry]]) -> DueAnswer:
 
 
 def _get_purpose(body: Entry) -> str:
-    """Return for what households pay a contribution, such as `kitchen`, given the entry that requests it. Empty if it
-    is for everything.
+    """Return the purpose, such as `kitchen`, of an accounting entry that asks households for a contribution.
+
+    Empty if the money is for no particular purpose.
     """
     return next(name.decode() for sort, name, _ in body.lines if sort == COMMON_ACCOUNT)
 

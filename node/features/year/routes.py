@@ -59,10 +59,11 @@ async def banked(
 async def compare_bank_file(
     service: CouncilService, council: Council, names: PeopleNames, body: bytes, config: Config | None = None
 ) -> BankAnswer:
-    """Compare a bank statement with the accounts.
+    """Compare an uploaded bank statement with the council's accounts, to find the payments that are not recorded yet.
 
-    body: as in `banked`; names: the names of the council's people; config: the settings of this node, which stores how
-    each bank's files have to be read.
+    names: the names of the council's people.
+    body: the request body, `[file, currency or null, bank account]` in CBOR (see the route `banked`).
+    config: this node's data folder, where it remembers how to read each bank's files.
     """
     match decode(body, MAX_BANK_FILE_SIZE):
         case [bytes(data), str() | None as unit, str(place), *meant] if place.strip() and len(meant) < 2:
@@ -97,9 +98,9 @@ async def compare_bank_file(
 def _load_anonymous_payers(
     council: Council, config: Config | None, statement: Statement
 ) -> Mapping[str, CounterAccount]:
-    """Return the payers whose payments are recorded without names, and their accounts.
+    """Map the payers in a bank statement whose names must stay out of the accounts to the account for their payments.
 
-    Only this computer remembers them.
+    They pay contributions that were pledged in a secret ballot. Their names are saved only on this computer.
     """
     accounts = list_anonymous_accounts(council)
     if config is None or not accounts:
@@ -120,8 +121,10 @@ def sums(
 ) -> YearAnswer:
     """Return what came in and went out in a period, and where the money is.
 
-    The answer only contains sums, and no personal accounts. unit: the currency, which can be left out if there is only
-    one; since, until: the first and the last day, such as `2027-12-31`.
+    The answer only contains sums, and no personal accounts.
+
+    unit: the currency, which can be left out if there is only one.
+    since, until: the first and the last day, such as `2027-12-31`.
     """
     found = local.get_council(council)
     return get_period_sums(local.service, found, PeopleNames(local.service, found), unit, since, until)
@@ -152,8 +155,10 @@ def drawn(
 ) -> list[SampledAnswer]:
     """Return a random sample of the entries about money, for auditors.
 
-    lot: the random seed, any text. The same text selects the same entries on every computer. unit: the currency; count:
-    the approximate size of the sample; since, until: the first and the last day.
+    lot: the random seed, any text. The same text selects the same entries on every computer.
+    unit: the currency.
+    count: the approximate size of the sample.
+    since, until: the first and the last day.
     """
     found = local.get_council(council)
     return draw_sample(local.service, found, PeopleNames(local.service, found), unit, since, count, lot, until)
