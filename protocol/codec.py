@@ -200,7 +200,7 @@ def _measure_map_keys(names: tuple[Any, ...]) -> int:
 
 
 def measure_head(argument: int) -> int:
-    """Return the size of the CBOR head for an argument: a number, or a count of bytes, characters or items."""
+    """Return the size in bytes of the CBOR head that encodes `argument`, which is an integer's value or a length."""
     return (
         1 if argument < 24 else 2 if argument < 1 << 8 else 3 if argument < 1 << 16 else 5 if argument < 1 << 32 else 9
     )

@@ -13,9 +13,9 @@ _PATIENCE = 10.0  # seconds for it
 
 
 async def read_addresses(stream: Stream) -> list[str]:
-    """Return a peer's multiaddrs, without the PeerId, from its answer on `stream`.
+    """Read a peer's identify response from `stream`, and return the multiaddrs that it lists, without the PeerId.
 
-    Raise `Malformed` if it is invalid.
+    Raise `Malformed` if the response is invalid.
     """
     data = await stream.receive_rest(_MOST, _PATIENCE)
     try:

@@ -1,4 +1,7 @@
-"""Serve the streams that peers open: negotiated, counted and limited in time. An error in one never ends the host."""
+"""Serve the streams that peers open: negotiate their protocol, and limit their number and duration.
+
+An error in one stream never stops the libp2p host.
+"""
 
 import logging
 import math

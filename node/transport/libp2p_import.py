@@ -57,7 +57,7 @@ def import_libp2p() -> None:
             known.pop(keys.KeyType.Secp256k1.value, None)
     finally:
         sys.meta_path.remove(finder)
-        for name in [name for name, module in sys.modules.items() if isinstance(module, _Left)]:
+        for name in [name for name, module in sys.modules.items() if isinstance(module, _EmptyModule)]:
             del sys.modules[name]
 
 
@@ -76,7 +76,7 @@ class _Absent(Exception, metaclass=_Nothing):
         """Accept any arguments, like the function or class that this stands for."""
 
 
-class _Left(ModuleType):
+class _EmptyModule(ModuleType):
     def __getattr__(self, name: str) -> type[_Absent]:
         return _absent(name)
 
@@ -98,8 +98,8 @@ class _Finder(MetaPathFinder, Loader):
         return ModuleSpec(fullname, self, is_package=True) if fullname.partition(".")[0] in UNUSED_LIBRARIES else None
 
     def create_module(self, spec: ModuleSpec) -> ModuleType:
-        """Return a module in which every name exists, and stands for nothing."""
-        return _Left(spec.name)
+        """Return a stub module whose attributes are all placeholders (`_Absent`)."""
+        return _EmptyModule(spec.name)
 
     def exec_module(self, module: ModuleType) -> None:
         """Do nothing, since there is no code to run for the empty module."""

@@ -97,7 +97,7 @@ def list_ip_addresses(*, version: int) -> list[str]:
 
 
 def describe_error(error: OSError) -> str:
-    """Describe an error of the operating system in words that can end a sentence."""
+    """Describe a socket error as a lower-case phrase for a message, such as "no program is listening there"."""
     # trio raises one error for all the sockets of a name. Its causes have the error numbers.
     cause: BaseException | None = error
     while isinstance(cause, BaseException) and getattr(cause, "errno", None) is None:

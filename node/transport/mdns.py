@@ -39,8 +39,10 @@ async def announce_and_listen(
 ) -> None:
     """Announce this node on the local network, and call `found` for each other node there, until cancelled.
 
-    `addresses`: multiaddrs that end in this node's PeerId. `interfaces`: IP addresses of this machine on which to do
-    so, empty for all. Without multicast this only writes to the log, since the search is a convenience.
+    If multicast is not available, log a warning and return, since discovery is only a convenience.
+
+    addresses: multiaddrs that end in this node's PeerId.
+    interfaces: the IP addresses of this machine's network interfaces to use, empty for all.
     """
     # Zeroconf leaves a socket open if it gets an address that this machine does not have.
     missing = set(interfaces) - set(list_ip_addresses(version=4))

@@ -1,4 +1,4 @@
-"""The settings of a host."""
+"""The settings of a node's libp2p host: its key, addresses, connection limits and timeouts."""
 
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
@@ -10,16 +10,20 @@ from protocol.errors import Misuse
 
 @dataclass(frozen=True, slots=True)
 class HostSettings:
-    """The settings of a host. Times are in seconds.
+    """The settings of a node's libp2p host. Times are in seconds.
 
-    `key_seed`: the 32-byte seed of the node's Ed25519 key. `listen`: multiaddrs to listen on (`/ip4/0.0.0.0/tcp/4001`,
-    port 0 for any). `fallback_listen`: multiaddrs to use if the first ones are taken; empty to give up then.
-    `announce`: additional multiaddrs at which others reach this node. `mdns_interfaces`: the addresses of the
-    interfaces to search on, empty for all. `max_strangers`: how many of all connections strangers may have, which are
-    peers for which none are reserved. `max_connections_per_address`: how many of them may come from one IP address.
-    `_burst` and `_rate` limit how many handshakes from one address, and streams on one connection, start at once and
-    then each second; the others wait. `look_interval`: the time between checks whether this machine has other
-    addresses. `connect`: opens a connection to a host name or IP address, and a port.
+    key_seed: the 32-byte seed of the node's Ed25519 key.
+    listen: multiaddrs to listen on, such as `/ip4/0.0.0.0/tcp/4001`. Port 0 means any port.
+    fallback_listen: multiaddrs to use if those in `listen` are taken. If empty, the host gives up in that case.
+    announce: additional multiaddrs at which others reach this node.
+    max_strangers: how many connections strangers may have. A stranger is a peer for which none are reserved.
+    max_connections_per_address: how many connections of strangers may come from one IP address.
+    handshake_burst, handshake_rate: how many handshakes from one address start at once, and then per second. The others
+        wait.
+    stream_burst, stream_rate: the same limits for new streams on one connection.
+    look_interval: the time between checks whether this machine's addresses have changed.
+    mdns_interfaces: the addresses of the interfaces on which to search for nodes, empty for all.
+    connect: opens a connection to a host name or IP address, and a port.
     """
 
     key_seed: bytes

@@ -42,9 +42,11 @@ class Channel(Protocol):
 class Stream:
     """A two-way stream of frames with one peer, for one reader and any number of writers.
 
-    `peer`: the other node's key, proved in the handshake. `protocol`: the name of the protocol for which the stream was
-    opened. After a `StreamError` the stream cannot be used. As a context manager it resets the stream unless both sides
-    have finished.
+    After a `StreamError` the stream cannot be used. As a context manager, it resets the stream on exit unless both
+    sides have finished.
+
+    peer: the other node's key, proved in the handshake.
+    protocol: the name of the protocol for which the stream was opened.
     """
 
     def __init__(self, peer: PeerKey, protocol: str, channel: Channel) -> None:

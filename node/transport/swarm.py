@@ -1,4 +1,4 @@
-"""The parts of libp2p that we use: TCP, Noise and Yamux only, with guarded tasks."""
+"""Set up libp2p with only TCP, Noise and Yamux, and keep a failing task from stopping its services."""
 
 import logging
 from collections import OrderedDict
@@ -62,7 +62,7 @@ class GuardedManager(TrioManager):
     """Runs a libp2p service. A task that fails is logged, while in libp2p it would end the service.
 
     A daemon that fails starts again after a second. Nothing starts once the service is stopping: libp2p would then
-    raise "Nursery is closed to new arrivals" in whatever was going on.
+    raise "Nursery is closed to new arrivals" in the code that tries to start a task.
     """
 
     def run_task(
@@ -186,12 +186,14 @@ class Libp2pNetwork:
     async def handshake(
         self, stream: trio.SocketStream, expected: PeerKey | None, admit: Callable[[PeerKey], None]
     ) -> Muxer:
-        """Set up Noise and Yamux over a connected socket.
+        """Set up Noise and Yamux over a connected socket. The caller sets the time limit and closes the socket.
 
-        `expected`: the key that we dialled, or None if we were dialled. `admit` is called with the peer's key once it
-        is proved, and may raise to refuse the peer, early enough for the peer to notice. Raise what libp2p raises,
-        `UnexpectedKey` if another node answers, `RejectedByPeer` if the peer refuses us, and `ValueError` for a key
-        that is not Ed25519. The caller sets the time limit and closes the socket.
+        Raise `UnexpectedKey` if another node answers, `RejectedByPeer` if the peer refuses us, and `ValueError` for a
+        key that is not Ed25519. Errors of libp2p are passed on.
+
+        expected: the key of the peer that we dialled, or None for an incoming connection.
+        admit: called with the peer's key once it is proved. It may raise to refuse the peer, early enough for the peer
+            to notice.
         """
         raw = RawConnection(BufferedSocket(stream), expected is not None)
         if expected is None:
@@ -213,7 +215,7 @@ class Libp2pNetwork:
 
 
 def _multiaddrs(texts: Sequence[str]) -> Iterator[Multiaddr]:
-    """Yield this node's addresses as libp2p's type, for other programs that ask for them."""
+    """Convert this node's addresses to `Multiaddr` objects for peers that ask for them. Skip invalid ones."""
     for text in texts:
         # Multiaddr only accepts domain names, not `my_hall` in a network of containers, where that can be dialled.
         with suppress(ValueError):

@@ -1,4 +1,4 @@
-"""The socket below Noise."""
+"""A buffered TCP socket, over which libp2p runs the Noise encryption."""
 
 import trio
 from libp2p.io.exceptions import ConnectionClosedError
@@ -36,7 +36,7 @@ class BufferedSocket(TrioTCPStream):
         return piece
 
     async def write(self, data: bytes) -> None:
-        """Send all of the data, after other tasks that are writing."""
+        """Send all of `data`. If other tasks are writing, wait for them first."""
         await acquire_lock(self.write_lock)
         try:
             await self.stream.send_all(data)

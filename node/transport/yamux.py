@@ -55,7 +55,7 @@ class YamuxTimeouts:
 
 
 class Muxer(Yamux):
-    """The streams of one connection.
+    """A Yamux multiplexer, which carries many streams over one connection.
 
     abandon: a function that closes the connection, which ends everything on it.
     siblings: the muxers of all connections.
@@ -177,11 +177,12 @@ class Muxer(Yamux):
 
 
 class MuxedStream(YamuxStream):
-    """A stream that reports free space when half of it was used, and wakes tasks that wait for space.
+    """A Yamux stream that sends fewer window updates than libp2p's, and whose writers wait without polling.
 
-    libp2p answers each read with a message, which on a bad connection is half of all messages. In libp2p, a task that
-    writes to a slow reader checks for space a hundred times a second, and loses the stream after 5 s. This class
-    usually needs no lock, which saves time because Trio goes through all its tasks for each one.
+    It sends an update once half of the window is used. libp2p sends one for each read, which on a bad connection is
+    half of all messages. In libp2p, a task that writes to a slow reader checks for space a hundred times a second, and
+    loses the stream after 5 s. This class usually needs no lock, which saves time because Trio goes through all its
+    tasks for each lock.
     """
 
     _turn = trio.Event()

@@ -20,10 +20,10 @@ class DataReceiver(Protocol):
 
 
 class FrameReader:
-    """The encrypted connection from which libp2p's Yamux reads. It passes plain data frames directly to their streams.
+    """Wraps an encrypted connection for libp2p's Yamux, and delivers ordinary data frames directly to their streams.
 
-    So libp2p's loop only gets the other frames. It takes three locks for each frame, and for each lock Trio goes
-    through all its tasks.
+    Only the other frames reach libp2p's read loop. That loop is slow: it takes three locks for each frame, and for each
+    lock Trio goes through all its tasks.
     """
 
     def __init__(self, conn: ISecureConn, taker: DataReceiver) -> None:
@@ -38,9 +38,9 @@ class FrameReader:
         return getattr(self._conn, name)
 
     async def read(self, _: int) -> bytes:
-        """Return the header of the next frame that is not plain data.
+        """Return the header of the next frame for libp2p to handle, such as a ping or a window update.
 
-        Plain data before it is delivered to its streams.
+        Ordinary data frames that arrive before it are delivered directly to their streams.
         """
         while True:
             head = await self._next(HEADER_SIZE)

@@ -19,11 +19,11 @@ T = TypeVar("T")
 
 
 class MovingCouncil(msgspec.Struct, frozen=True):
-    """A hosted council, as the computer to which it moves needs to know it.
+    """The data that a group's own computer needs in order to take over a council from the server that hosts it.
 
-    council: its id.
-    membership: that of the member who lists the computer as their own.
-    nodes: those that have the council, each with its key and addresses.
+    council: the council's id.
+    membership: the id of the member who registers the computer as their own.
+    nodes: the nodes that have a copy of the council, each as (key, addresses).
     gateway: the invitation to the server that forwards phones' connections.
     page: the address to which the browser returns.
     """
@@ -82,10 +82,11 @@ def find_replacement(council: Council) -> bytes | None:
 
 
 def check_move_rules(hall: Hall, operation: Operation) -> None:
-    """Refuse votes while members decide about a move, and a move while votes are open.
+    """Raise `Refused` if an operation would let a vote overlap with a hosted council's move to another computer.
 
-    So no vote depends on two computers. Raise `Refused` with the reason. The rules only apply to hosted councils,
-    and include the groups that move along. The move also waits for the answers of all groups.
+    No vote can begin while members decide about the move, and the move cannot be decided while votes are open, so that
+    no vote depends on two computers. This includes the subgroups that move with the council. The move also waits until
+    all subgroups have said whether they move too.
     """
     if operation.kind not in ("ballot.open", "assembly.open", "motion.move", "motion.assent"):
         return

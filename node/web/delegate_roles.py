@@ -34,7 +34,7 @@ def list_group_visits(visit: Visit) -> Iterator[Visit]:
 
 
 def is_group_visit(visit: Visit, place: Visit) -> bool:
-    """Return whether one of the two councils is a subgroup, and the reader is an individual member of both."""
+    """Return whether either visit is to a subgroup, and the reader is a member in person (not a delegate) in both."""
     seats = (one.council.head.members[one.me].seat for one in (visit, place))
     return (visit.council.charter.chooses or place.council.charter.chooses) and all(seat is None for seat in seats)
 

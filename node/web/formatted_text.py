@@ -42,7 +42,7 @@ def render_member_text(text: str | None, *halls: str) -> Markup:
 
 
 def link_addresses(text: str, *halls: str) -> Markup:
-    """Return a text unchanged as HTML, in which addresses are links.
+    """Escape a text as HTML and turn the addresses in it into links, without any other formatting.
 
     halls: the web origins of the council's own pages, to which no link may lead.
     """
@@ -50,7 +50,7 @@ def link_addresses(text: str, *halls: str) -> Markup:
 
 
 def _format_words(words: str) -> Markup:
-    """Format the text between addresses.
+    """Render a piece of a member's text that contains no links as HTML.
 
     Line breaks are kept, and words between asterisks are emphasized. The asterisks stay visible.
     """
@@ -69,9 +69,9 @@ def _build_html(text: str, halls: Iterable[str], format_words: Callable[[str], M
 
 
 def _split_links(text: str, *kinds: re.Pattern[str]) -> list[tuple[str, str | None]]:
-    """Split a text into words and addresses.
+    """Split a text into web or email addresses and the plain text between them.
 
-    Each address comes with the target of its link, and words with None.
+    Returns `(piece, link target)` pairs. The target is None for plain text.
 
     kinds: patterns that match addresses.
     """

@@ -14,9 +14,9 @@ _KEY_LENGTH: Final = 7
 
 
 def get_page_key(path: str) -> str:
-    """Return the short name of a page in the cookie.
+    """Return a short hash of a page's path, which identifies the page in the cookie of recently opened pages.
 
-    path: without its query.
+    The query and the fragment are ignored.
     """
     return sha256(path.partition("#")[0].partition("?")[0].encode()).hexdigest()[:_KEY_LENGTH]
 

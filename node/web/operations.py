@@ -56,7 +56,7 @@ class LogPosition(msgspec.Struct, frozen=True):
 
 
 class AssentRequest(msgspec.Struct, frozen=True):
-    """A request to draft an assent, the operation by which a member agrees to a text, a request to join or a motion.
+    """A request to draft an assent: a member's signed agreement to a text, a motion, or someone's request to join.
 
     holds: the version of the text that the page showed as being in force; empty if there was none, null if this is not
         about a text.

@@ -62,7 +62,7 @@ NavigationTab = Literal["now", "proposals", "new", "decided", "us"]
 
 
 def get_reader(visit: Visit) -> Reader:
-    """Return the reader and their language for the messages of `node.api.messages`."""
+    """Return the `Reader` that `node.api.messages` needs to word texts: the time, the member and the language."""
     return Reader(visit.hall.local.clock(), format_operation_id(visit.me), visit.hall.get_language(visit.browser))
 
 
@@ -107,9 +107,11 @@ def _find_founding_time(visit: Visit, council: Council) -> int | None:
 
 
 class _RepresentedCouncil(NamedTuple):
-    """The council that a delegate represents in a parent council, and the key with which they sign there.
+    """The council that a delegate represents in a parent council, and the keys with which the delegate signs there.
 
-    child: the id of the represented council.
+    path: the path of the represented council's pages.
+    child: its id.
+    person, device: the delegate's public keys, as `did:key`.
     """
 
     path: str

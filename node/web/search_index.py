@@ -191,7 +191,7 @@ class _CouncilTexts:
 
 
 class _Block:
-    """Many texts joined into one, which is faster to search than a thousand single ones.
+    """Many texts joined into one string, which is faster to search than a thousand separate ones.
 
     texts: sorted, the newest first.
     """
@@ -240,9 +240,10 @@ def _load_text(service: CouncilService, council: Council, id: bytes, index: int)
 
 
 def _list_archived_texts(archive: Archive, id: bytes, added: AddToArchive) -> Iterator[tuple[_TextKey, int]]:
-    """Yield the texts that an operation added to an archive and that no later one replaced.
+    """Yield `((operation id, attachment index), time in ms)` for the texts that an operation added to an archive.
 
-    Their time is the day on which their entry began, if that is known.
+    An archive holds texts imported from elsewhere. Texts that a later operation replaced are skipped. The time is the
+    day on which the text's entry began if that is known, and otherwise the archive's time.
     """
     for text, (entry, page, day) in zip(added.texts, added.pages, strict=True):
         stored = archive.pages[entry, page]

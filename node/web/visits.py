@@ -72,7 +72,8 @@ class Hall:
     A node can have several addresses, such as `localhost` and a host name for phones, with one `Hall` for each.
 
     public_address: the address for phones, used in invitations and emails. It can change at run time if a gateway lends
-    a new host name. storage: the data outside the logs, which all of a node's `Hall` objects share.
+        a new host name.
+    storage: the data outside the logs, which all of a node's `Hall` objects share.
     """
 
     def __init__(
@@ -277,10 +278,9 @@ class Hall:
         self.sessions.end_session(browser.cookies.get(self._session, ""))
 
     def get_last_visit(self, browser: BrowserRequest) -> tuple[int | None, Cookie]:
-        """Return when someone last used the pages in this browser before they came back now (ms), or None if never.
+        """Return when this browser's previous visit ended (ms, None if there was none), and an updated cookie.
 
-        Also return the cookie that stores the present time for the next call. Someone counts as having left after half
-        an hour without a request.
+        A visit ends after half an hour without a request. The cookie stores the current time for the next call.
         """
         now = self.local.clock()
         before, last = self._read_visit_times(browser) or (0, now)
@@ -365,9 +365,9 @@ class Hall:
         return None if invitation is not None and invitation.withdrawn else letter
 
     def check_uses_left(self, letter: InvitationCode) -> str | None:
-        """Return the rule that another request to join with an invitation would break, or None if it can be used again.
+        """Return None if an invitation can be used again, and otherwise an error code such as "ticket-used".
 
-        Requests that are still waiting count too, since a new one could take their place.
+        Pending requests to join count as uses, since a new request could take their place.
         """
         if letter.membership:
             return None
@@ -408,7 +408,7 @@ class Hall:
         return self._build_cookie(self._language, code, _YEAR_SECONDS)
 
     def build_session_cookie(self, cookie: str) -> Cookie:
-        """Return the cookie of a session. An empty value ends it."""
+        """Return the session cookie with the value `cookie`. An empty value deletes it from the browser."""
         return self._build_cookie(self._session, cookie, None if cookie else 0)
 
     def build_invitation_cookie(self, digits: str, seconds: int) -> Cookie:
@@ -465,7 +465,7 @@ class Visit:
 
     @cached_property
     def person(self) -> bytes:
-        """The key that belongs to the reader's own 24 recovery words.
+        """The reader's personal public key, which is derived from her 24 recovery words.
 
         If she represents another council here, it is her own key, and not that council's.
         """
@@ -513,7 +513,7 @@ class Visit:
 
     @cached_property
     def service(self) -> CouncilService:
-        """The service that the pages read from, in the reader's language."""
+        """The `CouncilService` from which the pages read their data, set to the reader's language."""
         return without_petnames(self.hall.service, self.hall.get_language(self.browser))
 
     @property
@@ -522,9 +522,9 @@ class Visit:
         return f"/c/{format_operation_id(self.council.id)}"
 
     def get_page_path(self, id: bytes) -> str:
-        """Return the page of a ballot, a proposal, a motion or an accounting entry.
+        """Return the path of the page that shows an operation, such as a ballot, proposal, motion or accounting entry.
 
-        A vote leads to its ballot, and anything else to the latest comment about it.
+        For a vote, this is its ballot's page. For an operation without a page, it is that of the latest comment on it.
         """
         ballots, talk = self.council.box.ballots, self.council.talk
         envelope = self.service.find_envelope(self.council.id, id)

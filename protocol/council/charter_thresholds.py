@@ -9,7 +9,7 @@ __all__ = ["Threshold"]
 
 
 class Threshold(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):
-    """`at_least a/b` or `more_than a/b` of those who count, with 0 < a <= b."""
+    """The share of the voters that a decision needs: `at_least` or `more_than` the fraction a/b, with 0 < a <= b."""
 
     sort: Literal["at_least", "more_than"]
     a: Annotated[int, msgspec.Meta(ge=1, le=1_000_000)]

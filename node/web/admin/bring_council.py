@@ -22,7 +22,10 @@ from protocol.ids import parse_operation_id
 
 
 class MovingCouncilText(msgspec.Struct, frozen=True):
-    """The council to bring here, as `format_move_text` returns it."""
+    """A request to move a hosted council to this computer.
+
+    text: a `MovingCouncil`, encoded by `format_move_text`.
+    """
 
     text: str
 

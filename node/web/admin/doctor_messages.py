@@ -75,9 +75,12 @@ _MESSAGES: Final = {
 
 
 class DoctorMessage(msgspec.Struct, frozen=True):
-    """A finding of `moot doctor` as a page shows it: a problem to fix, or something worth knowing.
+    """A finding of the health check `moot doctor` as a page shows it: a problem to fix, or something worth knowing.
 
-    typed: the doctor's own message, for people who use a terminal.
+    words: what the finding means.
+    advice: what to do about it.
+    bad: whether it is a problem.
+    typed: the command's own message, for people who use a terminal.
     asks: whether `advice` asks if the clock is right.
     """
 
@@ -122,11 +125,11 @@ def build_doctor_messages(
 
 
 def _format_clock_question(shown: int, language: Language) -> str:
-    """Return a sentence that asks whether the clock is right.
+    """Return a sentence that asks whether this computer's clock is right.
 
-    shown: the time that it shows, ms.
+    The sentence includes the year, since a clock without a battery may be years behind.
 
-    It includes the year, since a clock without a battery may be years behind.
+    shown: the time on the clock, in ms.
     """
     day = datetime.fromtimestamp(shown / 1000, UTC).astimezone(language.zone).date().isoformat()
     return language.gettext(

@@ -28,8 +28,7 @@ from protocol.log.operation import MAX_ENVELOPE, Operation, decode_envelope
 class NewCouncil(msgspec.Struct, frozen=True):
     """A council to be founded.
 
-    people: how many will join, including the founder. A group whose council is hosted by a server does not have to know
-    this.
+    people: how many will join, including the founder. Optional if a server hosts the council.
     """
 
     name: str
@@ -154,8 +153,8 @@ async def submit_founding(
     The operation has to name this node as its only teller, the computer that counts votes; otherwise anyone could store
     a council on this disk.
 
-    people: how many members are expected, so that the first invitation is valid for all of them; zone: the browser's
-    time zone, which the pages use if a server hosts the council.
+    people: how many members are expected, so that the first invitation is valid for all of them.
+    zone: the browser's time zone, which the pages use if a server hosts the council.
     """
     user = _get_founder(hall, request)
     async with hall.storage.first_council_lock:

@@ -40,8 +40,8 @@ def build_founding_draft(local: NodeContext, charter: Charter, *, listed: bool =
 def build_founding_body(local: NodeContext, charter: Charter, nonce: bytes, *, listed: bool) -> dict[str, Any]:
     """Return the body of the operation that founds a council, without the fields that the founder's keys sign.
 
-    nonce: 32 bytes that all proofs in it name.
-    listed: as for `build_founding_draft`.
+    nonce: 32 bytes that all key proofs in the body refer to.
+    listed: whether to register this node as the founder's own, which makes the founder its administrator.
     """
     ours = build_key_proofs(local, nonce)
     listing = {"node": bytes.fromhex(ours.node), "addresses": ours.addresses}

@@ -32,10 +32,12 @@ class InvitationText(msgspec.Struct, frozen=True):
 
 
 class JoinRequestDraft(msgspec.Struct, frozen=True):
-    """The parts of a request to join that the browser completes and signs.
+    """A draft of a request to join a council, which the browser completes and signs.
 
-    Ids are text. `seed`, the key that signs the request, and `body`, this node's part of its body, are hex.
-
+    council, invitation: their ids, as text.
+    seed: the invitation's secret key, which signs the request, in hex.
+    depth: the invitation's depth in the log's graph of operations.
+    body: this node's part of the request's body, in hex.
     now: this computer's time (ms since 1970), which the browser signs, since its own clock may be wrong.
     """
 

@@ -49,7 +49,10 @@ class RestoredCouncil(NamedTuple):
 
 
 class UnopenableBallot(NamedTuple):
-    """A secret ballot that can no longer have a result."""
+    """A secret ballot that cannot be counted, because its keys were not in the restored backup.
+
+    address: the path of its page.
+    """
 
     title: str | None
     address: str

@@ -31,9 +31,10 @@ class PairingRequest(msgspec.Struct, frozen=True):
 
 
 class PairingStatus(msgspec.Struct, frozen=True):
-    """The person who claims a new phone as their own.
+    """The response to a new phone that waits for its owner to enter its pairing code on a computer.
 
-    person: null until someone has entered the code that the phone shows.
+    person: the owner's `did:key`, null until someone has entered the code.
+    mine: the owner's memberships.
     ended: whether the phone needs a new key, since its old one was removed.
     """
 
@@ -43,7 +44,10 @@ class PairingStatus(msgspec.Struct, frozen=True):
 
 
 class PairingProofs(msgspec.Struct, frozen=True):
-    """The proofs of a phone that is being added: its signature for each membership, in hex."""
+    """The signatures with which a phone that is being paired proves that it holds its key (`device`).
+
+    proofs: the id of each of its owner's memberships -> the phone's signature for it, in hex.
+    """
 
     device: str
     proofs: Mapping[str, str]
@@ -63,7 +67,7 @@ def wait_for_owner(hall: HallDependency, data: JSONBody[PairingRequest]) -> Pair
 
 @post("/waiting/proofs", status_code=200, sync_to_thread=False)
 def submit_pairing_proofs(hall: HallDependency, data: JSONBody[PairingProofs]) -> Accepted:
-    """Store the signatures with which a claimed phone proves that it holds its key."""
+    """Store the signatures with which a new phone proves that it holds its key, once its owner has entered its code."""
     found = hall.pending_devices.register(parse_did_key(data.device))
     if found.person is None:
         raise AccessDenied
@@ -74,9 +78,9 @@ def submit_pairing_proofs(hall: HallDependency, data: JSONBody[PairingProofs]) -
 
 @post("/waiting/claim", status_code=200)
 async def claim_device(hall: HallDependency, request: BrowserRequest, data: JSONBody[ClaimAsked]) -> ClaimAnswer:
-    """Claim a phone by its code, from its owner's computer.
+    """Record who owns a new phone, after the owner has entered the phone's pairing code on a computer.
 
-    Returns the phone's key, and its proofs as soon as it has sent them.
+    Returns the phone's key and, once the phone has sent them, the signatures that prove that it holds this key.
     """
     address = "" if request.client is None else request.client.host
     hall.attempt_limit.check(address)
@@ -87,7 +91,7 @@ async def claim_device(hall: HallDependency, request: BrowserRequest, data: JSON
         hall.attempt_limit.record_failure(address)
         raise AccessDenied
     again, found.person = found.person is not None, person
-    if again:  # it has shown its owner the digits, and waits for the button
+    if again:  # a repeated claim: wait for the phone to send its proofs
         with trio.move_on_after(_PROOF_WAIT_SECONDS):
             await found.proven.wait()
     return ClaimAnswer(device=format_did_key(found.device), proofs=dict(found.proofs))

@@ -1,6 +1,6 @@
-"""Find the command that shows a member's 24 recovery words if the key was created at the terminal.
+"""Find the terminal command that shows a member's 24 recovery words.
 
-No browser has them.
+If the member's key was created at the terminal, no browser has these words.
 """
 
 import shlex

@@ -16,9 +16,13 @@ from protocol.ids import Membership
 
 
 class KeyRenewal(msgspec.Struct, frozen=True):
-    """New keys for a member, with the signatures that prove them.
+    """New keys for a member who lost their phone and recovery words.
 
     Together with the old key, they form a `Rekey`, a change to which the other members have to agree.
+
+    person, device: the new public keys of the member and of their phone.
+    grant: the signature by `person` that the phone may sign for the member.
+    possession: the phone's signature, which proves that it holds its key.
     """
 
     membership: bytes
@@ -36,9 +40,9 @@ class KeyRenewal(msgspec.Struct, frozen=True):
 
 
 class KeyRenewals:
-    """New keys that members have to decide about, by membership.
+    """Stores the new keys of members who lost theirs, until the other members decide whether to accept them.
 
-    Each membership has at most one entry, which needs a valid code, so no one can fill the file.
+    Each membership has at most one entry, which needs a valid code, so no one can fill up the file.
     """
 
     def __init__(self, path: Path) -> None:

@@ -54,7 +54,10 @@ class Reminder(NamedTuple):
 
 @get("/c/{council:str}/out", sync_to_thread=False)
 def list_revocations(visit: VisitDependency) -> list[Revocation]:
-    """List the revocations that a phone should remember, the latest first."""
+    """List the latest revocations of access, such as lost phones and removed members, the newest first.
+
+    Phones store this list in case a restored backup undoes a revocation.
+    """
     found: list[Revocation] = []
     for link in reversed(visit.council.branch.links):
         found += [_build_revocation(visit, effect) for effect in link.effects if effect["kind"] in _KINDS]

@@ -26,9 +26,11 @@ _MAX_PER_DEVICE: Final = 8
 
 
 class SavedSession(msgspec.Struct, frozen=True):
-    """A session that outlives the process.
+    """A browser's session, saved so that it survives a restart of the web server.
 
-    until: when it ends (s since 1970).
+    device: the browser's public key.
+    until: when the session ends, in seconds since 1970.
+    brief: whether it is a short session on a shared computer.
     """
 
     device: bytes

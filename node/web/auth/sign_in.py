@@ -69,9 +69,9 @@ class CodeResult(msgspec.Struct, frozen=True):
 
 
 class SigningDevice(msgspec.Struct, frozen=True):
-    """A phone or computer that signs for someone, with times that help them recognise it.
+    """One of a member's phones or computers, with times that help the member recognise it in a list.
 
-    since: from when on it signs for them (ms).
+    since: when it was added as their device, in ms.
     """
 
     device: str
@@ -90,7 +90,7 @@ class OwnMembership(msgspec.Struct, frozen=True):
 
 
 class LostProof(msgspec.Struct, frozen=True):
-    """A lost phone, and in hex the signature that revokes it."""
+    """The key of a lost phone (`device`), and its owner's signature that revokes it (`grant`, in hex)."""
 
     device: str
     grant: str
@@ -114,7 +114,12 @@ class PhoneProofs(msgspec.Struct, frozen=True):
 
 
 class KeyRenewalProofs(msgspec.Struct, frozen=True):
-    """New keys of a member who lost their phone and recovery words. Ids are text, signatures are hex."""
+    """New keys of a member who lost their phone and recovery words. Ids are text, signatures are hex.
+
+    person, device: the new public keys of the member and of their phone.
+    grant: the signature by `person` that the phone may sign for the member.
+    possession: the phone's signature, which proves that it holds its key.
+    """
 
     membership: str
     person: str
@@ -134,7 +139,12 @@ class AdmissionStatus(msgspec.Struct, frozen=True):
 
 
 class BrowserProofs(msgspec.Struct, frozen=True):
-    """A browser that has opened a sign-in link, with its signature for each membership."""
+    """The request in which a browser that has opened a sign-in link proves that it holds its key.
+
+    digits: the code in the link.
+    device: the browser's key, as `did:key`.
+    proofs: the id of each of the user's memberships -> the browser's signature for it, in hex.
+    """
 
     digits: str
     device: str
@@ -238,7 +248,7 @@ def open_code(hall: HallDependency, request: BrowserRequest, data: JSONBody[Type
 
 @post("/knock", status_code=200)
 async def prove_browser(hall: HallDependency, data: JSONBody[BrowserProofs]) -> Accepted:
-    """Accept a browser's proofs for a sign-in link that `moot hall` created."""
+    """Verify and store the key of a browser that has opened a sign-in link from the command `moot hall`."""
     door = hall.sign_in_links.find(data.digits)
     if door is None:
         raise AccessDenied
@@ -318,7 +328,7 @@ def create_invitation_code(visit: VisitDependency, data: JSONBody[InvitationCode
 
 @post("/c/{council:str}/letters/again", status_code=200, sync_to_thread=False)
 def create_renewal_code(visit: VisitDependency, data: JSONBody[MemberReference]) -> CreatedCode:
-    """Create a code for a member who lost their phone and recovery words."""
+    """Create a code with which a member who lost their phone and recovery words can register new keys."""
     membership = parse_operation_id(data.membership)
     member = visit.council.head.members.get(Membership(membership))
     if member is None or member.seat is not None:

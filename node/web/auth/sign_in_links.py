@@ -45,7 +45,10 @@ class SignInLink:
 
 
 class SignInLinks:
-    """The sign-in links of one web server by their nine digits, and the addresses of its pages."""
+    """The open sign-in links of one web server, looked up by their nine-digit codes.
+
+    The object also holds the server's current addresses, and the reasons why any of its services are unavailable.
+    """
 
     def __init__(self, now: Callable[[], float] = time.monotonic) -> None:
         self._now = now

@@ -17,10 +17,10 @@ _DUE_KINDS: Final = ("deed", "again")
 
 
 class DecisionKind(NamedTuple):
-    """Whether a proposal or a ballot is about a rule or about something to do.
+    """The classification of a proposal or ballot as either a permanent rule or a one-off task.
 
-    rule: True for a rule, False for something to do, None if no one said.
-    subject: the id that an operation `talk.rule` has to name.
+    rule: True for a rule, False for a task, None if no one has classified it.
+    subject: the id to name in a `talk.rule` operation, which changes the classification.
     can_change: whether the reader can change `rule`. If the author of the proposal or ballot has set it, only the
         author can.
     """
@@ -33,8 +33,9 @@ class DecisionKind(NamedTuple):
 class AssignmentSection(NamedTuple):
     """The section of a decision's page about who carries it out.
 
-    on: the id of the version or ballot that the form's `talk.deed` operations refer to.
+    on: the id of the text version or ballot that the form's `talk.deed` operations (assignments) refer to.
     told: the current assignment, None if there is none.
+    words: a sentence that describes the assignment.
     """
 
     on: str

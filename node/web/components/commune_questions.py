@@ -32,10 +32,10 @@ _STATE_TEXTS: Final = {
 
 
 class CommuneRow(NamedTuple):
-    """One commune in a vote.
+    """A row on the page of a vote among communes: how one commune told its delegate to vote, and what happened.
 
-    told: its instruction or answer, in sentences.
-    did: what its delegate did.
+    told: the commune's instruction or answer, in sentences.
+    did: what its delegate did, in sentences.
     why: the commune's reasons.
     is_unusual: whether the delegate was overruled or replaced.
     """
@@ -48,12 +48,12 @@ class CommuneRow(NamedTuple):
 
 
 class AskedQuestion(NamedTuple):
-    """A question to the communes.
+    """A vote or survey that a council puts to its member communes, as a page lists it.
 
-    address: its page.
-    words: its state and how many have answered.
-    ballot: its id; empty if it is no vote.
-    rows: the communes, if they are shown.
+    address: the path of its page.
+    words: sentences about its state and how many have answered.
+    ballot: the ballot's id, empty for a survey.
+    rows: one row for each commune, empty if they are not listed.
     """
 
     title: str
@@ -71,9 +71,11 @@ class OpenQuestions(NamedTuple):
 
 
 def list_open_questions(visit: Visit, *, short: bool) -> OpenQuestions:
-    """List the votes, endorsements and surveys that have no result yet: open ones by their end, then the others.
+    """List the votes, endorsements and surveys among the member communes that have no result yet.
 
-    short: describe only as many as fit on the first page.
+    Those that are still open come first, sorted by deadline.
+
+    short: return only as many as fit on the home page.
     """
     faults, now = visit.service.faults, get_reader(visit).now
     others: list[CommuneQuestion] = features.collect_from_features(faults, "pages", "list_commune_questions", visit)
@@ -107,9 +109,9 @@ def get_question_title(visit: Visit, ballot: Ballot) -> str:
 
 
 def describe_question(visit: Visit, ballot: Ballot, most: int | None = None) -> AskedQuestion:
-    """Describe a ballot and the communes' part in it.
+    """Describe a ballot among the member communes: its state, and each commune's instruction and vote.
 
-    most: with more communes than this, none is listed.
+    most: if there are more communes than this, leave out their rows.
     """
     reader, votes = get_reader(visit), list_delegate_votes(visit.council, ballot)
     line = build_ballot_line(visit.service, visit.council, visit.names, ballot)
@@ -177,7 +179,7 @@ def _summarize_votes(ballot: Ballot, votes: Sequence[DelegateVote], language: La
 
 
 class _RowTexts:
-    """The sentences about each commune in one ballot.
+    """Builds the sentences that say how each commune instructed its delegate in a ballot, and how the delegate voted.
 
     is_over: whether no one can vote any more.
     """
@@ -188,7 +190,7 @@ class _RowTexts:
         self._is_hidden = ballot.body.hidden or ballot.secret
 
     def describe_instruction(self, vote: DelegateVote) -> Iterator[str]:
-        """Yield sentences about what a commune decided itself."""
+        """Yield sentences about how a commune told its delegate to vote, or that it gave no instruction."""
         language, told, later = self._language, vote.instruction, vote.undelivered
         is_final = self._is_over or vote.has_left
         if not vote.is_asked:

@@ -35,7 +35,9 @@ After that, the other members are asked to open it.
 
 
 class RulesVote(NamedTuple):
-    """The ballot that replaces the founding rules, so that more than half of the members must agree to a newcomer.
+    """The ballot with which a new council replaces its provisional founding rules.
+
+    After it, more than half of the members must agree to admit a newcomer.
 
     effect: the change to the charter, in canonical CBOR as hex.
     hours: how long a new ballot stays open.

@@ -19,7 +19,11 @@ from protocol.ids import format_operation_id
 
 
 class GuestLine(NamedTuple):
-    """A line in a list: a title that links to a page, and the state of what it is about."""
+    """A list item on a public page for non-members, such as a vote or a decision.
+
+    words: its status, as text.
+    address: the path of the page to which the title links.
+    """
 
     title: str
     words: str
@@ -41,7 +45,7 @@ class Guest:
 
     @cached_property
     def service(self) -> CouncilService:
-        """The service that the pages read from, in the reader's language."""
+        """The `CouncilService` from which the pages read their data, set to the guest's language."""
         return without_petnames(self.hall.service, self.reader.language)
 
     @cached_property
@@ -78,7 +82,7 @@ class Guest:
 
 
 def build_decision_line(guest: Guest, one: DecidedAnswer) -> GuestLine:
-    """Return a decision as lists show it."""
+    """Return the list item for a decision on a public page: its title, its outcome and its link."""
     page = "b" if one.sort == "ballot" else "p"
     return GuestLine(
         one.title or "", status.describe_decision(one, guest.reader).words, f"{guest.path}/{page}/{one.id}"

@@ -40,10 +40,13 @@ Cards of other kinds can be about the same ballots and proposals, for example if
 
 
 class HomeCard(NamedTuple):
-    """A card on the home page, for a pending item that the reader has to answer or has just answered.
+    """A card on the home page for a vote, question or task that the reader has to answer or has just answered.
 
-    form: its buttons; None if it is answered on its own page, `address`.
+    item: the id of that vote, question or task.
+    key: the key under which the browser remembers that the reader has dismissed the card.
+    form: the card's buttons; None if the item is answered on its own page, `address`.
     answered: whether the reader has answered it since they opened the page.
+    is_read_first: whether the link to its page is labelled "Read and answer".
     """
 
     item: str

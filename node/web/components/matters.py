@@ -23,9 +23,9 @@ MAX_NAMES: Final = 8
 
 
 class MatterField(NamedTuple):
-    """The form field for the subject of a text.
+    """The form field for a proposal's subject, chosen from those that communes have delegated to this council.
 
-    choices: each subject, with the number of communes that handed it up.
+    choices: each subject, with the number of communes that delegated it.
     chosen: the selected one; empty for none.
     """
 
@@ -34,9 +34,11 @@ class MatterField(NamedTuple):
 
 
 def build_matter_field(visit: Visit, chosen: str = "") -> MatterField | None:
-    """Return the field for the subject of a text, or None if there is nothing to choose.
+    """Return the form field for choosing a proposal's subject from those that communes have delegated to this council.
 
-    chosen: its subject so far.
+    None if there is nothing to choose.
+
+    chosen: the proposal's current subject.
     """
     counts = {matter: len(seats) for matter, seats in group_seats_by_matter(visit.council).items()}
     if chosen:
@@ -45,7 +47,10 @@ def build_matter_field(visit: Visit, chosen: str = "") -> MatterField | None:
 
 
 def describe_scope(visit: Visit, matter: str) -> str:
-    """Say to which communes a text of this council on a subject (`matter`) applies. Empty if it has no subject."""
+    """Return a sentence that names the communes to which a text applies: those that delegated its subject (`matter`).
+
+    Empty if the text has no subject.
+    """
     if not matter:
         return ""
     language, names = get_reader(visit).language, list_bound_councils(visit.council, visit.names, matter)
@@ -92,7 +97,9 @@ def describe_scope_for_commune(visit: Visit, parent: Council, matter: str) -> st
 
 
 def describe_texts(visit: Visit, council: Council | None, matter: str) -> str:
-    """Name the latest texts that are in force on a subject (`matter`) in a council. Empty if there are none.
+    """Return a sentence with the titles of a council's latest texts in force on a delegated subject (`matter`).
+
+    Empty if there are none.
 
     council: None if its log is not on this node.
     """
@@ -110,7 +117,11 @@ def describe_texts(visit: Visit, council: Council | None, matter: str) -> str:
 
 
 def list_affected_texts(visit: Visit, effect: object) -> list[str]:
-    """Return a sentence about the texts that begin or cease to apply through a proposed change (`effect`), if any."""
+    """Name the parent council's texts that would begin or cease to apply to us if a motion were adopted.
+
+    Returns one sentence if the motion's change (`effect`) delegates or takes back a subject with texts in force, and
+    otherwise an empty list.
+    """
     if not isinstance(effect, HandUp) or effect.handed == (
         (effect.parent, effect.matter) in visit.council.head.matters
     ):

@@ -21,9 +21,11 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
 class ParentDecision(NamedTuple):
-    """A decision of a parent council.
+    """A decision of a parent council, as it is listed for the people of a member council.
 
-    address: the page on which this council was asked about it, if it was.
+    what: its title or description.
+    how: its outcome, in sentences.
+    address: the page on which the member council was asked about it, if it was.
     """
 
     what: str

@@ -19,7 +19,7 @@ def can_leave_to_communes(visit: Visit) -> bool:
 
 
 def encode_delegates(others: Sequence[Delegate]) -> str:
-    """Return the signed consents of people who agreed to represent us, or to be substitutes, as JSON.
+    """Return, as JSON, the signed consents of people who agreed to be our delegates or substitutes in a parent council.
 
     A phone needs them to propose the same people again.
     """

@@ -1,4 +1,4 @@
-"""Follow up on a round in which members said what they can give.
+"""Follow up on a pledge round, a ballot in which members say how much money or time they can give.
 
 The next step is to propose a text, to ask again, or to answer a parent council.
 """
@@ -22,11 +22,14 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 
 class FollowUpDraft(NamedTuple):
-    """The initial values of the form for a proposal or a new round that follows a pledge round.
+    """The initial values of the form that follows a pledge round, in which members said how much they can give.
+
+    The form is either for a proposal or for another round.
 
     needs: the needed amounts, as people type them.
     text: the text to propose.
     about: the description of the new round.
+    parts: the number of shares, if some members take more than one.
     """
 
     title: str
@@ -37,10 +40,11 @@ class FollowUpDraft(NamedTuple):
 
 
 def apply_parent_result(visit: Visit, own_ballot: Ballot, result: ResultLine) -> ResultLine:
-    """Adjust the result of our own pledge round to the outcome of the parent council's round that it answers.
+    """Adjust the result of our pledge round (a ballot on how much members can give) to that of the parent council.
 
-    The level of pledges that applies is the one at which all councils together cover the need. If no level does, the
-    returned result has no amounts. It is unchanged while the parent council's ballot is open, or if there is none.
+    Members pledge at three levels. If our round answers one of a parent council, the level that applies is the one at
+    which all councils together cover the need. If no level does, the returned result has no amounts. The result is
+    unchanged while the parent council's ballot is open, or if there is none.
     """
     for parent in visit.council.head.parents & visit.service.councils.keys():
         there = visit.service.councils[parent]
@@ -60,7 +64,7 @@ def apply_parent_result(visit: Visit, own_ballot: Ballot, result: ResultLine) ->
 
 
 def list_pledges(visit: Visit, ballot: Ballot) -> AmountsByName:
-    """List what each current member said that they can give, as everyone can read it. Empty for secret votes."""
+    """List the amounts that each current member has publicly pledged in a ballot, by name. Empty for secret votes."""
     asked = find_pledge_question(ballot)
     said = {} if asked is None else list_votes_by_member(ballot)
     here = [
@@ -70,12 +74,12 @@ def list_pledges(visit: Visit, ballot: Ballot) -> AmountsByName:
 
 
 def build_follow_up(visit: Visit, after: str, chosen: int = 0) -> FollowUpDraft | None:
-    """Return a draft of what can follow a pledge round: a proposal, or another round.
+    """Draft the proposal or the new round that follows a pledge round, in which members said how much they can give.
 
     None if the ballot was not a pledge round.
 
     after: the ballot's id.
-    chosen: the index of the suggested text.
+    chosen: which of the suggested proposal texts to use, by index.
     """
     found = ballots.get_ballot(visit.council, parse_operation_id(after))
     asked = find_pledge_question(found)

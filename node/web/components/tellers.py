@@ -44,7 +44,10 @@ _SINGLE_TELLER_PROFILE: Final = "1"
 class TellerStatus(NamedTuple):
     """The status of a teller, a computer that counts votes.
 
-    since: when it was last reached (ms), if that was long ago.
+    keeper: the names of the members who run it, if any.
+    here: whether it is this computer.
+    reached: whether it can be reached now.
+    since: when it was last reached (ms), if that was at least a day ago.
     left: the name of its former administrator, if no one runs it any more.
     """
 
@@ -95,10 +98,10 @@ def _get_last_seen(local: NodeContext, council: Council) -> dict[bytes, int | No
 
 
 def find_silence_start(local: NodeContext, council: Council) -> int | None:
-    """Return since when too few tellers can be reached, in ms.
+    """Return the last time (ms) at which enough tellers (computers that count votes) could be reached.
 
-    None if there are enough, or if this began less than a day ago. A group that has moved here with its council does not
-    wait for that day.
+    None if they can be reached now, or if that time is less than a day ago. A subgroup that has moved to this computer
+    with its council does not wait for that day.
     """
     heard = _get_last_seen(local, council)
     lacking = council.head.charter.profile().q - sum(at is None for at in heard.values())
@@ -128,7 +131,10 @@ def list_teller_status(local: NodeContext, council: Council, names: PeopleNames)
 
 
 def describe_silence(visit: Visit, language: Language) -> str | None:
-    """Describe since when nothing takes effect because the tellers are offline. None while enough can be reached."""
+    """Return a notice that decisions are on hold, and when the tellers (counting computers) were last online.
+
+    None while enough tellers can be reached.
+    """
     since = find_silence_start(visit.hall.local, visit.council)
     if since is None:
         return None
@@ -142,9 +148,9 @@ def describe_silence(visit: Visit, language: Language) -> str | None:
 
 
 def describe_parent_silence(visit: Visit, parent: bytes, language: Language) -> str | None:
-    """Describe since when nothing takes effect in a parent council, for the members of this one.
+    """Return a notice that a parent council's decisions are on hold because its counting computers are offline.
 
-    None while enough of its tellers can be reached.
+    The notice says when they were last online. None while enough of them can be reached.
     """
     there = visit.service.councils.get(parent)
     since = (
@@ -245,11 +251,15 @@ def build_teller_change(local: NodeContext, council: Council) -> TellersChange:
 
 
 class TellerOffer(msgspec.Struct, frozen=True):
-    """The data with which a phone proposes this node as a teller. All fields but `addresses` and `profile` are hex.
+    """The data with which a phone proposes a node as a teller, a computer that counts votes.
+
+    Keys, signatures and digests are hex.
 
     motion: the id of an open motion that already proposes this, or empty.
     profile: the charter's setting for how many tellers there are.
     possession: the proof that the node holds its key.
+    key, node: the public keys of the new teller and of its node.
+    replaces: the digest of the current tellers.
     """
 
     motion: str

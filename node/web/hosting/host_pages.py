@@ -31,11 +31,13 @@ def build_host_application(
     find_alarms: Callable[[], Sequence[str]],
     is_paused: Callable[[], bool],
 ) -> Application:
-    """Return the ASGI application for the pages that a server shows itself, and not one of the councils that it hosts.
+    """Return the ASGI application for a hosting server's own pages, such as its start page and legal notice.
 
-    domain: the server's own name; under any other name, people get the page for councils that cannot be opened.
-    create_room, is_start_secret: as in `build_start_application`; find_alarms: returns the server's problems in
-        sentences, the most urgent first; is_paused: whether all hosted councils are closed for now.
+    domain: the server's own name. Under any other name, people get the page for councils that cannot be opened.
+    create_room: creates the data folder of a new hosted council, and returns its web address.
+    is_start_secret: returns whether a text is the secret part of the link for starting a council.
+    find_alarms: returns the server's problems in sentences, the most urgent first.
+    is_paused: returns whether all hosted councils are closed for now.
     """
     start = build_start_application(
         create_room, notice, is_start_secret, [build_health_route(find_alarms), build_notice_route(notice)]

@@ -27,7 +27,7 @@ class StartLimit:
         self._started: Counter[str] = Counter()
 
     def count_start(self, client: str) -> None:
-        """Count a start, or raise `Refused` if there were too many."""
+        """Record that a client starts a council. Raise `Refused` if it has reached its limit for this hour."""
         now = self._steady()
         if now - self._since >= _HOUR:
             self._since = now

@@ -17,11 +17,12 @@ from protocol.ids import Membership, parse_operation_id
 
 
 class CalendarEvent(NamedTuple):
-    """A date in a calendar.
+    """An event in a member's calendar, such as the end of a vote or a shift.
 
-    at: when something ends, in ms.
-    day: a whole day instead.
-    note: its current state.
+    words: its title.
+    at: its time in ms, or None for an all-day event.
+    day: the date of an all-day event, otherwise None.
+    note: a text about its current state.
     """
 
     id: bytes

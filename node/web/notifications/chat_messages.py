@@ -64,6 +64,7 @@ class _Item(NamedTuple):
 
     part: the section of the message that lists it.
     until: when a vote ends (ms), 0 for other items.
+    key: identifies the item, so that it is announced only once.
     """
 
     key: str
@@ -81,7 +82,7 @@ class ChatNews(NamedTuple):
     """A message to post to a chat.
 
     told: the keys of all items that have been announced once it is posted.
-    is_urgent: False for the daily message.
+    is_urgent: True for an extra message about votes that end soon, False for the daily message.
     """
 
     message: Message
@@ -164,11 +165,11 @@ def _is_closed(hall: Hall) -> bool:
 
 
 def _skip_quiet_evening(hall: Hall, id: bytes, room: ChatRoom) -> None:
-    """Record that there was nothing to post on the last evening, so that later news waits for the next one.
+    """Mark the daily chat message as sent although there was nothing to post, so that news waits for the next evening.
 
     Otherwise it would look as if the computer had been off, and the news would be posted at once.
 
-    id: the council's.
+    id: the council's id.
     """
     now, language = hall.local.clock(), hall.load_language(room.language)
     if _is_daily_due(now, round(1000 * room.sent), language):

@@ -53,7 +53,7 @@ class ChatRoom(msgspec.Struct, frozen=True):
     """True if the person who connected the chat has left, and the chat was told. Another member can continue."""
 
     def is_paused(self, now: float) -> bool:
-        """Return whether nothing is posted now (s), because an attempt has failed."""
+        """Return whether posting is paused after a failed attempt. `now` is in seconds since 1970."""
         return self.failing > 0 and abs(now - self.tried) < self.pause
 
     def is_unreachable(self, now: float) -> bool:
@@ -65,7 +65,7 @@ class ChatRoom(msgspec.Struct, frozen=True):
 
 
 class ChatRooms:
-    """The rooms of the councils on one web server. `now` is the present time in seconds since 1970."""
+    """Stores the chat room to which each council's news is posted. Arguments named `now` are seconds since 1970."""
 
     def __init__(self, path: Path) -> None:
         self._file = JsonFile(path, ChatRoom)
@@ -89,7 +89,7 @@ class ChatRooms:
         recent.append(now)
 
     def connect(self, council: bytes, room: ChatRoom) -> None:
-        """Post to a room from now on, and no longer to another."""
+        """Set the chat room to which a council's news is posted, replacing any earlier one."""
         self._file.put(council.hex(), room)
         self.changed.set()
 

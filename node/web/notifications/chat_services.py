@@ -46,7 +46,11 @@ class MessageLine(NamedTuple):
 
 
 class Message(NamedTuple):
-    """A message to a chat: paragraphs, each a text or a heading with lines. The first one is the council's name."""
+    """A message to post to a group chat.
+
+    name: the council's name, with which the message begins.
+    parts: the paragraphs, each either a text or a pair of a heading and its lines.
+    """
 
     name: str
     parts: tuple[str | tuple[str, tuple[MessageLine, ...]], ...]
@@ -102,7 +106,7 @@ def _read_pause(answer: ChatAnswer, told: dict[str, Any]) -> float:
 
 
 async def find_webhook(address: str, connector: ChatConnector) -> ChatAddress:
-    """Return the room behind the address of an incoming webhook."""
+    """Parse the URL of an incoming webhook into a `ChatAddress`. Raise `Refused` if it is not acceptable."""
     parts = urlsplit(address.strip())
     origin = parse_origin(address.strip(), connector.listed)
     if len(parts.path) < 2 or len(address) > 1000:
@@ -111,7 +115,7 @@ async def find_webhook(address: str, connector: ChatConnector) -> ChatAddress:
 
 
 async def find_telegram_group(token: str, connector: ChatConnector, server: str = "") -> ChatAddress:
-    """Return the group to which a bot was added last.
+    """Return the Telegram group to which the bot with this token was most recently added.
 
     Raise `Refused` if the token is wrong, or if the bot is in no group that it knows of.
 
@@ -131,7 +135,7 @@ async def find_telegram_group(token: str, connector: ChatConnector, server: str 
 
 
 def _list_groups(update: Any) -> Iterator[int]:
-    """Yield the ids of the groups and channels from which an update of Telegram comes."""
+    """Yield the ids of the groups and channels in one update from Telegram's `getUpdates`."""
     for part in update.values() if isinstance(update, dict) else ():
         chat = part.get("chat") if isinstance(part, dict) else None
         if isinstance(chat, dict) and chat.get("type") != "private" and isinstance(chat.get("id"), int):

@@ -131,14 +131,17 @@ class Mailboxes:
         return next((one for one in every if secrets.compare_digest(one[1].secret.encode(), secret.encode())), None)
 
     def list_due(self) -> list[tuple[bytes, Mailbox]]:
-        """List the members who got no email for a day, and whose address is verified and not given up."""
+        """List the members who can be sent an email now, as (membership id, mailbox).
+
+        They got none for a day, and their address is verified and not disabled or paused after failed deliveries.
+        """
         now = self._now()  # a mail may have been sent while the clock was years ahead
         every = [(bytes.fromhex(name), box) for name, box in self._shelf.items()]
         used = [(one, box) for one, box in every if box.address and not box.digits and box.dead < _MAX_REFUSED_MAILS]
         return [(one, box) for one, box in used if abs(now - box.sent) >= _DAY and abs(now - box.tried) >= box.pause]
 
     def is_given_up(self, member: bytes) -> bool:
-        """Return whether a member's address was given up, since it accepts no email."""
+        """Return whether emails to a member have stopped, since the server kept reporting an unknown address."""
         box = self.find_mailbox(member)
         return box is not None and box.dead >= _MAX_REFUSED_MAILS
 

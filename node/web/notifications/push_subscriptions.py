@@ -85,10 +85,10 @@ class PushSubscriptions:
         return bool(self._shelf.items())
 
     def subscribe(self, device: bytes, address: str, point: str, secret: str, language: str) -> None:
-        """Subscribe a phone to notifications.
+        """Subscribe a phone to notifications. Raises `Refused` for an address or a key that is not from a browser.
 
-        point, secret: as browsers encode them. Raises `Refused` for an address or a key that does not come from a
-        browser.
+        address: the URL at the browser's push service.
+        point, secret: the browser's public key and authentication secret (RFC 8291), in base64 as browsers send them.
         """
         if not _PUSH_SERVICE_URL.fullmatch(address):
             raise Refused("bell", "This is not the address of a known push service.")
@@ -112,7 +112,7 @@ class PushSubscriptions:
         return [(bytes.fromhex(name), bell) for name, bell in self._shelf.items()]
 
     def list_due(self) -> list[tuple[bytes, PushSubscription]]:
-        """List the phones that can get a message now, since they got none for a while, by their keys."""
+        """List `(key, subscription)` for each phone whose waiting time after the last message or failure is over."""
         now = self._now()  # something may have been sent while the clock was years ahead
         return [
             (one, bell)

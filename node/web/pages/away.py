@@ -28,8 +28,10 @@ Members return in the morning, so half a day before that lies in the last day of
 
 
 class _LastDay(NamedTuple):
-    """A choice for the last day of an absence.
+    """An option for the last day of an absence in the form "I'm away".
 
+    value: the ISO date.
+    name: the weekday.
     date: the day without the year, such as `15 January`.
     """
 
@@ -39,9 +41,11 @@ class _LastDay(NamedTuple):
 
 
 class _OwnShift(NamedTuple):
-    """A shift of the reader that someone else could take.
+    """One of the reader's shifts in the rota, which someone else could take over while the reader is away.
 
     value: the id of the rota's list and the number of the shift, as the form sends them.
+    day: its ISO date.
+    words: that date as the page shows it, with the weekday.
     """
 
     value: str

@@ -252,7 +252,7 @@ def _group_paper_votes(it: BallotAnswer) -> list[tuple[str, list[str]]]:
 
 
 def _count_opened_votes(it: BallotAnswer, language: Language) -> list[tuple[str, int]]:
-    """Return how often each choice was made in a secret ballot whose votes were opened, the most frequent first."""
+    """Count how often each choice was made among the decrypted votes of a secret ballot, the most frequent first."""
     assert it.result is not None
     said = Counter(format_choice(it.question, one, language) for one in it.result.votes or ())
     return sorted(said.items(), key=lambda one: (-one[1], one[0]))

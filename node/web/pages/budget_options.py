@@ -23,7 +23,7 @@ _FAULT_MESSAGES: Final = {
 
 
 class TypedBudget(msgspec.Struct, frozen=True):
-    """The options and the budget as someone typed them."""
+    """The unparsed form input for a budget vote: the options, each with its cost, and the total to distribute."""
 
     options: Annotated[list[str], msgspec.Meta(max_length=200)]
     budget: str
@@ -69,7 +69,7 @@ def _describe_fault(fault: UnclearCost, language: Language) -> str:
 
 @post("/c/{council:str}/priced", status_code=200, sync_to_thread=False)
 def read_budget(visit: VisitDependency, data: JSONBody[TypedBudget]) -> Response[Any]:
-    """Parse what someone typed, or say which amount is not clear."""
+    """Parse the options and the total that were typed for a budget vote. Respond with 400 if an amount is unclear."""
     found = parse_budget(data, get_reader(visit).language)
     if isinstance(found, str):
         return Response({"rule": "amount", "message": found}, status_code=400)

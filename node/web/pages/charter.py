@@ -42,8 +42,8 @@ def show_rules(
 ) -> Response[str]:
     """Show the council's rules, and the form for changing them.
 
-    The parameters are other values for these rules, as the form sends them. If there are any, the page also shows what
-    they would change.
+    The query parameters are proposed new values from the form, such as the threshold for `admission`. If there are any,
+    the page also previews what they would change.
     """
     old, people, language = visit.council.coming().charter, len(visit.council.head.members), get_reader(visit).language
     data = deepcopy(old.data())
@@ -152,9 +152,10 @@ def _parse_share(chosen: str) -> list[Any] | None:
 def show_tasks(
     visit: VisitDependency, task: FromQuery[str] = "", who: FromQuery[list[str] | None] = None
 ) -> Response[str]:
-    """Show who holds which office, and the form for changing that.
+    """Show who holds which office, such as treasurer, and the form for changing that.
 
-    task: the preselected office, by its name in the log; who: the memberships that are ticked.
+    task: the preselected office, by its name in the log.
+    who: the ids of the members who are preselected for it.
     """
     held, language = (
         councils.list_offices(visit.service, visit.council, visit.council.coming()),

@@ -55,9 +55,11 @@ class _Decision(NamedTuple):
 
 
 class _Task(NamedTuple):
-    """Something to do, with the people who do it.
+    """A decided task on the page "Decided", with the people who carry it out.
 
-    is_mine: whether the reader is one of them.
+    deed: its assignment, or None if there is none.
+    words: who does it and by when, such as `Emil, by 20 January`.
+    is_mine: whether it is assigned to the reader.
     """
 
     decision: _Decision
@@ -144,9 +146,7 @@ def _build_decision(visit: Visit, decision: bytes) -> _Decision:
 
 
 def _build_task(visit: Visit, decision: bytes) -> _Task:
-    """Return something to do, as the page "Decided" lists it: `Emil, by 20 January`.
-
-    The line says who does it, and by when.
+    """Build the row for a decided task on the page "Decided", with a line such as `Emil, by 20 January`.
 
     decision: the id of the decision.
     """
@@ -195,7 +195,11 @@ def _list_roles(visit: Visit) -> list[tuple[str, str, str]]:
 
 @get("/c/{council:str}/decided/all", sync_to_thread=False)
 def show_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
-    """Show all decisions from the row `after` on, the newest first. q: words in the title or the month."""
+    """Show the list of all decisions, the newest first.
+
+    q: words to search for in the title or the month.
+    after: how many rows to skip, for paging.
+    """
     return _render_list(visit, q, after)
 
 

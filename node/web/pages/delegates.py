@@ -18,7 +18,10 @@ _PAGE_LENGTH: Final = 10
 
 @get("/c/{council:str}/delegates", sync_to_thread=False)
 def show_questions(visit: VisitDependency, skip: FromQuery[int] = 0) -> Response[str]:
-    """Show the open questions to the communes, and earlier ones. skip: how many of the latest ones are left out."""
+    """Show the open and the earlier questions that this council has put to its member communes.
+
+    skip: how many of the earlier questions to skip, for paging.
+    """
     skip = max(skip, 0)
     ended = [one for one in visit.council.box.ballots.values() if asks_member_councils(one)]
     ended = [one for one in ended if not one.refused() and not is_running(visit, one)]

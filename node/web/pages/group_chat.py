@@ -130,7 +130,7 @@ async def _begin(visit: Visit, address: ChatAddress | None, language: str) -> No
 
 @post("/c/{council:str}/chat/end", status_code=200, sync_to_thread=False)
 def disconnect_chat(visit: VisitDependency) -> Accepted:
-    """Post no more to the chat, and delete its secret."""
+    """Stop posting to the council's group chat, and delete the stored access token."""
     visit.hall.storage.chat_rooms.disconnect(visit.council.id)
     visit.hall.storage.mailing_lists.remove_address(visit.council.id)
     return Accepted()
@@ -138,7 +138,7 @@ def disconnect_chat(visit: VisitDependency) -> Accepted:
 
 @post("/c/{council:str}/chat/continue", status_code=200, sync_to_thread=False)
 def continue_chat(visit: VisitDependency) -> Accepted:
-    """Go on posting to the chat after the member who connected it has left."""
+    """Resume posting to the group chat in the reader's name, after the member who connected it has left."""
     visit.hall.storage.chat_rooms.adopt(visit.council.id, visit.me)
     return Accepted()
 

@@ -49,10 +49,10 @@ _PAGE_ROWS: Final = 50
 
 
 def find_guest_page(hall: Hall, browser: BrowserRequest) -> Response[Any] | None:
-    """Return what a person who is not a member gets at an address that only members can open otherwise.
+    """Return the public version of the requested page, for a visitor who is not a member.
 
-    None if that is nothing: if the council is not public, or the page is only for members. The start page shows the
-    council if it is the only one here, apart from groups among its members.
+    None if the council is not public, or the page is only for members. At `/`, the council is shown if it is the only
+    one on this node, not counting subgroups.
     """
     if browser.url.path == "/":
         every = [one for one in hall.service.councils.values() if not one.charter.chooses]
@@ -95,7 +95,7 @@ def _is_public(council: Council) -> bool:
 
 
 def _show_council(guest: Guest) -> Response[Any]:
-    """Show what is open, the latest decisions, and the latest minutes."""
+    """Show guests a council's open votes and proposals, and its latest decisions and minutes."""
     faults = guest.service.faults
     decisions = list(list_impersonal_decisions(guest.service, guest.council, most=_LATEST))
     return guest.render(
@@ -158,7 +158,7 @@ def _show_decisions(guest: Guest) -> Response[Any]:
 
 
 def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
-    """Show the text that was adopted, or the latest one."""
+    """Show guests the adopted or else the latest version of a proposal. None if they may not see the proposal."""
     found = guest.council.talk.proposals.get(id)
     if found is None or not is_impersonal_proposal(guest.council, found):
         return None

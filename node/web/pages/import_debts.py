@@ -52,8 +52,11 @@ class ImportPreview(msgspec.Struct, frozen=True):
     """A preview of the debts in a file that is being imported.
 
     asked: the names in the file that match no member; if there are any, all other fields are empty.
-    shown: who owes whom, as text; debts: the debts between members, as entries to record; told: notes about the file;
-        day: today; heading: the heading of each entry.
+    shown: who owes whom, as text.
+    debts: the debts between members, as entries to record.
+    told: notes about the file.
+    day: today's date.
+    heading: the heading of each entry.
     """
 
     asked: list[str]
@@ -80,9 +83,9 @@ def show_import(visit: VisitDependency, sort: FromPath[Sort]) -> Response[str]:
 
 @post("/c/{council:str}/before/{sort:str}", status_code=200, request_max_body_size=MAX_BANK_FILE_SIZE)
 async def preview_import(visit: VisitDependency, sort: FromPath[Sort], body: RawBody) -> Response[Any]:
-    """Return what a file contains, or why it cannot be read.
+    """Parse an uploaded file of balances, and return an `ImportPreview` of its debts, or why it cannot be read.
 
-    The body is canonical CBOR: `[bytes, money, [names of people who also share the costs], {name in the file:
+    The body is canonical CBOR: `[file, currency, [names of people who also share the costs], {name in the file:
     membership, or "" for a person who is not a member}]`.
     """
     language = get_reader(visit).language

@@ -37,9 +37,12 @@ _FILE_ERRORS: Final = {
 
 
 class _PrintedInvitation(NamedTuple):
-    """A printed invitation.
+    """The data for printing an invitation on paper.
 
+    letter, digits: the stored invitation, and the code to type.
+    by: the name of the member who created it.
     last: the last full day on which it is valid, in ms.
+    picture: its QR code.
     """
 
     letter: InvitationCode
@@ -135,7 +138,11 @@ class NameList(msgspec.Struct, frozen=True):
 
 
 class PeopleToInvite(msgspec.Struct, frozen=True):
-    """The people on a list who need an invitation, and those who are members or have a valid one."""
+    """A list of people to invite, split by whether they still need an invitation.
+
+    names: those who need one.
+    others: those who are members, or already have a valid invitation.
+    """
 
     names: list[str]
     others: list[str]
@@ -149,7 +156,7 @@ def show_list_form(visit: VisitDependency) -> Response[str]:
 
 @post("/c/{council:str}/letters/names", status_code=200, request_max_body_size=_MAX_LIST_BYTES)
 async def read_name_file(visit: VisitDependency, body: RawBody) -> Response[NameList] | Response[dict[str, str]]:
-    """Return the names in a file, for the form."""
+    """Extract people's names from an uploaded file, to fill in the form that invites everyone on a list."""
     with visit.hall.upload_slots.reserve(visit.me):
         try:
             return Response(NameList("\n".join(await trio.to_thread.run_sync(read_names, body))))

@@ -32,6 +32,10 @@ _DEFAULT_TERM_SECONDS: Final = 365 * 86_400
 class _DelegateConsent(NamedTuple):
     """The data that a phone needs to sign its owner's consent to be our delegate in a parent council.
 
+    parent: the parent council's id.
+    person: the owner's `did:key`.
+    spent: the keys that our delegates have already used there, separated by spaces.
+    term: the length of the term, in seconds.
     others: the earlier consents of other people, as JSON.
     """
 

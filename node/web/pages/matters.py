@@ -29,17 +29,17 @@ _KEY_LENGTH: Final = 12
 
 
 class MatterRequest(msgspec.Struct, frozen=True):
-    """A subject that a member wants to hand up to a parent council, or to take back if `handed` is false."""
+    """A request to let a parent council decide on a subject (`matter`), or to take it back if `handed` is false."""
 
     matter: str
     handed: bool
 
 
 class _HandedRow(NamedTuple):
-    """A subject on which a parent council decides, or decided, for this one.
+    """A row for a subject (`matter`) that this council has delegated to a parent council, now or in the past.
 
-    key: its part of HTML ids.
-    since, until: ms.
+    key: a hash of the subject, for HTML ids.
+    since, until: when the delegation began and ended, in ms.
     is_undelivered: whether the parent council has yet to record the latest change.
     is_asked: whether a motion to take it back is open.
     texts: a sentence about the texts in force on it.
@@ -55,9 +55,9 @@ class _HandedRow(NamedTuple):
 
 
 class _RequestRow(NamedTuple):
-    """An open motion about a subject.
+    """A row for an open motion to delegate a subject to a parent council, or to take it back.
 
-    words: how many members agree.
+    words: a sentence that says how many members agree.
     """
 
     title: str
@@ -66,10 +66,12 @@ class _RequestRow(NamedTuple):
 
 
 class _ParentSection(NamedTuple):
-    """The subjects between this council and one parent council.
+    """The section of the page about the subjects that this council delegates to one parent council.
 
-    quiet: a notice that the parent's tellers are offline.
-    others: subjects that only other communes have handed up.
+    quiet: a notice that the parent's tellers (counting computers) are offline, or None.
+    handed, returned: the subjects that are delegated now, and those that were taken back.
+    requests: the open motions to delegate or take back a subject.
+    others: the subjects that only other communes have delegated.
     """
 
     parent: str
@@ -82,7 +84,11 @@ class _ParentSection(NamedTuple):
 
 
 class _ReceivedRow(NamedTuple):
-    """A subject on which this council decides for some communes. key and texts are as in `_HandedRow`."""
+    """A row for a subject (`matter`) that some member communes have delegated to this council.
+
+    key: a hash of the subject, for HTML ids.
+    texts: a sentence about the texts in force on it.
+    """
 
     matter: str
     key: str
@@ -92,7 +98,7 @@ class _ReceivedRow(NamedTuple):
 
 @get("/c/{council:str}/matters", sync_to_thread=False)
 def show_matters(visit: VisitDependency) -> Response[str]:
-    """Show the subjects that this council has handed up or taken back, and those that communes have handed up to it."""
+    """Show the subjects that this council has delegated to parent councils or taken back, and those delegated to it."""
     council = visit.council
     above = [_build_parent_section(visit, parent) for parent in council.head.parents]
     matters = {*group_seats_by_matter(council), *group_texts_by_matter(council)}

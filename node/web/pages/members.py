@@ -24,7 +24,7 @@ _MAX_SHOWN: Final = 24
 
 @get("/c/{council:str}/us", sync_to_thread=False)
 def show_members(visit: VisitDependency) -> Response[str]:
-    """Show the page "Us"."""
+    """Show the page "Us": the members, what they share, and who wants to join."""
     council, people = visit.council, len(visit.council.head.members)
     shared = features.collect_from_features(visit.service.faults, "pages", "list_shared_items", visit)
     guests = list_applicants(visit)
@@ -41,8 +41,8 @@ def show_members(visit: VisitDependency) -> Response[str]:
         smallest=council.charter.size.min,
         guests=guests,
         **build_parents_and_committees(visit),
-        # The agreement of a single member admits all applicants at once.
         chat=_describe_chat(visit),
+        # The agreement of a single member admits all applicants at once.
         group=[one.request.request for one in guests] if people == 1 and len(guests) > 1 else [],
     )
 

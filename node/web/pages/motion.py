@@ -202,7 +202,7 @@ def _list_rule_changes(visit: Visit, motion: MotionAnswer | None, effect: object
 
 
 def _find_request(visit: Visit, id: bytes) -> RequestAnswer | None:
-    """Return the request to join that a motion or an id is about, or None."""
+    """Return the request to join with this id, or the one that the motion with this id would grant, or None."""
     effect = _get_effect(visit, id) if id in visit.council.motions else None
     wanted = format_operation_id(effect.request if isinstance(effect, Admit) else id)
     return next(

@@ -100,7 +100,10 @@ def choose_home_computer(visit: VisitDependency, data: JSONBody[HomeComputerText
 
 @post("/c/{council:str}/move", status_code=200, sync_to_thread=False)
 def offer_home_computer(visit: VisitDependency) -> TellerOffer:
-    """Return what a member signs to ask the others whether that computer should count their votes."""
+    """Return the data for a motion that the group's own computer counts the votes in place of the hosting server.
+
+    Raises `Refused` until that computer has a full copy of the council.
+    """
     home, council = _load_computer(visit), visit.council
     if home is None or not visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)):
         raise Refused("move-copy", "That computer does not have a copy of everything yet.")

@@ -58,10 +58,14 @@ def show_form(
 ) -> Response[str]:
     """Show the form for a new ballot or proposal.
 
-    what: `proposal` or `vote`. about: the id of a proposal to put to a vote. after: the id of a pledge round whose
-    result the new proposal puts into effect. given: the index of the suggested text for that proposal. quick: the id of
-    an informal question to turn into a decision. rule: a key of `_FIRST_RULES`, the subject of a council's first rule.
-    again: the id of an earlier ballot or proposal to repeat. rest: the id of a budget ballot that has money left over.
+    what: `proposal` or `vote`.
+    about: the id of a proposal to put to a vote.
+    after: the id of a pledge round (a ballot on how much members can give) whose result the proposal puts into effect.
+    given: the index of the suggested text for that proposal.
+    quick: the id of an informal question to turn into a decision.
+    rule: a key of `_FIRST_RULES`, the subject of a council's first rule.
+    again: the id of an earlier ballot or proposal to repeat.
+    rest: the id of a budget ballot that has money left over.
     """
     charter, head, reader = visit.council.charter, visit.council.head, get_reader(visit)
     ends, usual = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
@@ -161,9 +165,9 @@ def _find_proposal(visit: Visit, about: str) -> ProposalLine | None:
 
 
 def can_open_ballot(visit: Visit) -> bool:
-    """Return whether the reader can open a ballot without others.
+    """Return whether the reader may open a ballot alone.
 
-    Some charters require several, or leave it to an office.
+    Some charters require several supporters, or only let the holders of an office open ballots.
     """
     return visit.me in list_allowed_openers(visit.council)
 

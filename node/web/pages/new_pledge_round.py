@@ -22,7 +22,13 @@ Visibility = Literal["all", "hidden", "secret"]
 
 
 class TypedNeeds(msgspec.Struct, frozen=True):
-    """The typed input: the needs, one per line, the number of shares, and the days on which hours are worked."""
+    """The form input for a pledge round, a ballot that asks members how much money or time they can give.
+
+    needs: the needed amounts as they were typed, one per line.
+    secret: whether the ballot is secret.
+    parts: the number of shares, if some members take more than one.
+    days: the first and the last day of the work, if the round asks for hours.
+    """
 
     needs: Annotated[list[Annotated[str, msgspec.Meta(max_length=300)]], msgspec.Meta(max_length=20)]
     secret: bool
@@ -36,7 +42,8 @@ def show_new_pledge_round(
 ) -> Response[str]:
     """Show the form for a pledge round, which asks every member what they can give.
 
-    after: the id of an earlier round to repeat; above: the id of a parent council's round that this one answers.
+    after: the id of an earlier round to repeat.
+    above: the id of a parent council's round that the new one answers.
     """
     charter, head, reader = visit.council.charter, visit.council.head, get_reader(visit)
     ends, usual = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
@@ -58,7 +65,7 @@ def show_new_pledge_round(
 
 
 def describe_obstacle(visit: Visit) -> str | None:
-    """Return why members cannot be asked here what they can give, as a sentence to show. None if they can."""
+    """Return why the reader cannot open a ballot that asks for pledges, as a sentence to show. None if they can."""
     language, rules = get_reader(visit).language, visit.council.charter.ballots
     if visit.council.head.forming:
         return describe_refusal("ballot-forming", language)
@@ -81,7 +88,7 @@ def _get_default_visibility(visit: Visit, options: SecrecyOptions) -> Visibility
 
 @post("/c/{council:str}/needed", status_code=200, sync_to_thread=False)
 def draft_pledge_question(visit: VisitDependency, data: JSONBody[TypedNeeds]) -> BallotQuestion:
-    """Return the question with which members are asked what they can give."""
+    """Build the question of a ballot that asks members how much money or time they can give, from the form input."""
     head = visit.council.head
     if visit.council.charter.ballots.classes is not None:
         raise Refused("need-weights", "Votes have different weights here.")

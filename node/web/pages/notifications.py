@@ -64,9 +64,9 @@ class PushAddress(msgspec.Struct, frozen=True):
 
 
 class PushKey(msgspec.Struct, frozen=True):
-    """The web server's public key for push messages, and the address at which this browser currently gets them.
+    """The web server's public key for push messages, and this browser's current subscription.
 
-    Empty if it has no subscription.
+    address: the URL at which the browser gets push messages, empty if it has not subscribed.
     """
 
     key: str
@@ -91,7 +91,7 @@ def set_calendar(visit: VisitDependency, data: JSONBody[CalendarSwitch]) -> Acce
 
 @post("/c/{council:str}/mail", status_code=200)
 async def set_mail(visit: VisitDependency, data: JSONBody[MailAddress]) -> Accepted:
-    """Use this email address as soon as its owner has entered the code that is sent there."""
+    """Store a member's email address, and send a verification code to it. An empty address removes the stored one."""
     server = visit.hall.mail_server
     if server is None:
         raise AccessDenied

@@ -31,6 +31,7 @@ class _PaperBallot(NamedTuple):
     """An open ballot, as it is printed for a member without a phone.
 
     voted: whether the member has voted.
+    asked: the form with the ballot's options for this member.
     """
 
     line: BallotLine
@@ -63,7 +64,10 @@ _ASSENT_KINDS: Final = ("join", "motion", "proposal", "changed")
 
 @get("/c/{council:str}/paper", sync_to_thread=False)
 def show_paper_voters(visit: VisitDependency) -> Response[str]:
-    """Show the members whom this phone's owner helps. Only the phone knows them, so its script fills the list."""
+    """Show the members whose paper votes the reader enters for them.
+
+    Only the reader's phone knows who they are, so a script fills in the list.
+    """
     members = " ".join(format_operation_id(id) for id in visit.council.head.members)
     return render_page(visit, "paper_voters.html", "us", members=members)
 

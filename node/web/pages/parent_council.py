@@ -56,7 +56,10 @@ _ENDLESS_MANDATE_MS: Final = 32_503_680_000_000
 
 
 class InstructionRequest(msgspec.Struct, frozen=True):
-    """The answer that a member wants the council to give in a parent council, and the reasons for the others there."""
+    """A member's proposal for how this council should vote in a parent council's ballot.
+
+    why: the reasons to give to the other members of the parent council.
+    """
 
     choice: Any
     why: str = ""

@@ -47,7 +47,8 @@ def show_proposal(
 ) -> Response[str]:
     """Show a proposal.
 
-    text: the version to be shown, by default the latest; words: how many of the latest comments are shown.
+    text: the id of the version to show, by default the latest.
+    words: how many of the latest comments to show.
     """
     found = _get_proposal(visit, proposal)
     it = proposals.build_proposal_answer(

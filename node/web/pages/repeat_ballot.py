@@ -1,4 +1,4 @@
-"""Ask a question again with one press and in the same words, if it never reached anyone."""
+"""Let a member reopen a ballot with the same question in one step, if no one was able to vote in it."""
 
 from typing import Final
 
@@ -42,13 +42,13 @@ class RepeatedBallot(msgspec.Struct, frozen=True):
 
 @post("/c/{council:str}/settled", status_code=200, sync_to_thread=False)
 def is_settled(visit: VisitDependency) -> SettledAnswer:
-    """Return whether a ballot that is opened now would ask exactly the current members."""
+    """Return whether no pending change of the members would affect who can vote in a ballot that is opened now."""
     return SettledAnswer(settled=is_roll_settled(visit.council))
 
 
 @post("/c/{council:str}/b/{ballot:str}/anew", status_code=200, sync_to_thread=False)
 def draft_repeated_ballot(visit: VisitDependency, ballot: FromPath[str]) -> RepeatedBallot:
-    """Return the question of a ballot in a form in which it can be asked now."""
+    """Draft a new ballot that repeats the question of an earlier one. Raises `Refused` if it cannot be repeated."""
     found = ballots.get_ballot(visit.council, parse_operation_id(ballot))
     envelope = visit.service.find_envelope(visit.council.id, found.id)
     if envelope is None or not can_repeat_ballot(visit, found):

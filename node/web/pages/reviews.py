@@ -13,7 +13,7 @@ from protocol.ids import format_operation_id
 
 @get("/c/{council:str}/reviews", sync_to_thread=False)
 def show_reviews(visit: VisitDependency) -> Response[str]:
-    """Show every text that is reviewed by us or by others here, with the questions and answers."""
+    """Show our texts that another council reviews, and those that we review, with the questions and answers."""
     every, own = views(visit.service, visit.council), format_operation_id(visit.council.id)
     return render_page(
         visit,

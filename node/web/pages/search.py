@@ -22,7 +22,7 @@ _MAX_QUERY_LENGTH = 200
 
 
 class _ResultRow(NamedTuple):
-    """A result as the page shows it.
+    """A row in the list of search results.
 
     source: the member who wrote it, or the archive that contains it.
     """

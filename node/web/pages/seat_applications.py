@@ -166,9 +166,7 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
 
 @post("/c/{council:str}/communes/{child:str}", status_code=200, sync_to_thread=False)
 def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
-    """Return what a member still has to sign so that another council is admitted to this one. child: the id of that
-    council.
-    """
+    """Return what a member still has to sign to admit the council with the id `child` to this one."""
     for one in list_applications(visit.service, visit.council, visit.names):
         if one.council == child and one.belongs:
             return SeatGrant(one.application, one.motions)

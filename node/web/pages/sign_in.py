@@ -139,7 +139,10 @@ def show_offline_page(hall: HallDependency, request: BrowserRequest) -> Response
 
 @get(["/phone", "/words"], sync_to_thread=False)
 def show_phone_page(hall: HallDependency, request: BrowserRequest) -> Response[str]:
-    """Show a page without personal data. Everything it displays comes from the browser."""
+    """Show the page for adding a new phone (`/phone`), or the one about recovery words (`/words`).
+
+    The server sends no personal data. The browser fills that in.
+    """
     return render_public_page(hall, request, f"{request.url.path[1:]}.html", alone=is_founder_alone(hall))
 
 

@@ -60,6 +60,9 @@ def warm_first_page(service: CouncilService, council: Council) -> Iterator[None]
 
 
 def refresh_caches(service: CouncilService, council: Council, index: SearchIndex) -> Iterator[None]:
-    """Update the caches that depend on all operations. This takes almost no time if nothing has changed."""
+    """Update a council's caches and its search index, yielding after each small step.
+
+    This takes almost no time if nothing has changed.
+    """
     yield from warm_caches(council)
     yield from index.update_in_steps(service, council)

@@ -1,4 +1,4 @@
-"""Redirect from the default address of the pages on this computer, if the node serves them at another.
+"""Redirect from the default port on `localhost` if the node is configured to serve its pages on another port.
 
 The desktop menu opens the default address, and systemd holds its socket, whatever the settings say.
 """
@@ -11,11 +11,11 @@ from node.web.server.address import HallAddress
 
 
 def list_default_sockets(own: HallAddress) -> list[socket.socket]:
-    """Return the sockets that systemd holds at the default address of the pages.
+    """Return the sockets that systemd passed in for the default port of the web pages.
 
-    Empty if the pages are at that address themselves.
+    Empty if the pages use that port, so that no redirect is needed.
 
-    own: the address of the pages.
+    own: the address at which the pages are served.
     """
     return [] if own == HallAddress.for_localhost(HALL_PORT) else list_inherited_sockets(HALL_PORT)
 

@@ -32,7 +32,7 @@ class CertificateSelector:
 
     @contextmanager
     def use_certificate(self, name: str, context: ssl.SSLContext) -> Iterator[None]:
-        """Use a certificate for a name, which may include a port, within this context."""
+        """Context manager: serve the host `name` with the certificate in `context`. A port in `name` is ignored."""
         host = name.partition(":")[0]
         self._of[host] = context
         try:

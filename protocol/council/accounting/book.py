@@ -122,8 +122,9 @@ class Book:
             self._ledger.touch((id, *self._about.get(id, ())))
 
     def begin(self) -> int:
-        """Start recording which accounting operations change, and return the first number to pass to `moved`. Call this
-        after reading all accounts.
+        """Start tracking changes to accounting operations, and return the initial cursor to pass to `moved`.
+
+        Call this after reading all accounts.
         """
         self._ledger.closed()
         return self._moves.begin(self._words)
@@ -149,7 +150,7 @@ class Book:
         return _list_references(self._words[id].body) if id in self._words else ()
 
     def word(self, id: bytes) -> SignedEntry[AccountingBody]:
-        """Return the operation with this id, which `add` has added."""
+        """Return the accounting operation with this id. It must have been added with `add`."""
         return self._words[id]
 
     # --- entries and bills ----------------------------------------------------------------------
@@ -303,10 +304,10 @@ class Book:
         )
 
     def silent_times(self, id: bytes) -> dict[bytes, SilentTime] | None:
-        """Return how long each teller has had an entry to which no one objected: the teller's key -> that time.
+        """Return, by teller key, how long each teller has known of an accounting entry without seeing an objection.
 
-        Returns None while the three days for objections do not run, because someone who received something is absent or
-        has no device.
+        Returns None while the three-day objection period is suspended, because someone who received something is absent
+        or has no device.
         """
         entry, rights = self._entries[id], self._rights
         if not all(rights.can_object(name, rights.epoch) for name in list_debtors(entry.body)):
@@ -338,7 +339,7 @@ class Book:
     # --- balances -------------------------------------------------------------------------------
 
     def units(self) -> list[str]:
-        """Return the units in which any entry counts, such as `min` and `EUR`, in order."""
+        """Return the units that occur in the balances, such as `min` and `EUR`, sorted."""
         return self._ledger.units()
 
     def balances(self, unit: str = MINUTES) -> Mapping[Account, int]:
@@ -365,8 +366,9 @@ class Book:
         return sorted(self._evens.values(), key=get_log_position)
 
     def settled(self, even: SignedEntry[Even]) -> frozenset[bytes]:
-        """Return the entries whose balances a saved list of payments settles: those that counted when its author saved
-        it.
+        """Return the ids of the entries that a settlement plan (`even`, a saved list of payments) covers.
+
+        These are the entries that counted towards the balances when the plan was saved.
         """
         self._ledger.closed()
         return self._periods.counted_before(even.id, self._said)
@@ -378,12 +380,12 @@ class Book:
         return self._ledger.closed()
 
     def closing(self, entries: Iterable[bytes] = ()) -> ClosedPeriod:
-        """Return the period that a `book.close` operation would close if someone signed it now: everything that counts
-        and that no period includes yet.
+        """Return the accounting period that a `book.close` operation would close if someone signed it now.
 
-        entries: the ids of entries that this operation itself would make valid, without another confirmation. The
-        operation needs two values from here: `balances` is `compute_balances_digest(closing.balances)`, and `after` is
-        the `close` of the last of `periods`.
+        It has all entries that count and are in no closed period yet. The operation's `balances` has to be
+        `compute_balances_digest(period.balances)`, and its `after` the `close` of the last period in `periods()`.
+
+        entries: the ids of entries that the operation itself would make count, without another confirmation.
         """
         ruled = list(entries)
         now = self._ledger.closing()

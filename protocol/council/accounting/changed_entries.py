@@ -45,8 +45,9 @@ class ChangedEntries:
         return len(self._moved)
 
     def since(self, number: int) -> tuple[int, list[bytes]]:
-        """Return a number for the present state, and the ids of the operations that have changed since an earlier call
-        returned `number`.
+        """Return a new cursor, and the ids of the accounting operations that may have changed since cursor `number`.
+
+        number: a value that `begin` or an earlier call returned.
         """
         assert self._moved is not None, "whoever asks has begun"
         if self._epoch != self._rights.epoch:

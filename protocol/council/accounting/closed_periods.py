@@ -31,7 +31,10 @@ def _is_present(operation: bytes) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class BookContents:
-    """The contents of a council's accounts: the entries that this program can read, and the confirmations of each."""
+    """The contents of a council's accounts: the entries that this program can read, and the confirmations of each.
+
+    yes: returns the confirmations of the entry with a given id.
+    """
 
     entries: Mapping[bytes, SignedEntry[Entry]]
     yes: Callable[[bytes], Collection[Confirmation]]
@@ -192,9 +195,7 @@ class ClosedPeriods:
         return found
 
     def _is_known_to_deciders(self, decision: bytes, close: bytes) -> bool:
-        """Return whether a `book.close` operation is in the past of a decision, so that everyone who agreed to the
-        decision knew of it.
-        """
+        """Return whether a decision builds on the `book.close` operation `close`, so that all who agreed knew it."""
         rows = self._dag.rows
         return self._dag.past_holds([rows[decision]], [rows[close]])
 

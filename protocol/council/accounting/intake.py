@@ -20,8 +20,9 @@ _UNKNOWN_MEMBER = Refusal("book-member", "it names someone who was never a membe
 
 
 class Intake:
-    """Checks the accounting operations that arrive for one council, and adds them to its accounts (`Book`). They are
-    only read when someone uses these.
+    """Validates a council's incoming accounting operations, and adds them to its accounts (`Book`).
+
+    They are added lazily, when the accounts are first used.
     """
 
     def __init__(self, rights: AccountingRights, book: Book) -> None:
@@ -33,9 +34,7 @@ class Intake:
         self._others: set[bytes] = set()
 
     def __getstate__(self) -> dict[str, object]:
-        """Return the state to save, with everything read and all balances computed, so that a program that restores it
-        does not have to do this again.
-        """
+        """Load all operations and compute the balances before pickling, so that unpickling does not have to."""
         self.book.units()
         return self.__dict__
 
@@ -107,12 +106,13 @@ class Intake:
         others: Iterable[bytes],
         words: Callable[[], Iterable[SignedEntry[AccountingBody]]],
     ) -> None:
-        """Restore operations that were accepted before, such as when a program starts. They are not read until someone
-        uses the accounts.
+        """Restore accounting operations that were accepted earlier, for example at startup.
 
-        entries: the ids of those that are entries.
-        others: the ids of all others.
-        words: returns the operations themselves.
+        They are not loaded until the accounts are used.
+
+        entries: the ids of the operations that are entries of hours or money.
+        others: the ids of the rest, such as confirmations.
+        words: a function that loads the operations.
         """
         self._entries.update(entries)
         self._others.update(others)

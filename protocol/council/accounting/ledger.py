@@ -59,7 +59,7 @@ class Ledger:
         self._tell(touched)
 
     def counts(self, id: bytes) -> bool:
-        """Return whether an entry counts."""
+        """Return whether an accounting entry has taken effect, usually because everyone concerned has confirmed it."""
         self._update()
         return id in self._counting
 
@@ -74,7 +74,7 @@ class Ledger:
         return self._unconfirmed
 
     def units(self) -> list[str]:
-        """Return the units in which any entry counts, in order."""
+        """Return the units that occur in the balances, such as `min` and `EUR`, sorted."""
         self._update()
         return sorted(unit for unit, accounts in self._balances.items() if accounts)
 
@@ -145,9 +145,9 @@ class Ledger:
         standing = self._said.compute_status(
             id, self._rights, ruled=id in periods.counted, placed=id in periods.last.there
         )
-        words = [*self._list_words(id)]
+        words = [*self._list_confirming_operations(id)]
         if self._said.takes_back(id, self._rights):
-            words += self._list_words(body.on or b"")
+            words += self._list_confirming_operations(body.on or b"")
         if not all(map(self._rights.taken, words)):
             self._loose.add(id)
         if standing.missing:
@@ -156,7 +156,7 @@ class Ledger:
             self._counting[id] = body
         self._add_lines(standing.unit, standing.lines, 1)
 
-    def _list_words(self, id: bytes) -> Iterator[bytes]:
+    def _list_confirming_operations(self, id: bytes) -> Iterator[bytes]:
         """Yield the ids of the operations that can make the entry `id` count: confirmations, and tellers' statements
         that no one has objected.
         """

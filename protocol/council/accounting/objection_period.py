@@ -28,9 +28,9 @@ OBJECTION_PERIOD: Final = 3 * _DAY
 
 
 class EntryResponses(NamedTuple):
-    """The statements that tellers and members signed about an accounting entry.
+    """The acknowledgements by tellers and the objections by members for one accounting entry.
 
-    seen: the tellers' statements that they had it, whose `author` is the teller's key.
+    seen: the operations in which tellers state that they have received the entry. Their `author` is the teller's key.
     objections: the operations by which members object to it.
     """
 

@@ -82,9 +82,9 @@ class AccountingRights:
         return self._charters[self.epoch_of(operation)].lasting
 
     def can_time_silence(self, operation: bytes) -> bool:
-        """Return whether an entry can still begin to count because no one objects to it.
+        """Return whether an accounting entry may take effect without confirmation if no one objects in time.
 
-        Both the rules under which it was written and the present ones have to allow this.
+        Both the rules under which it was written and the current rules have to allow this.
         """
         return self.lets_silence_count(operation) and self._charters[self.epoch].lasting
 
@@ -124,11 +124,11 @@ class AccountingRights:
         )
 
     def choose_teller_time(self, times: Mapping[bytes, int]) -> int | None:
-        """Return the earliest time by which a quorum of the present tellers has reached its time in `times`.
+        """Given one deadline for each teller, return the time at which it has passed for a quorum of current tellers.
 
-        That is the q-th smallest value for a quorum of q. Return None if fewer tellers have one.
+        That is the q-th smallest value for a quorum of q. Return None if fewer than q tellers have a deadline.
 
-        times: the key of a teller -> a time by its clock, ms.
+        times: the key of a teller -> the deadline by its clock, ms.
         """
         return self._choose_nth_value(self.epoch, times)
 
@@ -149,8 +149,9 @@ class AccountingRights:
         return self._dag.epoch[self._dag.rows[operation]]
 
     def keepers(self, epoch: int) -> frozenset[Membership]:
-        """Return the treasurers as of an epoch (a numbered, signed state of the council) or, if there had never been
-        one by then, the founder.
+        """Return the treasurers as of an epoch (a numbered, signed state of the council).
+
+        Until the council elects its first treasurer, this is the founder.
         """
         self._follow()
         return self._keepers[bisect_right(self._since, epoch) - 1]
@@ -198,8 +199,8 @@ class AccountingRights:
     def taken(self, operation: bytes) -> bool:
         """Return whether an operation stays valid even if its author loses the right to sign it.
 
-        This is so once a signed state (epoch) of the council includes the operation. But the result is False for all
-        operations while some that did not fit into the latest epoch still wait for the next one.
+        This is so once a signed state (epoch) of the council includes the operation. Exception: while there is a
+        backlog of operations that did not fit into the latest epoch, the result is always False.
         """
         head = self._branch.head
         return self._dag.absorbed[self._dag.rows[operation]] != NOT_ABSORBED and not (head.history.waiting or head.acts)

@@ -35,8 +35,8 @@ _ELSEWHERE: Final = Refusal("item-terms", "the vote on an item cannot set who is
 class AgendaItem:
     """One item of an assembly's agenda.
 
-    title: the reference to its title in the header of the call (the invitation).
-    how: the name of a majority in the charter, or a counting rule.
+    title: a reference to the attachment with its title, in the invitation to the assembly.
+    how: how it is decided: the name of a majority in the charter, or of a counting rule.
     version: the id of the text that it would adopt.
     office: the office that it fills by election.
     changeable: whether another version of that text may be adopted instead.

@@ -1,4 +1,4 @@
-"""All general assemblies of a council: their calls, and whether the votes on their items can be opened."""
+"""A council's general assemblies: the invitations (calls) to them, and the checks for opening a vote on an item."""
 
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -35,11 +35,11 @@ _DURATION: Final = 2 * 86_400_000
 
 @dataclass(slots=True)
 class Assembly:
-    """An assembly: its call, and everything that was signed about it.
+    """A general assembly of the members: the invitation (its call), and the support, proxies and votes for it.
 
     caller, device: who called it, and the key that signed.
-    epoch: the number of the epoch on which the call builds.
-    time: when it was signed, by the caller's clock, ms.
+    epoch: the number of the council's signed state on which the call builds.
+    time: when the call was signed, by the caller's clock, ms.
     needed: how many people have to call it, the caller included.
     ends: when all votes on its texts are over, even if too few people came, ms.
     """
@@ -71,9 +71,9 @@ class Assembly:
 
 
 def has_result(body: OpenItem, record: Mapping[str, Any]) -> bool:
-    """Return whether a certified vote decided its item, so that it cannot be asked again.
+    """Return whether a vote's certified result decides its agenda item, so that the item cannot be voted on again.
 
-    record: the fields of the decision's record.
+    record: the fields of the result that the tellers signed.
     """
     decided = record["outcome"] == "decided" and "refused" not in record["result"]
     return decided and find_failed_election(body, record) is None
@@ -91,7 +91,10 @@ class Assemblies:
         """The assemblies by the id of their call."""
 
     def judge(self, paper: BallotOperation, body: CallAssembly | ConfirmCall | GiveProxy) -> Refusal | ApplyOperation:
-        """Validate a call, a teller's confirmation or a proxy. Return a refusal, or a function that applies it."""
+        """Validate an invitation to an assembly, a teller's confirmation of one, or the appointment of a proxy.
+
+        Return a refusal, or a function that applies the operation (`paper`).
+        """
         rules = self._ask.charter(paper.epoch).assembly
         if rules is None:
             return _NO_ASSEMBLIES
@@ -169,10 +172,12 @@ class Assemblies:
         return self._ask.persons.first(one) == self._ask.persons.first(other)
 
     def _count_missing_callers(self, assembly: Assembly, supports: Iterable[bytes], epoch: int) -> int:
-        """Return how many more people have to call an assembly, by the roll and the charter of an epoch.
+        """Return how many more members have to support the invitation to an assembly.
 
-        supports: the operations that support the call. Members without shares do not count, except an author who holds
-        the office that opens ballots.
+        Members without voting shares do not count, except an author who holds the office that opens ballots.
+
+        supports: the ids of the operations that support the invitation.
+        epoch: the number of the council's signed state whose members and charter apply.
         """
         link, charter, first = self._ask.link(epoch), self._ask.charter(epoch), self._ask.persons.first
         voters = {first(who) for who, member in link.members.items() if member.has_vote}
@@ -184,9 +189,10 @@ class Assemblies:
         return max(0, count_needed_callers(assembly.caller, link, charter) - len(callers))
 
     def count_missing_callers(self, assembly: Assembly) -> int:
-        """Return how many more people have to support a call before tellers confirm it.
+        """Return how many more members have to support the invitation to an assembly before tellers confirm it.
 
-        They must also be enough by the latest epoch, since the author can build on an earlier one.
+        The support has to be enough both in the epoch (signed state) on which the invitation builds and in the latest
+        one, since its author can choose to build on an old epoch.
         """
         epochs = assembly.epoch, self._ask.link(-1).number
         return max(self._count_missing_callers(assembly, assembly.supports, epoch) for epoch in epochs)
@@ -312,7 +318,7 @@ class Assemblies:
     def _check_earlier_votes(
         self, paper: BallotOperation, body: OpenItem, assembly: Assembly, version: bytes | None
     ) -> Refusal | None:
-        """Return a refusal if a certificate among the opening's ancestors has already decided the item, otherwise None.
+        """Return a refusal if the operation that opens a vote builds on a result that already decided its agenda item.
 
         version: the id of the text to adopt.
         """

@@ -1,6 +1,8 @@
-"""The file of a whole assembly: the certificates of all its votes, and the epochs that applied them.
+"""Build and verify the file that proves an assembly's results.
 
-Anyone can check it without a network. It shows what a single certificate cannot: that an item was voted on twice.
+It has the certificates (signed results) of all votes, and the epochs (signed council states) that applied them.
+
+Anyone can check the file without a network. It shows what a single certificate cannot: that an item was voted on twice.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -63,9 +65,10 @@ class AssemblyFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class _Effect(msgspec.Struct):
-    """The fields of an effect that tell whether a vote lapsed.
+    """The fields of a change in an epoch's record that show whether a vote's decision failed to take effect.
 
     record: the digest of the vote's result.
+    why: the reason why it failed, empty if it took effect.
     """
 
     record: bytes = b""
@@ -80,11 +83,11 @@ class _EpochRecord(msgspec.Struct):
 
 @dataclass(frozen=True, slots=True)
 class AssemblyVote:
-    """One vote in the file.
+    """The result of verifying one vote in the file that proves an assembly's results.
 
-    item: its position in the agenda, from 0.
-    findings: what its certificate proves.
-    lapsed: why the decision has no effect, as far as an epoch in the file says so, otherwise empty.
+    item: the position of its item in the agenda, from 0.
+    findings: what its certificate (the result signed by the tellers) proves.
+    lapsed: why the decision has no effect, if an epoch (signed council state) in the file says so, otherwise empty.
     is_applied: whether the file has the epoch that processed the vote, signed by the tellers that counted it.
     """
 
@@ -97,9 +100,9 @@ class AssemblyVote:
 
 @dataclass(frozen=True, slots=True)
 class AssemblyFindings:
-    """The result of checking the file.
+    """The result of `verify_assembly`, which checks the file that proves an assembly's results.
 
-    votes: by item, then by the time at which each ended.
+    votes: the findings for each vote, sorted by agenda item and then by deadline.
     problems: what is wrong, in sentences.
     """
 
@@ -110,9 +113,9 @@ class AssemblyFindings:
 def build_assembly_file(
     assembly: Assembly, links: Iterable[BranchEpoch], load: Callable[[bytes], Envelope], *, casts: bool
 ) -> AssemblyFile:
-    """Return the file of an assembly.
+    """Build the file with which anyone can verify the results of an assembly offline.
 
-    links: the council's epochs.
+    links: the council's epochs (numbered, signed states).
     load: returns an operation's envelope by its id.
     casts: whether to include all votes, so that anyone can count again.
     """
@@ -127,7 +130,7 @@ def build_assembly_file(
 
 
 def _read_epoch_parts(envelope: Envelope) -> tuple[bytes, bytes]:
-    """Return the record and the signatures that an epoch's operation carries."""
+    """Return the encoded record and signatures from an operation that publishes an epoch (a signed council state)."""
     body = parse_body(envelope.operation)
     assert isinstance(body, EpochBody)
     parts = [content.data for content in envelope.contents if content is not None]
@@ -135,12 +138,12 @@ def _read_epoch_parts(envelope: Envelope) -> tuple[bytes, bytes]:
 
 
 def is_assembly_file(data: bytes) -> bool:
-    """Return whether the bytes begin like the file of an assembly."""
+    """Return whether `data` begins like an encoded `AssemblyFile`, the file that proves an assembly's results."""
     return data[1:].startswith(encode({"sort": ASSEMBLY_FORMAT})[1:])
 
 
 def read_assembly_file(data: bytes) -> AssemblyFile:
-    """Return the file in these bytes. Raises `Malformed` if they are not the file of an assembly."""
+    """Parse the file that proves an assembly's results. Raises `Malformed` if `data` is not such a file."""
     try:
         file = msgspec.convert(decode(data, MAX_FILE), AssemblyFile, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError as error:
@@ -151,11 +154,11 @@ def read_assembly_file(data: bytes) -> AssemblyFile:
 
 
 def verify_assembly(file: AssemblyFile, known: frozenset[bytes] | None = None) -> AssemblyFindings:
-    """Check the file of an assembly.
-
-    known: the tellers' keys, from a source that the reader trusts.
+    """Verify the signed result of each vote in an assembly's file, and report items that were decided twice.
 
     This needs no network and no node. Raises `Malformed` if the file breaks a format.
+
+    known: the tellers' keys, from a source that the reader trusts.
     """
     certificates = [read_certificate(data) for data in file.certificates]
     openings = [_read_opening(certificate) for certificate in certificates]
@@ -183,7 +186,10 @@ def _read_opening(certificate: Certificate) -> OpenItem:
 
 
 def _find_effect(file: AssemblyFile, certificate: Certificate) -> _Effect | None:
-    """Return the effect of a vote in the epochs that its tellers signed, or None if the file has no such epoch."""
+    """Return the outcome that the epochs (signed council states) in `file` record for a vote.
+
+    Only epochs that a quorum of the vote's own tellers signed are used. None if none of them mentions the vote.
+    """
     found: dict[bytes, _Effect] = {}
     for record, seals in file.epochs:
         round, signatures = unpack_signatures(seals)
@@ -212,7 +218,7 @@ def _list_faults(votes: Sequence[AssemblyVote]) -> list[str]:
 
 
 def _list_doubtful_results(votes: Iterable[AssemblyVote]) -> list[str]:
-    """Return a sentence for each item that two votes decided, or for which an earlier vote may have been left out."""
+    """Return a warning for each agenda item that was decided twice, or for which an earlier vote may be missing."""
     decided: dict[tuple[int, Any], list[AssemblyVote]] = {}
     for vote in votes:
         body = _read_opening(vote.certificate)
@@ -223,7 +229,12 @@ def _list_doubtful_results(votes: Iterable[AssemblyVote]) -> list[str]:
 
 
 def _describe_doubt(votes: Sequence[AssemblyVote]) -> str:
-    """Return the end of a sentence about the results for one item and version, or an empty string if all is well."""
+    """Return why the result of an agenda item is in doubt, or an empty string if it is not.
+
+    The text continues a sentence such as "Item 3 ...", for example with "was decided by two votes".
+
+    votes: the votes that decided the item, all on the same version of its text.
+    """
     if len(votes) > 1:
         if sum(not one.lapsed for one in votes) <= 1:
             return "was decided by two votes. The council's epochs show that only one of them counts."

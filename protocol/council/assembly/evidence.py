@@ -29,10 +29,13 @@ ONLY_VOTE: Final = "That there was no other vote on this item: the file of the w
 
 
 class AssemblyEvidence(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """The field `assembly` of a certificate. All values are encoded envelopes.
+    """The proof, in a vote's certificate, that the invitation to an assembly announced the vote in time.
+
+    It is stored in the certificate's field `assembly`. All values are encoded envelopes (operations with attachments).
 
     call: the invitation, with its texts.
-    noticed: the tellers' confirmations of it that the vote's opening names.
+    noticed: the tellers' confirmations that they received the invitation, as named by the operation that opened the
+        vote.
     gives: the operations in which members appointed proxies, if the certificate includes the votes.
     first: if this is a second vote after a missed quorum, the certificate of the first vote and the operation that
         opened it.
@@ -46,7 +49,7 @@ class AssemblyEvidence(msgspec.Struct, frozen=True, forbid_unknown_fields=True, 
 
 @dataclass(frozen=True, slots=True)
 class EvidenceFindings:
-    """What this evidence proves, and what it does not, in sentences."""
+    """Sentences that say what a certificate proves about how an assembly's vote was announced, and what it does not."""
 
     proved: tuple[str, ...]
     unproved: tuple[str, ...]

@@ -82,7 +82,7 @@ class ItemBallot(Ballot):
 
     @property
     def item(self) -> Item:
-        """The key of what this vote decides: the call's id, the position in the agenda, and the text to adopt."""
+        """The agenda item that this vote decides, as (invitation id, position in the agenda, text version to adopt)."""
         return self.body.call, self.body.item, self.adopts
 
     # --- votes for others -------------------------------------------------------------------------
@@ -141,7 +141,9 @@ class ItemBallot(Ballot):
         return self.proxies.enrolments.get(self.cast(operation).device)
 
     def returned(self, casts: Iterable[bytes]) -> list[tuple[bytes, bytes]]:
-        """Pair the new membership of each voter or proxy who left and rejoined with the one that the ballot asks.
+        """Return `(new membership, old membership)` for each voter or proxy who left the council and rejoined.
+
+        The ballot knows such a person by the old membership.
 
         casts: the ids of the votes and proxy appointments in which to look for such members.
         """
@@ -160,6 +162,8 @@ class ItemBallot(Ballot):
         """Return the vote that counts for each eligible voter: her own, or else that of her proxy.
 
         listed: the ids of the votes and the proxy appointments that were on time.
+        asked: the eligible voters.
+        holds: in a secret ballot, returns whether the encrypted vote with a given id can be counted.
         """
         votes = {Membership(vote.voter): vote for vote in super().choose(listed, asked, holds)}
         given, voted_for = self.group_by_owner(listed)
@@ -179,7 +183,7 @@ class ItemBallot(Ballot):
         return [votes[owner] for owner in sorted(votes)]
 
     def is_without_shares(self, who: Membership) -> bool:
-        """Return whether someone was a member without a vote of her own when the ballot was opened."""
+        """Return whether `who` was a member without voting shares when the ballot was opened."""
         return who in self.whole and not self.whole[who].has_vote
 
     def group_by_owner(

@@ -215,8 +215,9 @@ class Annotations(Subject[AnnotationBody]):
         return [annotation for annotation in self.about(comment) if isinstance(annotation.body, EditComment)]
 
     def undertaking(self, *on: bytes, roll: Collection[Membership] | None = None) -> Assignment:
-        """Return who carries out a decision, and its progress as stated by those people, or by anyone if no one does
-        it.
+        """Return who has taken on the task of carrying out a decision, and the latest report on its progress.
+
+        Only reports by these people count. While no one has taken on the task, any member can report.
 
         on: the ids of the texts and ballots that belong to the decision.
         roll: the present members, or None for everyone. People who have left no longer count, so that others can state
@@ -240,10 +241,12 @@ class Annotations(Subject[AnnotationBody]):
         return Assignment(tuple(people), word)
 
     def classification(self, on: bytes, author: Membership | None) -> tuple[Annotation, bool] | None:
-        """Return whether a proposal or a ballot is a rule (True) or something to do (False), with the annotation that
-        says so. None if it is neither.
+        """Return `(annotation, is_rule)`, where the annotation classifies a proposal or ballot as a rule or as a task.
 
-        author: the author of the proposal or the ballot, whose own annotation precedes those of others.
+        None if it is not classified.
+
+        on: the id of the proposal or ballot.
+        author: its author, whose own annotation takes precedence over those of others.
         """
         words = [(said, said.body.rule) for said in self.about(on) if isinstance(said.body, Classify)]
         for said, rule in [*[one for one in words if one[0].author == author][-1:], *words[-1:]]:
@@ -264,7 +267,7 @@ class Annotations(Subject[AnnotationBody]):
         return sorted(found, key=lambda one: (one[0].depth, one[0].id))
 
     def names(self, on: bytes) -> Annotation | None:
-        """Return the last annotation with which the author of the operation `on` named its files, or None."""
+        """Return the latest annotation that gives the file names for the attachments of the operation `on`, or None."""
         return next(
             (annotation for annotation in reversed(self.about(on)) if isinstance(annotation.body, NameFiles)), None
         )

@@ -61,12 +61,15 @@ class Erasures:
                 yield AttachmentsErased(words, indices)
 
     def _list_author_erasures(self, operation: bytes) -> frozenset[int]:
-        """Return the attachments of an operation that its author erased, without those that a decision needed by then."""
+        """Return the indexes of the attachments that an operation's author has erased.
+
+        An erasure is ignored if a decision already needed the attachment at that time.
+        """
         own, proposal = frozenset(self._talk.erased(operation)), self._talk.proposal_of.get(operation)
         if not own or proposal is None:
             return own
         links, dag = self._branch.links, self._dag
-        announced = self._list_announced_words(operation)
+        announced = self._list_announced_attachments(operation)
         if announced:
             times = [(dag.time[dag.rows[id]], named) for id, named in self._talk.erasures[operation].items()]
             own = frozenset(
@@ -82,7 +85,7 @@ class Erasures:
             if index not in kept or any(index in named and epoch < kept[index] for epoch, named in said)
         )
 
-    def _list_announced_words(self, operation: bytes) -> dict[int, int]:
+    def _list_announced_attachments(self, operation: bytes) -> dict[int, int]:
         """Return the attachments of a text's version that its author cannot erase because the text is on an assembly's
         agenda.
 
@@ -101,7 +104,10 @@ class Erasures:
         return found
 
     def _list_announced_versions(self) -> Iterator[tuple[Assembly, int, bytes]]:
-        """Yield the texts that confirmed calls keep readable, as (assembly, position in its agenda, version)."""
+        """Yield `(assembly, agenda position, version id)` for texts that are protected from erasure by an agenda.
+
+        Only assemblies whose invitation a teller has confirmed are included.
+        """
         for assembly in self._box.assemblies.all.values():
             if assembly.confirmed and assembly.body.begins - assembly.time <= MAX_TEXT_PINNING:
                 yield from ((assembly, place, one.version) for place, one in enumerate(assembly.agenda) if one.version)
@@ -148,7 +154,7 @@ class Erasures:
         return any(one is not None and one.version == operation for one in held)
 
     def _list_title_versions(self, operation: bytes) -> list[bytes]:
-        """Return the operation and, if it is a version without a title, the version whose title it uses."""
+        """Return `[operation]`, plus the version whose title it inherits if it is an untitled proposal version."""
         proposal = self._talk.proposal_of.get(operation)
         named = None if proposal is None else self._talk.proposals[proposal].titled(operation)
         return [operation] if named is None or named.id == operation else [operation, named.id]

@@ -57,8 +57,9 @@ class Proposal:
         return [version for version in self.ordered() if version.id not in replaced]
 
     def titled(self, version: bytes) -> Version | None:
-        """Return the version whose title another one uses: the version itself, or the nearest earlier one with a title.
-        Returns None if the log does not keep it.
+        """Return the version that provides the title for `version`: itself, or its nearest ancestor with a title.
+
+        Returns None if the log does not keep that version.
         """
         found = self.versions.get(version)
         while found is not None and found.body.title is None:
@@ -188,11 +189,12 @@ class Discussion:
         return {*self._erased.get(operation, ())}
 
     def take(self, operation: bytes, body: Body | None) -> tuple[int, int, Membership, Body] | None:
-        """Remove an operation that the log no longer keeps. Return `(depth, time, author, body)`, with which `add` can
-        add it again.
+        """Remove a comment, version, withdrawal or erasure that the log no longer keeps.
 
-        body: only needed for withdrawals and erasures. For these, and for unknown operations, nothing is stored from
-        which to rebuild the body, so the result is None.
+        For a comment or a version, return `(depth, time, author, body)`, with which `add` can add it again. Otherwise
+        return None, since nothing is stored from which to rebuild the body.
+
+        body: the operation's body, only needed for withdrawals and erasures.
         """
         if operation in self.remarks:
             remark = self.remarks.pop(operation)

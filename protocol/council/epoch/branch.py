@@ -156,12 +156,13 @@ class Branch:
     def seats_at(self, number: int) -> Mapping[bytes, ChildLink]:
         """Return the member councils as of this council's signed state (epoch) `number`.
 
-        The result maps the id of each one's application to its own latest epoch that was known here.
+        The keys are the ids of their applications to join. Each value is that member council's latest epoch that this
+        council knew of at the time.
         """
         return self.links[number].seats
 
     def seats_of(self, council: bytes) -> set[bytes]:
-        """Return every seat that a council has or had in this one, by the id of its application."""
+        """Return the ids of the applications by which `council` is or was a member of this council."""
         return {seat for link in self.links for seat, told in link.seats.items() if told.council == council}
 
     def signed(self, claim: EpochClaim) -> bool:

@@ -77,8 +77,9 @@ class Precedence:
         return self._is_decisive(effect, number, known)
 
     def _is_absorbed_earlier(self, operation: bytes, effect: Mapping[str, Any], number: int) -> bool:
-        """Return whether `operation` is in an earlier signed state (epoch) of the council than the operation that
-        completed a decision.
+        """Return whether `operation` is in an earlier epoch (signed council state) than a decision's last step.
+
+        The last step is the operation that completed the decision, such as the last signature that a motion needed.
 
         effect: the decided change, which epoch `number` records.
         """
@@ -90,8 +91,8 @@ class Precedence:
     def _is_decisive(self, effect: Mapping[str, Any], number: int, people: set[Membership]) -> bool:
         """Return whether the support of these people alone would have been enough for a motion that was decided.
 
-        As many are needed as supported the motion in total. An absent member who supports it raises the threshold, so
-        whatever absent members outside of `people` added to it is subtracted.
+        `people` has to be as large as the motion's total support, with one correction: absent members who support a
+        motion raise its threshold, so the increase that is due to absent supporters outside `people` is subtracted.
 
         effect: the decided change, which the signed state (epoch) `number` records.
         """

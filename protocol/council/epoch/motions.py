@@ -139,8 +139,9 @@ class MotionCount:
 
     @property
     def idle(self) -> bool:
-        """True if enough members are in favour, but the motion did not take effect when the last of them signed. From
-        version `folkmoot/3` of the rules on, it then takes one more signature.
+        """True if enough members are in favour, but the motion did not take effect when the last of them signed.
+
+        From version `folkmoot/3` of the rules on, one more signature is then needed to trigger it.
         """
         return not self.met and len(self.yes) >= self.needed
 
@@ -214,9 +215,9 @@ def compute_removal_threshold(charter: Charter, of: int) -> int:
 
 
 def is_stale(state: EpochState, motion: Motion) -> bool:
-    """Return whether a motion is too old for the epoch (a numbered, signed state of the council) after `state`.
+    """Return whether a motion has expired, so that the next epoch (a signed state of the council) cannot apply it.
 
-    It is if as many epochs have made decisions since it was moved as the charter allows (`motion_epochs`).
+    A motion expires once the charter's `motion_epochs` epochs with a decision have passed since it was proposed.
     """
     since = len(state.turns) - bisect_right(state.turns, motion.moved)
     return since >= state.charter.durations.motion_epochs

@@ -195,9 +195,9 @@ def prune_offices(after: EpochState) -> dict[str, tuple[Membership, ...]]:
 
 
 def assign_shares(state: EpochState) -> EpochState:
-    """Return the state in which each member has the shares that the council has set, or else those of the charter.
+    """Return `state` with each member's voting shares updated: as the council has set them, or the charter's default.
 
-    If no one had any, everyone has one, since otherwise the council could not decide anything any more.
+    If that would leave no one with a share, everyone gets one, so that the council can still make decisions.
     """
     usual = state.charter.shares
     found = {who: 1 if usual is None else state.shares.get(who, usual) for who in state.members}

@@ -13,12 +13,14 @@ ITEM_DECIDED: Final = "the item was decided already"
 
 
 def reserve_for_assemblies(state: EpochState, effect: Any, by: Literal["assembly", "ballot", "motion"]) -> EpochState:
-    """Return `state` with its set of texts and offices that only an assembly can change updated for a decided change.
+    """Update `state.reserved`, the texts and offices that only an assembly can change, after a decision.
+
+    Returns the new state. An assembly's decision on a text or an office reserves it.
 
     Raises `LapsedEffect` if a ballot or motion decided something that only an assembly can.
 
-    effect: the change.
-    by: who decided the change.
+    effect: the change that was decided.
+    by: how it was decided.
     """
     if not isinstance(effect, Adopt | Office):
         return state

@@ -50,7 +50,7 @@ class BallotOutcome:
     voters: those whose votes counted.
     unwanted: the proposed change, if the count of a hidden or secret ballot revealed votes against it.
     against: the members who voted against it; in a secret ballot, all voters if more were against than for.
-    kept: the ballot's election, if it failed because only options without a candidate won.
+    kept: the election that the ballot proposed, if it failed because only options without a candidate won.
     spared: whether the ballot's text stayed readable even if its author erased it.
     """
 
@@ -142,8 +142,11 @@ class Invitation:
 
 @dataclass(frozen=True, slots=True)
 class Motion:
-    """A proposal to do something, as of one epoch (a numbered, signed state of the council). `assents`: the id of each
-    operation by which a member supports it -> (membership, device).
+    """A proposed change to the council, such as admitting someone, with the members' signatures in its favour.
+
+    moved: the number of the epoch (signed state of the council) on which the motion builds.
+    effect: the change.
+    assents: the id of each operation by which a member supports it -> (membership, device).
     """
 
     id: bytes
@@ -346,7 +349,7 @@ class EpochState:
 
 
 def list_carriers(seats: Mapping[bytes, EpochLink]) -> frozenset[bytes]:
-    """Return the nodes of every council that has a seat in this one: its tellers' nodes, and those of its members."""
+    """Return the keys of the nodes of all member councils (`seats`): those of their tellers and of their members."""
     return frozenset(node for link in seats.values() for node in (*link.nodes, *(node for _, node in link.tellers)))
 
 

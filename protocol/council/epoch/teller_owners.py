@@ -18,9 +18,10 @@ _UNLISTING_EFFECTS: Final = frozenset({"leave", "remove", "revoke-node"})
 
 
 class FormerOwner(NamedTuple):
-    """The last member who listed a node as hers, for a node that no one lists now, and how that ended.
+    """The last owner of a node that no member has registered as their own any more.
 
-    by: the kind of change that ended it, which is `leave`, `remove` or `revoke-node`.
+    whose: that owner's membership.
+    by: how the ownership ended: `leave`, `remove` or `revoke-node`.
     """
 
     whose: Membership

@@ -286,9 +286,7 @@ class DecisionSequence:
         return member is not None and fact.author in member.devices
 
     def _absorb_passive(self) -> None:
-        """Add operations that decide nothing on their own, such as an invitation, to the council's state. They were
-        collected until now.
-        """
+        """Add the buffered operations that decide nothing on their own, such as invitations, to the council's state."""
         if self._passive:
             self._state, self._passive = absorb_operations(self._state, self._passive), []
 
@@ -341,9 +339,9 @@ class DecisionSequence:
             self._record_decision({**effect, "reason": fact.id}, fact.id)
 
     def _admit_chosen(self, request: GoverningOperation) -> None:
-        """Admit an applicant at once if she was chosen (`council.choose`) while the council had only one member.
+        """Admit an applicant at once if the council's only member had selected her in advance with `council.choose`.
 
-        All other people who were chosen need the members' signatures.
+        Applicants who were selected while the council had several members still need the members' signatures.
         """
         self._absorb_passive()
         invitation, _, _ = self._state.requests[request.id]
@@ -523,9 +521,9 @@ class DecisionSequence:
         return len(settled.people & self._state.members.keys() if self._state.charter.prompt else settled.people)
 
     def _end_rival_assents(self, subjects: frozenset[EffectSubject], decision: SettledSubject) -> None:
-        """Record that a decision settled these subjects, and end the support for other open motions about them.
+        """Record that a decision settled `subjects`, such as an office, and cancel the support for rival open motions.
 
-        Only the signatures that the decision builds on are ended.
+        Only signatures that the decision builds on are cancelled. Later or concurrent ones stay valid.
         """
         self._settled.update(dict.fromkeys(subjects, decision))
         rivals = [id for id, motion in self._open.items() if subjects & list_subjects(motion.effect)]

@@ -41,10 +41,12 @@ class PendingText:
 
 @dataclass(frozen=True, slots=True)
 class PendingCharter:
-    """A charter that was adopted and is not in force, because the councils with a seat in this one have not endorsed
-    it.
+    """A charter that was adopted, but is not in force until the member councils endorse (agree to) it.
 
     replaces: the digest of the charter that was in force when it was adopted.
+    epoch: the number of the council's signed state that adopted it.
+    returned: whether the member councils were asked and did not endorse it.
+    endorsed: whether they did, but a reviewer's questions still wait for an answer.
     """
 
     charter: Charter

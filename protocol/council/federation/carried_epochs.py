@@ -34,7 +34,7 @@ MAX_CARRIED: Final = 64
 
 @dataclass(frozen=True, slots=True)
 class ShownRoll:
-    """The facts that another council stated about its members: the number of people, and the nodes."""
+    """Another council's own summary of its members: how many people it has, and the keys of their nodes."""
 
     people: int
     nodes: tuple[bytes, ...]
@@ -75,8 +75,8 @@ class SeatOperation:
 class SeatBook:
     """The epochs (numbered, signed states) of other councils that were copied into one council's log.
 
-    seats: returns the councils that have a seat in the epoch with a given number: the application for the seat -> the
-    latest epoch of that council that was known by then.
+    seats: given the number of one of this council's epochs, returns its member councils at that time, as application id
+        -> the member council's latest known epoch.
     """
 
     def __init__(self, seats: Callable[[int], Mapping[bytes, EpochLink]]) -> None:
