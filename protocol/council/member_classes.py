@@ -20,10 +20,10 @@ Part = Annotated[int, msgspec.Meta(ge=1, le=1_000_000)]
 
 
 class Class(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """One class of members.
+    """A group of members whose votes are counted or weighted together, such as the workers in a cooperative.
 
-    members: their ids as text, ascending.
-    share: the part of all votes that the class has, `[a, b]` for a/b.
+    members: their ids as text, sorted.
+    share: the fraction of all votes that the class has, `[a, b]` for a/b.
     """
 
     name: Annotated[str, msgspec.Meta(min_length=1, max_length=60)]
@@ -82,9 +82,9 @@ def divide_roll(classes: Classes, roll: Mapping[Membership, Any]) -> Division:
 
 
 def compute_class_weights(classes: Classes, division: Division) -> dict[Membership, Fraction]:
-    """Return the weight of every member's vote by the shares of these classes, none of which may be empty.
+    """Return the weight of each member's vote, so that each class (such as workers) has its fixed share of all votes.
 
-    division: the members of each class. The shares of classes that are not in it go to the others.
+    division: class name -> its members, at least one. If a class is missing, the others divide its share among them.
     """
     shares = {one.name: Fraction(*one.share) for one in classes.of if one.share is not None and one.name in division}
     whole = sum(shares.values())

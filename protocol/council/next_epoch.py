@@ -26,10 +26,10 @@ _UNSIGNED: Final = RefusedOperation(
 
 
 class Succession:
-    """Composes and checks the epoch (a numbered, signed state of the council) after a council's latest one.
+    """Composes a council's next epoch (a numbered, signed state), and checks incoming epochs against it.
 
-    choices: the number of an epoch -> the digest of its record, if tellers signed several epochs with this number and a
-    person has chosen one of them.
+    choices: resolves forks, in which tellers signed several epochs with the same number: that number -> the digest of
+        the epoch that a person has chosen to follow.
     """
 
     def __init__(self, dag: Dag, branch: Branch, fold: OperationFold, choices: Mapping[int, bytes]) -> None:
@@ -89,10 +89,11 @@ class Succession:
         return "next" if self._branch.signed(claim) else _UNSIGNED
 
     def follows(self, claim: EpochClaim) -> ComposedEpoch | None:
-        """Return the next epoch (a numbered, signed state of the council) if a claim is correct: it has to follow from
-        the latest epoch and the operations that the claim names. Otherwise return None.
+        """Check a claimed next epoch (a numbered, signed state of the council). Return it if correct, otherwise None.
 
-        claim: an epoch's record with its signatures.
+        It is correct if it follows from the latest epoch and the operations that it names.
+
+        claim: the epoch's record with its signatures.
         """
         # This is as strict as an insertion, since tellers must only agree on what can be inserted.
         rows = [self._dag.rows.get(named) for named in claim.basis]
@@ -123,10 +124,11 @@ class Succession:
         return compose_epoch(head, absorb_operations(head, facts), basis)
 
     def judge(self, claim: EpochClaim) -> ComposedEpoch | WaitingOperation | RefusedOperation:
-        """Compute the next epoch (a numbered, signed state of the council) from the operations on which a claim builds,
-        and return it if its record has exactly the same bytes. Otherwise return why it is refused or has to wait.
+        """Recompute a claimed next epoch (a numbered, signed state of the council) from the operations that it names.
 
-        claim: an epoch's record with its signatures.
+        Return the epoch if its record has exactly the claimed bytes. Otherwise return why it is refused or has to wait.
+
+        claim: the epoch's record with its signatures.
         """
         record: ComposedEpoch | Refusal | None = self._branch.replacement(claim)
         if record is None:

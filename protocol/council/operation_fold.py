@@ -114,8 +114,9 @@ def _get_effect(motion: GoverningOperation) -> Effect:
 def _convert_accounting_operation(
     written: SignedEntry[AccountingBody] | None,
 ) -> tuple[int, int, Membership, Body] | None:
-    """Return `(depth, time, author, body)` of an accounting operation, which is the form in which `Discussion.take`
-    returns other operations.
+    """Return an accounting operation as `(depth, time, author, body)`, or None if `written` is None.
+
+    `Discussion.take` returns other operations in the same form.
     """
     return None if written is None else (written.depth, written.time, written.author, written.body)
 
@@ -231,10 +232,11 @@ class OperationFold:
         return self._pending
 
     def outlook(self) -> _PendingState:
-        """Return the state that follows from all kept operations, under the rules `folkmoot/3` and newer ones.
+        """Return the council's pending state: its latest signed state (epoch) plus all later operations in the log.
 
-        The result is cached. Any new operation, even a comment, can change the order in which others became known, but
-        only up to a certain depth.
+        This is for the rules `folkmoot/3` and newer ones. The result is cached. Even a comment can change the order in
+        which members learned of other operations, so any new operation whose depth is at most the result's `settled`
+        invalidates the cache.
         """
         known, dag = self._outlook, self._dag
         if known is None or any(depth <= known.settled for depth in dag.depth[known.rows :]):
@@ -500,21 +502,23 @@ class OperationFold:
         return subject.judge(fact.body, deps, fact.membership or Membership(fact.author), owner)
 
     def erase(self, operation: bytes) -> None:
-        """Tell the node to delete the attachments of an operation that are erased now."""
+        """Queue an event that tells the node to delete the stored bytes of an operation's erased attachments."""
         self.news += self._erasures.told(operation)
 
     def free(self, ballot: bytes) -> None:
-        """Tell the node to delete those attachments of a ballot's text that its author has erased, as far as the ballot
-        no longer needs them.
+        """Tell the node to delete the text that a ballot voted on, if its author erased it and no decision needs it.
+
+        ballot: the ballot's id.
         """
         version = find_proposed_text(self.box.ballots[ballot])
         if version is not None:
             self.erase(version)
 
     def free_announced(self, before: EpochState) -> None:
-        """Tell the node to delete the erased texts that an assembly needed until the latest epoch.
+        """Tell the node to delete texts that their authors erased, and that were only kept for an assembly's agenda.
 
-        before: the state of the epoch before it.
+        before: the council's previous signed state (epoch). Texts that it needed and the latest one does not are
+            deleted.
         """
         for version in self._erasures.list_released_versions(before):
             self.erase(version)

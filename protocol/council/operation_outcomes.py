@@ -59,10 +59,12 @@ LogEvent = OperationAdded | EpochEntered | AttachmentsErased | OperationsForgott
 
 
 class InsertedOperation(msgspec.Struct, frozen=True, gc=False):
-    """The outcome of an insertion: the operation was added to the log, with the number `row`. `epoch`: the number of
-    the latest epoch (a numbered, signed state of the council) on which it builds.
+    """The outcome of inserting an operation into the log, if it was added.
 
-    `kept` is False if no one who still has the right to write signed it or refers to it.
+    row: its number in the log.
+    epoch: the number of the latest epoch (a numbered, signed state of the council) on which it builds.
+    kept: False if the log may drop it, because no one who still has the right to write signed it or refers to it.
+    events: what it caused, such as the start of a new epoch.
     """
 
     row: int
@@ -76,8 +78,10 @@ class KnownOperation(msgspec.Struct, frozen=True, gc=False):
 
 
 class WaitingOperation(msgspec.Struct, frozen=True, gc=False):
-    """The outcome of an insertion: the operation cannot be checked yet: operations on which it builds are `missing`, or
-    it needs `rules` that are unknown here.
+    """The outcome of inserting an operation into the log, if it cannot be checked yet.
+
+    missing: the ids of operations on which it builds and that have not arrived.
+    rules: set if it needs a version of the council's rules that this program does not know.
     """
 
     missing: tuple[OperationId, ...]

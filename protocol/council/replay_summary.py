@@ -34,9 +34,9 @@ _Columns = list[tuple[str, list[int], list[int], msgspec.Raw]]
 
 
 class ReplaySummary(msgspec.Struct, frozen=True, array_like=True):
-    """The data from which a council restores comments and accounting operations without reading them again.
+    """A cache from which a council restores comments and accounting operations without parsing them again.
 
-    The columns contain numbers in the byte order of the machine.
+    Most fields are packed arrays of integers, in the byte order of the machine.
     """
 
     places: tuple[bytes, ...]
@@ -62,7 +62,10 @@ class ReplaySummary(msgspec.Struct, frozen=True, array_like=True):
 
 
 def build_replay_summary(council: Council, count: int) -> ReplaySummary:
-    """Return the summary of the newest `count` rows, which `insert_simple_operations` has just inserted."""
+    """Return a cache from which the last `count` operations of the log can be restored without parsing them again.
+
+    They must be comments and accounting operations that `insert_simple_operations` has just inserted.
+    """
     dag = council.dag
     first = len(dag.ids) - count
     said = [(row, council.talk.remarks.get(id)) for row, id in enumerate(dag.ids[first:], first)]

@@ -84,7 +84,7 @@ class RankedElection:
         return tuple(c for c in range(len(self.candidates)) if c not in self.withdrawn)
 
     def unranked_last(self) -> RankedElection:
-        """Return the same election, with the candidates whom a ballot leaves out in a last tier of it."""
+        """Return a copy of the election in which each ballot ranks the candidates that it omitted equally last."""
         everyone = range(len(self.candidates))
         ballots: list[tuple[Weight, Ranking]] = []
         for weight, ranking in self.ballots:
@@ -270,11 +270,12 @@ class DecidedTie:
 
 @dataclass(frozen=True, slots=True)
 class Ties:
-    """The ties that neither the ballots nor the rule could decide, and how a `Decider` decided them.
+    """The ties that neither the ballots nor the counting rule could decide, and how a `Decider` decided them.
 
-    ``lots``: these decisions, in order. ``outcomes``: every set of candidates that could have been elected if the ties
-    had been decided otherwise. Each set ascends, and so do the sets. It is empty unless the caller requested all
-    outcomes. ``complete``: False if there are more of these sets than are listed.
+    ``lots``: each tie with its decision, in order.
+    ``outcomes``: every set of candidates that could have been elected if the ties had been decided otherwise. Each set
+        is sorted, and so is the list. It is empty unless the caller requested all outcomes.
+    ``complete``: False if there are more such sets than are listed.
     """
 
     lots: tuple[DecidedTie, ...]

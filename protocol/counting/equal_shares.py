@@ -47,11 +47,13 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Purchase:
-    """A project that its supporters bought with their shares of the budget.
+    """A project that its supporters paid for from their shares of the budget, in the Method of Equal Shares.
 
-    ``rho``: the price of one unit of what the project is worth to a voter. ``price``: the most that a supporter of
-    weight 1 paid. ``paying``: the weight of the supporters who had money left before. ``drained``: the weight of those
-    among them who spent the last of it. ``left``: the money that all voters together have afterwards.
+    ``rho``: the price of one unit of utility (what the project is worth to a voter).
+    ``price``: the most that a supporter of weight 1 paid.
+    ``paying``: the total weight of the supporters who still had money before the purchase.
+    ``drained``: the total weight of the supporters who spent the last of their money on it.
+    ``left``: the money that all voters together have afterwards.
     """
 
     project: int
@@ -169,11 +171,11 @@ def buy_projects(spending: BudgetSpending, draws: Draws) -> list[Purchase]:
 
 
 def list_shortfalls(purses: VoterBudgets, spending: BudgetSpending, elected: tuple[int, ...]) -> tuple[Shortfall, ...]:
-    """Return the money that the supporters of each project that was not elected have left.
+    """Return, for each project that was not funded, the weight of its supporters and the money that they have left.
 
-    purses: the voters.
-    spending: the money that they have left.
-    elected: the projects that were bought.
+    purses: the voters, and which projects they support.
+    spending: the money that each voter has left.
+    elected: the projects that were funded.
     """
     return tuple(
         Shortfall(project, purses.weight_of(groups), spending.left(groups))

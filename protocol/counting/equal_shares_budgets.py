@@ -23,13 +23,16 @@ Utility = Callable[[int, Weight], Weight]
 
 
 class VoterBudgets:
-    """The voters of a budget and what each project is worth to them, before anything is bought.
+    """The voters in a participatory budget and what each project is worth to them, scaled to integers.
 
-    Voters to whom everything is worth the same pay the same in every round, so one purse stands for a group of them:
-    ``weights[g]`` is a group's weight in units of ``1/ones``. ``supporters[p]`` are the groups to whom project p is
-    worth anything, and ``worth[p]`` is what it is worth to each of them in units of ``base[p]/grain``: 1 for all if it
-    is worth the same to all. ``total[p]`` is the sum of that by weight. Costs and the budget are in units of
-    ``1/scale``.
+    Voters who value all projects alike pay the same in every round, so they form one group with one purse. Below, g is
+    a group and p a project. Costs and the budget are in units of ``1/scale``.
+
+    ``weights``: ``weights[g]`` is a group's voting weight, in units of ``1/ones``.
+    ``supporters``: ``supporters[p]`` are the groups to whom the project is worth anything.
+    ``worth``: ``worth[p]`` has what it is worth to each of these groups, in units of ``base[p]/grain``. All are 1 if it
+        is worth the same to all.
+    ``total``: ``total[p]`` is the sum of ``worth[p]``, weighted by the groups' weights.
     """
 
     __slots__ = (
@@ -92,11 +95,11 @@ class VoterBudgets:
 
 @dataclass(frozen=True, slots=True)
 class ProjectOffer:
-    """The price at which a project's supporters can buy it now.
+    """The price at which a project's supporters can buy it now, in the Method of Equal Shares, as integer fractions.
 
-    ``need / many`` is what a voter of weight 1 pays for ``base`` of what the project is worth to her, in the integer
-    units of `BudgetSpending`. ``need / parts`` is proportional to the price of one unit of worth, and can be compared
-    between projects and between purchases.
+    A voter of weight 1 pays ``need / many``, in the units of `BudgetSpending`, for each `VoterBudgets.base` of utility
+    that the project has for her. ``need / parts`` is proportional to the price of one unit of utility, and can be
+    compared between projects and between purchases.
     """
 
     project: int
@@ -112,10 +115,10 @@ class ProjectOffer:
 
 
 class BudgetSpending:
-    """The money that voters have left in their purses while projects are bought. One purse stands for a group of voters
-    who support the same.
+    """The money that voters have left while projects are bought one by one, in the Method of Equal Shares.
 
-    raised: how much was added to the share of each voter of weight 1.
+    purses: the voters, in groups that value all projects alike and therefore share one purse.
+    raised: how much was added to the initial share of each voter of weight 1.
     """
 
     __slots__ = ("_bought", "_bounds", "money", "purses", "raised", "unit")
@@ -149,7 +152,10 @@ class BudgetSpending:
         return Fraction(offer.need * self.purses.grain * self.purses.ones, offer.parts * self.purses.scale)
 
     def best(self) -> list[ProjectOffer]:
-        """Return the offers with the smallest price, by number of project, or none if nothing can be bought."""
+        """Return the affordable projects that are cheapest per unit of utility, with their prices, in project order.
+
+        The list is empty if no project's supporters can afford it.
+        """
         offers: list[ProjectOffer] = []
         kept: list[tuple[int, int]] = []
         lowest = 0
@@ -171,10 +177,10 @@ class BudgetSpending:
         return sorted(offers, key=lambda offer: offer.project)
 
     def rivals(self, offers: list[ProjectOffer]) -> list[ProjectOffer]:
-        """Return the first of ``offers`` and those that its purchase may affect, because the same voters would pay for
-        them, directly or through a chain of such offers.
+        """Return the first of ``offers`` (projects with their prices) and those that compete with it for voters' money.
 
-        It makes no difference to anyone whether the others are bought before or after these.
+        Two projects compete if a voter with money left supports both, or if a chain of such projects connects them. The
+        remaining offers can be bought before or after these with the same result.
         """
         if offers[0].need == 0:
             return offers[:1]

@@ -29,10 +29,9 @@ class _PriceLine(NamedTuple):
 
 
 class TrackedSpending(BudgetSpending):
-    """The voters' money while projects are bought, with the largest raise of their shares that would not change the
-    purchases.
+    """A `BudgetSpending` that also tracks how far the voters' shares could be raised without changing what is bought.
 
-    The decider of ties must give equal answers to equal questions.
+    Ties must be decided consistently: the same tie always the same way.
     """
 
     __slots__ = ("_lines", "_offers", "_rises", "_steady")

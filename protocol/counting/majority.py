@@ -37,11 +37,13 @@ Base = Literal["decided", "cast", "roll"]
 
 @dataclass(frozen=True, slots=True)
 class MajorityRound:
-    """The only round of a question.
+    """The count of a yes-or-no question, which takes a single round.
 
-    ``answers`` has the weight of each of `ANSWERS`, and ``cast`` is their sum. ``whole`` is the total that ``base``
-    names, and ``threshold`` is the share of it that has to vote yes. ``outcome`` is ``adopted``, ``rejected`` or ``no
-    quorum``.
+    ``answers``: the total weight of the votes for each of `ANSWERS`.
+    ``cast``, ``roll``: the weight of all votes cast, and of everyone who may vote.
+    ``base``: which total the majority refers to: yes and no (``decided``), ``cast`` or ``roll``.
+    ``whole``: the weight of that total.
+    ``threshold``: the share of ``whole`` that has to vote yes.
     """
 
     answers: tuple[tuple[Answer, Weight], ...]

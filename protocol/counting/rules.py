@@ -37,10 +37,14 @@ __all__ = ["COUNTING_RULES", "CountingRule", "count_election", "find_rule"]
 
 @dataclass(frozen=True, slots=True)
 class CountingRule:
-    """A rule: its versioned name, the kind of election it takes, and how it counts one.
+    """A method of counting votes, such as ``irv/1`` (instant run-off).
 
-    ``settings`` are the keyword arguments that ``count_election`` accepts, of which those in ``required`` must be
-    given. ``answers`` are the possible choices in a question. They are empty if the candidates are the choices.
+    ``name``: its name with its version.
+    ``takes``: the type of election that it counts.
+    ``count``: the function that counts one.
+    ``settings``: the keyword arguments that ``count_election`` accepts for it.
+    ``required``: the settings that must be given.
+    ``answers``: the possible answers, such as yes and no. It is empty if voters choose among candidates.
     """
 
     name: str

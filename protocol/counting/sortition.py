@@ -59,9 +59,11 @@ class Pool:
 
 @dataclass(frozen=True, slots=True)
 class ClassDraw:
-    """The draw of one class: its name (empty without quotas), its share and seats, and its people in the order drawn.
+    """The result of drawing seats by lot within one class of people, such as tenants.
 
-    The first ``seats`` of them get the seats. The others are substitutes, in this order.
+    ``name``: the name of the class, or empty if there are no quotas.
+    ``share``, ``seats``: the fraction and the number of seats that it gets.
+    ``order``: its people in the order drawn. The first ``seats`` get the seats, and the others are substitutes.
     """
 
     name: str

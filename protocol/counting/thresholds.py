@@ -27,7 +27,7 @@ class Threshold:
             )
 
     def met(self, part: Weight, whole: Weight) -> bool:
-        """Return whether ``part`` is enough of ``whole``. A part of 0 is never enough, not even of 0."""
+        """Return whether the share ``part / whole`` meets the threshold. Always False if ``part`` is 0."""
         # With whole numbers these are whole too, and fast.
         given, needed = part * self.share.denominator, whole * self.share.numerator
         return part > 0 and (given > needed if self.strict else given >= needed)
@@ -38,12 +38,12 @@ class Threshold:
 
 
 def at_least(numerator: int, denominator: int) -> Threshold:
-    """Return the threshold that exactly ``numerator/denominator`` meets."""
+    """Return the threshold "at least ``numerator/denominator``", which a share of exactly that size meets."""
     return Threshold(_build_share(numerator, denominator), strict=False)
 
 
 def more_than(numerator: int, denominator: int) -> Threshold:
-    """Return the threshold that only more than ``numerator/denominator`` meets."""
+    """Return the threshold "more than ``numerator/denominator``", which a share of exactly that size does not meet."""
     return Threshold(_build_share(numerator, denominator), strict=True)
 
 

@@ -172,19 +172,21 @@ class Draws:
 
     @property
     def ties(self) -> Ties | None:
-        """The ties that were decided from outside the rule so far, or None if there were none."""
+        """The ties that the counting rule left open and the decider has broken so far, or None if there were none."""
         return Ties(tuple(self._lots)) if self._lots else None
 
 
 class _Explored(Exception):
-    """Raised when a count that tries all answers to ties reaches a state whose possible continuations are all known
-    already.
-    """
+    """Raised to abort a trial count that reaches a state from which every way of breaking ties was already tried."""
 
 
 class _Path:
-    """A decider of ties that answers the first ones from a given list of positions, and all others with the first
-    candidate. It records how many possible answers each tie had.
+    """A tie-breaker that replays given choices, used to explore every way in which a count's ties could be decided.
+
+    It records in ``sizes`` how many candidates each tie had.
+
+    answers: for the first ties, the index of the candidate to choose. Later ties go to the first candidate.
+    seen: the states of the count that were explored already.
     """
 
     def __init__(self, answers: Sequence[int], seen: set[Hashable]) -> None:
@@ -281,10 +283,13 @@ class Settlement:
 
 
 def settle_ties(fixed: Literal["fails", "run-off"], result: Result[RoundT]) -> Settlement:
-    """Apply the fixed rule ``fails`` or ``run-off`` to a count with all outcomes.
+    """Resolve an election's ties without lots: only candidates who win however the ties are broken are elected.
 
     Raises `Malformed` if the result has ties and not all of their outcomes were listed, because it is then unknown who
     is elected for certain.
+
+    fixed: what happens to the remaining seats: they stay vacant (``fails``), or go to a ``run-off``.
+    result: from a count with ``all_ties=True``.
     """
     ties = result.ties
     if ties is None:

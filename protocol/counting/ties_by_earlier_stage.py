@@ -25,8 +25,9 @@ def narrow_by_stages(among: Iterable[int], stages: Sequence[Sequence[Weight]], *
 
 
 def list_distinct_stages(stages: Sequence[Sequence[Weight]], among: Iterable[int]) -> tuple[tuple[Weight, ...], ...]:
-    """Return the votes of the candidates in ``among`` at each stage, without repetitions. `narrow_by_stages` depends on
-    nothing else.
+    """Return the vote totals of the candidates in ``among`` at each stage of a count, without consecutive duplicates.
+
+    This is all the data that `narrow_by_stages` needs to break a tie among them.
     """
     left = sorted(among)
     seen: list[tuple[Weight, ...]] = []

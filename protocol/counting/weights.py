@@ -54,8 +54,9 @@ def count_with_equal_votes(count: Callable[[ElectionT], Result[RoundT]], electio
 
 
 def is_weighted(election: Election) -> bool:
-    """Return whether any ballot has a weight other than 1, or everyone who may vote (the roll) a total weight other
-    than its number of people.
+    """Return whether an election gives any voter a weight other than 1.
+
+    For a yes-or-no question, this is also True if the total weight of all who may vote differs from their number.
     """
     if isinstance(election, QuestionElection) and election.people not in (None, election.roll):
         return True

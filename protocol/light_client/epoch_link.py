@@ -79,7 +79,7 @@ class EpochLink:
 
     @property
     def sole(self) -> bool:
-        """True if a single dishonest teller could say anything in the council's name."""
+        """True if the council tolerates no dishonest teller: a single one could forge its decisions."""
         return TELLER_PROFILES[self.profile].f == 0
 
     def bare(self) -> "EpochLink":

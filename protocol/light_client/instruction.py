@@ -41,13 +41,13 @@ class _InstructionEffect(msgspec.Struct, frozen=True):
 
 @dataclass(frozen=True, slots=True)
 class Instruction:
-    """A council's decision how its seat votes in a ballot of another council.
+    """A council's decision on how its vote is cast in a ballot of its parent council.
 
-    split: `(share of the seat's weight, choice)` for each part of the seat's vote.
-    allowed: if `split` is empty, the choices among which the seat's delegate decides.
-    number: the epoch (a numbered, signed state of the deciding council) that contains the decision.
+    number: the number of the deciding council's epoch (signed state) that contains the decision.
+    split: `(share of the council's weight, choice)` for each part of its vote.
+    allowed: if `split` is empty, the choices among which the council's delegate decides.
     why: the council's reasons.
-    alone: whether other councils have a seat in the deciding council and were not asked.
+    alone: True if the deciding council has member councils of its own and did not ask them.
     """
 
     number: int
@@ -58,9 +58,7 @@ class Instruction:
 
     @property
     def choices(self) -> tuple[Any, ...]:
-        """The choices, such as `"yes"`, that this instruction gives a part of the seat's vote (`split`) or allows its
-        delegate (`allowed`).
-        """
+        """All choices, such as `"yes"`, that this voting instruction names, in either `split` or `allowed`."""
         return (*(choice for _, choice in self.split), *self.allowed)
 
 

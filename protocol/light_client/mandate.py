@@ -99,12 +99,12 @@ class Mandate:
 
 
 def read_mandate(child: bytes, effect: dict[str, Any]) -> tuple[bytes, Mandate] | None:
-    """Return the parent council and the mandate (the right to vote for the council there) that a decision gives, or
-    None if it gives none.
+    """Parse a council's decision that appoints delegates, and return `(id of the parent council, mandate)`.
 
-    effect: the decision's effect, as a signed record states it.
+    Delegates without valid signatures are left out. Return None if no delegate is left, or `effect` cannot be parsed.
 
-    child: the id of the council that decided. Delegates without valid signatures are left out.
+    child: the id of the council that decided.
+    effect: the decision, as the council's signed record states it.
     """
     try:
         shown = msgspec.convert(effect, MandateShown, strict=True, builtin_types=(bytes,))

@@ -39,10 +39,10 @@ class _ReviewEffect(msgspec.Struct, frozen=True):
 
 @dataclass(frozen=True, slots=True)
 class TextReview:
-    """A council's review of one text.
+    """The response of a reviewing council to a text that another council has adopted.
 
-    questions: in order.
-    stay: why it sent the text back, or an empty string.
+    questions: the questions that it asked about the text, in order.
+    stay: its reason for sending the text back for a second reading, or an empty string if it did not.
     """
 
     questions: tuple[str, ...] = ()

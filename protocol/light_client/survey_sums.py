@@ -50,12 +50,12 @@ class SumProof(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class CertifiedSums:
-    """The answers of one council's members to a survey.
+    """The verified totals of how one council's members answered a survey.
 
-    sums: for each statement how many said "no", "if need be" and "yes".
-
-    people: how many were asked.
+    ballot: the id of the ballot in which they answered.
+    people, voted: how many members were asked, and how many answered.
     signed: how many tellers signed the result.
+    sums: for each statement of the survey, how many said "no", "if need be" and "yes".
     """
 
     council: bytes

@@ -82,12 +82,12 @@ def read_trace(data: bytes) -> Trace:
 
 @dataclass(frozen=True, slots=True)
 class SeatAnswer:
-    """How a council's seat voted in the parent council's ballot.
+    """How a member council voted in its parent council, according to a verified trace file.
 
-    parts: `(share of its weight, choice)`, empty if it supported a motion.
-    number: the voting council's epoch (signed state) that determines this.
-    delegate: the person who chose it, or None if the council did.
-    decided: the entry in that epoch's record that says how the seat votes, or who the delegate is.
+    parts: `(share of its weight, choice)` for each part of its vote. It is empty if the council supported a motion.
+    number: the number of the member council's epoch (signed state) that contains `decided`.
+    delegate: the key of the delegate who made the choice, or None if the council itself did.
+    decided: the entry in that epoch's record that says how the council votes, or who its delegate is.
     """
 
     parts: tuple[tuple[Fraction, Any], ...]
@@ -146,11 +146,12 @@ def verify_trace(trace: Trace) -> VerifiedTrace | Refusal:
 
 
 def verify_leg(above: TraceStep | None, leg: TraceLeg) -> TraceStep | Refusal:
-    """Return what a council decided, after verifying that the parent council counted it.
+    """Verify one council's part (`leg`) of a trace, a file that proves how a decision follows from votes.
 
-    above: what the trace proves about the parent council, or None for the first council in it, which has to have held a
-        ballot.
-    leg: this council's part of the trace, a file that proves how a decision follows from votes.
+    This includes that the parent council counted this council's vote. Return what the council decided, or a refusal.
+
+    above: the verified decision of the parent council, or None for the first council in the trace, which must have
+        decided by a ballot.
     """
     line = read_traced_council(leg)
     if isinstance(line, Refusal):

@@ -109,10 +109,11 @@ class TracedEpoch:
 
 @dataclass(frozen=True, slots=True)
 class TracedCouncil:
-    """A council as far as a trace, a file that proves how a decision follows from votes, shows it.
+    """The verified history of one council, as read from a trace (a file that proves how a decision follows from votes).
 
-    links: its known epochs (numbered, signed states), in the order of their numbers. Some may be missing.
-    epochs: the epochs that the trace contains.
+    name: the name under which the council was founded.
+    links: summaries of its known epochs (numbered, signed states), sorted by number. There may be gaps.
+    epochs: the full records of the epochs that the trace contains.
     """
 
     name: str
@@ -125,8 +126,9 @@ class TracedCouncil:
         return self.links[0].council
 
     def at(self, number: int) -> EpochLink:
-        """Return what is known of the council's latest epoch (a numbered, signed state) up to this number. Its tellers
-        are those of epoch `number`, unless a change was withheld.
+        """Return the council's latest known epoch (a numbered, signed state) whose number is at most `number`.
+
+        It has the same tellers as epoch `number`, unless the trace omits a change of tellers.
         """
         return [link for link in self.links if link.number <= number][-1]
 

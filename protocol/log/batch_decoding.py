@@ -101,12 +101,11 @@ def _decode_usual(many: Sequence[bytes]) -> list[Envelope | Malformed] | None:
 
 
 def _measure_contents(references: Sequence[ContentRef], contents: _Contents) -> tuple[int, int]:
-    """Return how many bytes an operation's contents take in its header, and in the envelope in which it is sent with
-    them.
+    """Return the encoded size of an operation's contents as `(bytes in its header, bytes in the rest of its envelope)`.
 
-    Return `_UNUSUAL` if they are not those that were signed, or are too large.
+    Return `_UNUSUAL` if the contents do not match the signed header, or are too large.
 
-    references: what the header says about them.
+    references: the type, hash and size of each content, from the header.
     """
     if len(references) != len(contents) or len(contents) > 23:
         return _UNUSUAL
@@ -147,12 +146,12 @@ def _parse_columns(pieces: Sequence[bytes], count: int) -> list[tuple[Any, ...]]
 def _build_operations(
     ids: Sequence[bytes], fields: Sequence[Sequence[Any]], headers: Sequence[bytes], signatures: Iterable[bytes]
 ) -> list[Operation]:
-    """Return operations from the fields of their headers.
+    """Build `Operation` objects from columns of decoded header fields.
 
-    Raises an error unless all fields have their types and limits.
+    Raises an error if a field has the wrong type or exceeds its limits.
 
-    fields: one sequence for each field, with the values of all operations.
-    ids, signatures: those of the operations.
+    fields: one sequence for each header field, with its value in every operation.
+    ids, headers, signatures: the id, the encoded header and the signature of every operation, in the same order.
     """
     versions = fields[0]
     if {*map(type, versions)} != {int} or {*versions} != {VERSION}:

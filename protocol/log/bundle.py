@@ -52,8 +52,12 @@ class BundleHeader:
 
 @dataclass(frozen=True, slots=True)
 class LargeAttachment:
-    """An attachment in a bundle that did not fit into the envelope in which a bundle contains its operation. It was
-    checked against the operation's header.
+    """An attachment that is too large to go with its operation, and is a separate item in an exported log file.
+
+    It was checked against the hash in the operation's header.
+
+    operation: the id of that operation.
+    index: the attachment's position among the operation's contents.
     """
 
     operation: bytes

@@ -72,7 +72,7 @@ class CausalOrder:
         return max([self._noticed_depth[row] for row in rows], default=-1)
 
     def knows(self, operation: bytes, earlier: bytes) -> bool:
-        """Return whether an operation is `earlier` or builds on it, directly or not."""
+        """Return whether `earlier` is `operation` itself or one of its ancestors in the log. Both are operation ids."""
         return bool(self.known(operation, [earlier]))
 
     def follows(self, operation: bytes, earlier: bytes) -> bool:
@@ -93,7 +93,7 @@ class CausalOrder:
         return row in self._since[other]
 
     def known(self, operation: bytes, earlier: Iterable[bytes]) -> set[bytes]:
-        """Return those of `earlier` on which an operation builds, directly or not, or that it is itself."""
+        """Return the ids in `earlier` that are `operation` itself or its ancestors in the log."""
         dag = self._dag
         row, said = dag.rows[operation], {dag.rows[one]: one for one in earlier}
         # Everything that an epoch absorbed is in the past of all operations that build on this epoch.

@@ -79,7 +79,11 @@ class ContentRef(msgspec.Struct, frozen=True, gc=False, array_like=True):
 
 
 class Content(msgspec.Struct, frozen=True, gc=False, array_like=True):
-    """One of an operation's contents: an attachment, which has a 16-byte salt, or a part, which has an empty one."""
+    """A payload of an operation, which its header refers to by hash.
+
+    salt: 16 bytes for an attachment (erasable, such as a text), and empty for a part (never erased, such as
+        signatures).
+    """
 
     salt: bytes
     data: bytes
@@ -136,8 +140,9 @@ class Envelope(msgspec.Struct, frozen=True, gc=False, array_like=True):
         )
 
     def bare(self, *keep: int | None) -> "Envelope":
-        """Return the operation with its contents but without attachments, which may be erased one day, except those at
-        the positions in `keep`.
+        """Return a copy of the envelope without its attachments (the contents that may be erased, such as texts).
+
+        keep: the positions of attachments to keep anyway. None is ignored.
         """
         contents = tuple(
             None if content is None or (content.salt and place not in keep) else content
@@ -146,7 +151,7 @@ class Envelope(msgspec.Struct, frozen=True, gc=False, array_like=True):
         return Envelope(self.operation, contents)
 
     def parts(self) -> tuple[bytes, ...]:
-        """Return the bytes of the contents that are parts, in order. Attachments are left out."""
+        """Return the bytes of the operation's parts (never-erased contents, such as signatures), in order."""
         return tuple(c.data for c in self.contents if c is not None and not c.salt)
 
 
@@ -322,10 +327,11 @@ def fill_envelope(operation: Operation, given: object, room: int = MAX_INLINE) -
 
 
 def decode_envelope(data: bytes, room: int = MAX_INLINE) -> Envelope:
-    """Return the operation and its contents (the envelope) from `data`, with everything checked except the signature.
+    """Decode an operation with its contents (an envelope), checking everything except the signature.
+
     Raises `Malformed` if it is not valid.
 
-    room: how many bytes its attachments may have together. Exceed the default only for data that does not travel.
+    room: the maximum total size of its attachments, in bytes. Exceed the default only for data that is never sent.
     """
     value = decode(data, MAX_ENVELOPE - MAX_INLINE + room)
     if type(value) is not list or len(value) != 3:
@@ -337,9 +343,9 @@ def decode_envelope(data: bytes, room: int = MAX_INLINE) -> Envelope:
 
 
 def select_inline_contents(contents: Sequence[Content | None]) -> tuple[Content | None, ...]:
-    """Return the contents that may be sent together with their operation: parts, then attachments as long as they fit.
+    """Return an operation's contents with None in place of the attachments that are too large to be sent with it.
 
-    The others are replaced by None.
+    Attachments are included in order if they still fit into `MAX_INLINE` bytes. Other contents are always included.
     """
     room = MAX_INLINE
     out: list[Content | None] = []

@@ -152,9 +152,9 @@ class Reconciliation:
         return RoundResult(None if done else bytes(reply), have, list(need))
 
     def _answer_other_version(self, message: bytes) -> RoundResult:
-        """Answer a message in another version.
+        """Handle a message that is not in version 1 of the Negentropy protocol.
 
-        A responder names its own version, and the initiator can only give up.
+        A responder replies with its own version. An initiator can only give up, and raises `Malformed`.
         """
         if not message:
             raise Malformed("negentropy-short", "A sync message is empty.")
@@ -224,7 +224,10 @@ class _Reader:
         return digit if digit < 128 else self._read_long_varint(digit & 127)
 
     def _read_long_varint(self, number: int) -> int:
-        """Return a varint whose first digit is `number`."""
+        """Read the remaining bytes of a multi-byte varint, and return its value.
+
+        number: the 7 value bits of its first byte, which was already read.
+        """
         if not number:
             raise Malformed("negentropy-number", "A number in a sync message begins with a zero.")
         while True:

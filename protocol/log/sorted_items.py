@@ -247,11 +247,12 @@ class SortedItems:
         return _compute_fingerprint(after - before, hi - lo)
 
     def parts(self, cuts: Sequence[int]) -> tuple[list[bytes], list[bytes]]:
-        """Divide a range into parts. Return the bounds between them, and the fingerprint of each part.
+        """Split a range of items at `cuts`, and return `(bounds between the parts, fingerprint of each part)`.
 
-        `cuts`: the positions at which the parts begin, in strictly ascending order, and the end of the range. Each
-        bound is the shortest that has exactly the items before it below it: a timestamp and, if the neighbours share
-        it, as much of the id as distinguishes them.
+        Each bound is the shortest key prefix that separates two neighbouring items: a timestamp and, if they share it,
+        as much of the id as distinguishes them.
+
+        cuts: the positions at which the parts begin, strictly ascending, followed by the end of the range.
         """
         self._check_range(cuts[0], cuts[-1])
         self._update_sums()
@@ -294,9 +295,12 @@ class SortedItems:
         return self._sum_in_block(at, (position - self._starts[at]) * KEY_SIZE)
 
     def _sum_in_block(self, at: int, part: int) -> int:
-        """Return the sum of the ids of all items before the byte `part` of the block with the index `at`.
+        """Return the sum of the ids of all items before a given point, from which range fingerprints are computed.
 
-        It is computed from the sums that are stored with the blocks, and from part of one block.
+        It uses the stored running totals, so at most half of one block has to be added up.
+
+        at: the index of a block of packed keys.
+        part: a byte offset in that block.
         """
         if not part:
             return self._totals[at]

@@ -50,13 +50,13 @@ class WaitingQueue:
         return {dep for dep in self._by_dep if dep not in self._waiters}
 
     def add(self, operation: OperationId, data: bytes, missing: Iterable[bytes], source: bytes) -> list[OperationId]:
-        """Keep an operation with its contents (its envelope) until all operations on which it builds have arrived.
+        """Queue an operation until all operations on which it builds have arrived.
 
-        Return the ids of the operations that were dropped to make room.
+        Return the ids of the queued operations that were dropped to make room.
 
-        data: the envelope.
-        missing: the ids of these operations.
-        source: the key of the peer that sent the envelope.
+        data: the encoded operation with its contents.
+        missing: the ids of the operations that it waits for.
+        source: the key of the peer that sent it.
         """
         if operation in self._waiters:
             return []

@@ -103,9 +103,9 @@ def sum_products(scalars: Iterable[int], points: Iterable[bytes]) -> bytes:
 
 
 def read_points(data: bytes) -> list[bytes]:
-    """Return the points in bytes that someone else sent, 32 for each.
+    """Split untrusted bytes into curve points of 32 bytes each.
 
-    Raises `Malformed` unless each is canonical, of prime order, and not the neutral one.
+    Raises `Malformed` unless each is canonical, of prime order, and not the identity.
     """
     points = [data[at : at + 32] for at in range(0, len(data), 32)]
     if len(data) % 32 or not all(crypto_core_ed25519_is_valid_point(point) for point in points):
@@ -138,9 +138,9 @@ def compute_challenge(domain: bytes, *fields: bytes | Sequence[bytes]) -> int:
 
 
 def encode_point(message: bytes) -> bytes:
-    """Return a point from which `decode_point` gets back these 29 bytes.
+    """Encode a 29-byte message as a point of the curve, from which `decode_point` recovers it.
 
-    It is the first of the group whose y begins with them (after about 16 tries).
+    A counter is appended to the message until the bytes are a valid point of the group, which takes about 16 tries.
     """
     if len(message) != MESSAGE_SIZE:
         raise Misuse("a point carries 29 bytes")

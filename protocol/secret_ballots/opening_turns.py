@@ -17,14 +17,13 @@ opens them, and how many of the group had their turn before.
 
 
 def find_agreed_value(precommits: Mapping[tuple[int, bytes], AbstractSet[bytes]], q: int) -> bytes | None:
-    """Return the hash of the set of votes that the tellers have agreed to decrypt, or None if there is none or more
-    than one.
+    """Return the hash of the set of votes that the tellers agreed to decrypt, or None unless there is exactly one.
 
-    A value (such a hash) is agreed if a quorum of tellers gave it their final vote in one round. Two values are the
-    work of dishonest tellers who keep the others apart, and opening both would reveal the votes by which they differ.
-    So wait for the charter's `grace` after there is a value, and ask again before the first turn.
+    A hash is agreed if a quorum of tellers gave it their final vote in one round. Dishonest tellers can get two hashes
+    agreed by keeping the others apart, and decrypting both sets would reveal the votes by which they differ. So once
+    there is a result, wait for the charter's `grace` and call this again before decrypting.
 
-    precommits: (round, value) -> the tellers that gave it their final vote.
+    precommits: (round, hash) -> the tellers that gave it their final vote.
     q: how many tellers are a quorum.
     """
     values = {value for (_, value), tellers in precommits.items() if len(tellers) >= q}

@@ -62,8 +62,9 @@ def split_rows(data: bytes, width: int) -> list[CiphertextRow]:
 
 @dataclass(frozen=True)
 class ShuffleProof:
-    """The proof that votes were only reordered and encrypted again. It has 128 bytes for each vote, and 32 * (4 +
-    width), where `width` is the number of ciphertexts in a vote.
+    """A zero-knowledge proof that encrypted votes were only reordered and re-encrypted.
+
+    Its size is `128 * votes + 32 * (4 + width)` bytes, where `width` is the number of ciphertexts in a vote.
     """
 
     places: bytes

@@ -197,8 +197,11 @@ def encode_turn_context(ballot: bytes, value: bytes, quorum: int, teller: bytes)
 
 @dataclass(frozen=True)
 class Turn:
-    """One teller's turn in opening a ballot: she shuffles the votes and removes her layer of encryption from each, both
-    with a proof.
+    """One teller's step in decrypting a secret ballot: it shuffles the votes and removes its layer of encryption.
+
+    rows: the shuffled votes, still with that layer.
+    proof: the proof of the shuffle.
+    proof_of_layers: the proof that `layers` were computed with the teller's key.
     """
 
     rows: bytes
@@ -305,9 +308,9 @@ def verify_turn(rows: list[CiphertextRow], tellers: Sequence[bytes], turn: Turn,
 
 
 def remove_layer(turn: Turn, width: int) -> list[CiphertextRow]:
-    """Return the encrypted votes after a teller's turn in opening them (her shuffle) that `verify_turn` accepted
-    before.
+    """Return the votes that a teller shuffled, with that teller's layer of encryption removed.
 
+    turn: the teller's shuffle and layers. They are not checked, so `verify_turn` must have accepted them before.
     width: the number of ciphertexts in a vote.
     """
     layers = (turn.layers[at : at + 32] for at in range(0, len(turn.layers), 32))

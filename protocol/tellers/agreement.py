@@ -33,14 +33,13 @@ NIL_VALUE: Final = b""
 
 @dataclass(frozen=True, slots=True)
 class AgreementMessage:
-    """One message of one teller in an agreement.
+    """A teller's message in the tellers' consensus (Tendermint): a proposal, a prevote or a precommit (`sort`).
 
-    `value`: 32 bytes, or `NIL_VALUE` if the teller accepts no value in this round.
-
-    valid_round: for a proposal that repeats an earlier value, the round in which a quorum prevoted for that, otherwise
+    value: the 32-byte hash that is proposed or voted for, or `NIL_VALUE` if the teller accepts none in this round.
+    valid_round: for a proposal that repeats an earlier value, the round in which a quorum prevoted for it, otherwise
         -1.
-    deps: the ids of the operations on which its own operation directly builds.
-    signature: for a precommit of a value, over its record and round.
+    deps: the ids of the operations on which the message directly builds.
+    signature: for a precommit of a value, the teller's signature over the value's record and the round.
     """
 
     id: bytes
@@ -81,7 +80,13 @@ Votes = dict[bytes, dict[bytes, list[bytes]]]
 
 @dataclass(slots=True)
 class Agreement:
-    """The state of one agreement between tellers, which results from their messages in any topological order."""
+    """One run of the tellers' consensus (Tendermint), in which they agree on a single value, such as a ballot's result.
+
+    The state is the same in whichever topological order their messages are added.
+
+    outlook: the tellers, and how many of them have to agree.
+    valid: the messages that count, by id.
+    """
 
     outlook: AgreementContext
     valid: dict[bytes, AgreementMessage] = field(default_factory=dict)
@@ -175,9 +180,9 @@ class Agreement:
         return None
 
     def without(self, message: bytes) -> "Agreement":
-        """Return the agreement as it would be without one message, on which no other may build.
+        """Return a copy of the tellers' consensus state with one message removed.
 
-        message: its id.
+        message: its id. No other message may build on it.
         """
         rest = Agreement(self.outlook)
         for other in self.valid.values():

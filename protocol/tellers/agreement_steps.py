@@ -63,7 +63,7 @@ class IntendedMessage:
 
 @dataclass(slots=True)
 class AgreementProgress:
-    """The progress of one teller in one agreement: its round, its step, and the value to which it is bound.
+    """One teller's state in a run of the tellers' consensus (Tendermint): its round, its step and its locked value.
 
     fresh: called with the time in ms. Returns `(value, ids)`: the value that the teller would propose now, and the
         operations on which that proposal has to build. Returns None to wait.

@@ -41,13 +41,14 @@ _MAX_CASTS: Final = 64
 
 @dataclass(frozen=True, slots=True)
 class TellerClose:
-    """One teller's list of the votes that it had on time, in one attempt to end a ballot.
+    """One teller's list of the votes that reached it on time, published in an attempt to end a ballot.
 
-    attended: whether the teller was there at the end.
-    at: its clock, ms.
-    nonce: its random number for lots, to which it committed when it accepted the ballot.
+    casts: the ids of these votes.
+    nonce: the teller's random number for drawing lots, to which it committed when it accepted the ballot.
+    at: the teller's clock, ms.
+    attended: whether the teller was online, and in contact with enough other tellers, when the ballot ended.
     people: from version `folkmoot/4` of the rules on, the memberships of those who had left by the ballot's end, or had
-        joined before it began. The deps of the operation were checked before.
+        joined before it began. They were already checked against the operations on which the list builds.
     """
 
     id: bytes
@@ -92,8 +93,9 @@ class LapsedBallot:
 
 @dataclass(frozen=True, slots=True)
 class CountedCasts:
-    """The outcome of a ballot if its votes are counted: all votes that were on time, before one is chosen for each
-    voter.
+    """The outcome of closing a ballot if its votes are to be counted, and it is neither extended nor abandoned.
+
+    casts: the ids of all votes that arrived on time. There can still be several by the same voter.
     """
 
     casts: frozenset[bytes]
@@ -112,8 +114,7 @@ def compute_cast_limit(people: int, hidden: bool) -> int:
 
 
 def compute_proxy_limits(people: int) -> tuple[int, int]:
-    """Return two limits for each voter in a teller's list of votes (a close) if proxies can vote:
-    `(own votes, votes by her proxies)`.
+    """Return how many votes a teller lists at most for each voter at an assembly: `(own votes, votes by her proxies)`.
 
     The second limit also applies to the operations by which she appoints proxies.
 
@@ -142,17 +143,16 @@ def determine_outcome(
     secret: bool = False,
     lasting: bool = False,
 ) -> ExtendedBallot | LapsedBallot | CountedCasts:
-    """Return what follows for a ballot from the set of closes (tellers' lists of votes) on which its tellers agreed.
+    """Decide whether a ballot is counted, extended or abandoned, from the tellers' agreed lists of timely votes.
 
+    closes: these lists.
     f: how many tellers may be dishonest.
     instance: the number of this attempt to close the ballot, from 0.
-    extension: how much longer the ballot runs if too few tellers attended, ms.
+    extension: how much longer the ballot runs if too few tellers were online at its end, ms.
     extensions: how often it can be extended.
-
-    secret: whether one close is enough for a vote to count. Otherwise f + 1 dishonest tellers could leave out everyone
-        but one voter, and the opening would reveal her vote.
-    lasting: whether the rules are `folkmoot/5`, by which, if no teller may be dishonest, the ballot is extended once at
-        most, and then counted.
+    secret: whether the ballot is secret. A vote then counts if a single list has it. Otherwise f + 1 dishonest tellers
+        could leave out everyone but one voter, and decrypting would reveal her vote.
+    lasting: whether the rules are `folkmoot/5`. If so and `f` is 0, the ballot is extended at most once, then counted.
     """
     counted = lasting and f == 0
     if sum(1 for close in closes if close.attended) < 2 * f + 1:

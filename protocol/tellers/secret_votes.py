@@ -127,10 +127,10 @@ class OpeningTurn:
 
 @dataclass(slots=True)
 class SecretVotes:
-    """The sealed votes of one secret ballot.
+    """The encrypted votes of one secret ballot, and the tellers' progress in decrypting them together.
 
-    keys: teller -> the key with which it opens this ballot.
-    q: how many tellers open the votes together.
+    keys: each teller's signing key -> its public key for encrypting this ballot's votes.
+    q: how many tellers it takes to decrypt the votes.
     """
 
     ballot: bytes
@@ -258,11 +258,12 @@ class SecretVotes:
             before = self.turns[before].after
 
     def inputs(self, quorum: int, casts: Sequence[bytes]) -> list[CiphertextRow]:
-        """Return the encrypted votes that the first teller of a quorum opens: the copies for this quorum of the votes
-        that count, in order.
+        """Return the ciphertexts with which a quorum of tellers starts to decrypt the votes, in the order of `casts`.
+
+        Each vote is encrypted once for every quorum.
 
         quorum: its index in `quorums`.
-        casts: the ids of these votes.
+        casts: the ids of the votes that count.
         """
         size = 64 * self.width
         at = quorum * size
@@ -348,11 +349,11 @@ class SecretVotes:
         return take_turn(rows, self._list_remaining_keys(quorum, place), x, context, chance).parts()
 
     def opened(self, turn: bytes, casts: Sequence[bytes]) -> list[bytes | None] | None:
-        """Return the votes, sorted, after the last turn of a quorum, when each of these tellers has shuffled them and
-        removed its layer of encryption, or None if a turn is missing or not valid. A vote that cannot be decoded is
-        None.
+        """Return the decrypted votes, sorted, once each teller of a quorum has shuffled and partly decrypted them.
 
-        turn: the id of the operation with that turn.
+        Return None if a teller's step is missing or not valid. A vote that cannot be decoded is None in the list.
+
+        turn: the id of the operation with the last teller's step.
         casts: the ids of the votes that count.
         """
         if turn not in self.turns or self.turns[turn].place + 1 < self.q:

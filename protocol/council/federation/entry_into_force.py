@@ -56,7 +56,10 @@ def _apply_charter_change(state: EpochState, number: int, effect: CharterChange)
 
 
 def _parse_new_charter(state: EpochState, data: dict[str, Any], replaces: bytes) -> Charter:
-    """Return the charter in `data`. Raises `LapsedEffect` if it cannot replace the present one."""
+    """Parse the new charter in `data`. Raises `LapsedEffect` if it cannot replace the council's present charter.
+
+    replaces: the digest of the charter that it is meant to replace.
+    """
     if replaces != state.charter.digest():
         raise LapsedEffect("the charter was changed meanwhile")
     try:
@@ -97,12 +100,12 @@ def _apply_endorsement(state: EpochState, number: int, effect: EndorsementResult
 
 
 def _build_waiting_record(effect: EndorsementResult) -> dict[str, Any]:
-    """Return the entry in the record of the council's changes which states that an adopted text is still not in force.
+    """Return the entry for the council's signed record which says that an adopted text is still not in force.
 
-    Either the councils that were asked about it agreed, but the reviewing council's questions are still unanswered, or
-    they did not agree.
+    Its kind is `returned` if the member councils rejected the text. It is `endorsed` if they agreed to it, but the
+    reviewing council still has unanswered questions.
 
-    effect: their answer.
+    effect: the result of asking the member councils.
     """
     return {"kind": "endorsed" if effect.given else "returned", "version": effect.subject}
 
@@ -127,10 +130,10 @@ def _apply_charter_endorsement(state: EpochState, effect: EndorsementResult, ame
 
 
 def release_endorsed(state: EpochState, number: int) -> tuple[EpochState, list[dict[str, Any]]]:
-    """Put the adopted texts and the charter that the member councils have endorsed into force.
+    """Put into force each adopted text or charter to which the member councils have agreed (endorsed it).
 
-    Those with unanswered questions of the reviewing council keep waiting. Return the new state, and the entries for the
-    signed record of epoch `number`.
+    A text keeps waiting while the council that reviews it has unanswered questions. Return the new state, and the
+    entries for the signed record of epoch `number`.
     """
     effects: list[dict[str, Any]] = []
     for subject in sorted(state.waiting()):
@@ -148,9 +151,9 @@ def release_endorsed(state: EpochState, number: int) -> tuple[EpochState, list[d
 
 
 def _mark_returned(state: EpochState, proposals: list[bytes]) -> EpochState:
-    """Record that the member councils did not endorse the adopted texts of these proposals.
+    """Return the state in which adopted texts are marked as sent back, so that the member councils can be asked again.
 
-    If there are none, record this for the charter that was adopted.
+    proposals: the ids of the proposals to which the texts belong. If it is empty, the pending new charter is marked.
     """
     if not proposals:
         assert state.amendment is not None

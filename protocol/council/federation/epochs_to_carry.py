@@ -41,12 +41,12 @@ _MAX_PART_SIZE: Final = MAX_PARTS - 16
 
 @dataclass(frozen=True, slots=True)
 class Carriage:
-    """Consecutive epochs (numbered, signed states) of a council, from number `first` to `last`, to be copied into its
-    parent council's log by one operation of the kind `seat.carry`.
+    """A batch of a council's epochs (numbered, signed states) for one `seat.carry` to copy into its parent's log.
 
-    seat: the id of the council's application there.
+    seat: the id of the council's application to join the parent council.
+    after: the operation that copied the previous batch, or None if the parent has already applied that batch.
+    first, last: the numbers of the first and the last epoch in the batch.
     epochs: the attachment with their records.
-    after: the operation that copied the epochs before these, if no epoch of the parent has applied them yet.
     """
 
     seat: bytes
@@ -76,10 +76,12 @@ def count_missing_epochs(parent: Council, child: Council, seat: bytes) -> int:
 
 
 def find_next_carriage(parent: Council, child: Council, seat: bytes, parts: LoadEpochParts) -> Carriage | None:
-    """Return the next epochs (numbered, signed states) to copy from the child to the parent's log, at most
-    `MAX_CARRIED`. Returns None if the parent has all of them or cannot follow any.
+    """Return the next batch of a member council's epochs (numbered, signed states) to copy into its parent's log.
 
-    seat: the id of the child's application there.
+    A batch has at most `MAX_CARRIED` epochs. Return None if the parent is up to date, or knows no epoch of the child's
+    history from which to continue.
+
+    seat: the id of the child's application to join the parent.
     parts: returns the record and the signatures of an epoch of the child.
     """
     begin = _find_last_carried(parent, child, seat)
@@ -106,12 +108,12 @@ def build_seat_application(child: Council, founding: Envelope, parts: LoadEpochP
 
 
 def list_unreported_standpoints(parent: Council, now: int) -> Iterator[tuple[bytes, Membership]]:
-    """Yield `(ballot, seat)` for each open ballot of `parent` to which a member council's latest position still has to
-    be reported.
+    """Yield `(ballot id, seat)` for each open ballot of `parent` that lacks a member council's latest decision.
 
-    That position is its instruction on how to vote, or its new delegate.
+    That is a decision on how the council votes in the ballot (its instruction), or on who its delegate is. A
+    `seat.tell` operation has to report it.
 
-    now: ms.
+    now: the current time, ms.
     """
     for ballot in parent.box.running.values():
         if ballot.body.hidden or now >= ballot.current.deadline:
@@ -176,12 +178,14 @@ def _find_last_roll(parent: Council, child: Council, seat: bytes) -> ShownRoll |
 def _pack_epochs(
     child: Council, number: int, load_parts: LoadEpochParts, last_shown: ShownRoll | None
 ) -> tuple[int, bytes]:
-    """Pack as many of the child's signed states (epochs) after `number` as fit into one attachment.
+    """Pack as many of a member council's signed states (epochs) as fit into one attachment for its parent's log.
 
-    Return their number, and the attachment. The last of them comes with the list of members if its people or nodes
-    differ from `last_shown`, which the parent has seen.
+    Return `(count of packed epochs, attachment)`. The last epoch comes with the council's list of members if its people
+    or nodes differ from `last_shown`.
 
+    number: the last epoch that the parent already has.
     load_parts: returns the record and the signatures of an epoch of the child.
+    last_shown: the number of people and the nodes in the last list of members that the parent has seen.
     """
     links = child.branch.links
     out: list[list[Any]] = []

@@ -79,8 +79,10 @@ def _apply_answer(state: EpochState, number: int, effect: Answer) -> Step:
 
 
 def suspend_reviewer(state: EpochState) -> EpochState:
-    """Return the state in which the reviewing council's seat is suspended, so that the reviewing council never votes in
-    this one.
+    """Return the state with the vote of the reviewing council suspended.
+
+    The charter can name a member council that reviews adopted texts. That council must never vote on them, or on
+    anything else in this council.
     """
     ruled = state.charter.check
     members = dict(state.members)

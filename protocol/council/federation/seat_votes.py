@@ -35,8 +35,9 @@ def list_weighted_votes(cast: CastVote, weight: Fraction | int) -> list[tuple[Fr
 class Standpoint:
     """A member council's position in one ballot of its parent: its instruction on how to vote, and its delegate.
 
-    number: the member council's epoch (signed state) from which this was read.
-    device: its delegate's, if her term covers the ballot.
+    seat: the council's membership in the parent.
+    number: the number of the member council's epoch (signed state) from which the position was read.
+    device: the key of the delegate's device, or None if no delegate may vote in this ballot.
     instruction: None if the council has given none.
     """
 
@@ -47,13 +48,14 @@ class Standpoint:
     instruction: Instruction | None
 
     def cast(self, casts: Iterable[CastVote], question: BallotQuestion) -> CastVote | None:
-        """Return the seat's vote, or None if it abstains.
+        """Return the vote of a member council in its parent's ballot, or None if it abstains.
 
-        If its council has decided how it votes (an instruction), that is its vote, whatever its delegate chose. If the
-        instruction does not fit the voting rule, the seat abstains, so that a mistake does not free the delegate.
+        If the council has decided how it votes (an instruction), that overrides its delegate's choice. If the
+        instruction does not fit the voting rule, the council abstains, so that a mistake does not give the delegate a
+        free choice.
 
-        casts: the votes by the seat's devices that were on time.
-        question: that of the ballot.
+        casts: the votes that the devices of its delegates cast on time.
+        question: the ballot's question.
         """
         own = [cast for cast in casts if cast.device == self.device]
         told = self.instruction
@@ -70,13 +72,13 @@ class Standpoint:
 
 @dataclass(frozen=True, slots=True)
 class InstructionCompliance:
-    """A comparison of a delegate's vote with her council's instruction, as far as both are known by now.
+    """A comparison of a delegate's vote with how her council told her to vote (its instruction), as known so far.
 
-    point: the council's decision about the vote, with its instruction and delegate.
-    said: the last vote of each of the seat's devices.
-    against: those of them that have no effect, because the council decided otherwise or recalled the delegate.
-    verdict: `free` if the council decided nothing, `silent` if the delegate did not vote, `as told` if she voted as
-        decided, otherwise `differs`. Everyone can see the verdict.
+    point: the council's instruction and its present delegate.
+    said: the last vote from each device that voted for the council.
+    against: the votes in `said` that have no effect, because the council decided otherwise or recalled the delegate.
+    verdict: `silent` if the delegate did not vote, `free` if she voted without an instruction, `as told` if she
+        followed the instruction, otherwise `differs`. Everyone can see the verdict.
     """
 
     point: Standpoint
@@ -86,11 +88,12 @@ class InstructionCompliance:
 
 
 class Standpoints:
-    """The instructions (decisions how their seats vote) and delegates of the councils that can vote in one ballot, as
-    far as operations reported them to the ballot.
+    """The positions of the member councils in one ballot, as far as `seat.tell` operations have reported them.
 
-    endorsing: whether the ballot asks councils if they agree to a text. Then only a council's own undivided decision
-    counts, and never its delegate's vote.
+    A position is a council's decision on how it votes (its instruction), together with its delegate.
+
+    endorsing: whether the ballot asks the councils to agree to a text. A council then counts only if it instructed its
+        whole vote to go to one choice. Its delegate's vote never counts.
     """
 
     def __init__(self, council: bytes, ballot: bytes, deadline: int, *, endorsing: bool = False) -> None:
@@ -151,10 +154,12 @@ class Standpoints:
         return None if id is None else self._points[id]
 
     def named(self, listed: Iterable[bytes]) -> frozenset[bytes]:
-        """Return the ids in a teller's list of timely votes, with each report of a member council's position replaced
-        by the id of that position (`Standpoint`).
+        """Return the ids in `listed`, with the id of each `seat.tell` replaced by that of the `Standpoint` it reports.
 
-        So it does not matter which of several reports a teller listed.
+        Several operations can report the same position (voting instruction and delegate) of a member council. After
+        this replacement, it does not matter which of them a teller listed.
+
+        listed: a teller's list of the votes and reports that arrived on time.
         """
         return frozenset(self._standpoint_by_operation.get(id, id) for id in listed)
 

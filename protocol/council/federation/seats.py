@@ -29,12 +29,12 @@ Step = tuple[EpochState, dict[str, Any]]
 def absorb_carried_epochs(state: EpochState) -> tuple[EpochState, list[dict[str, Any]], bool]:
     """Apply the member councils' signed states (epochs) that were copied into this council's log.
 
-    Return the new state, the entries for the signed record, and whether these are urgent enough for a new epoch here.
-    They are if they change who may copy epochs, read the log or sign, or if a council left. Everything else waits for
-    other decisions, so that not every admission in a council makes an epoch in all councils above it.
+    Return `(new state, entries for the signed record, is_urgent)`. The changes are urgent, and need a new epoch of this
+    council, if a member council left, or if they affect who may copy epochs, read the log or sign. Other changes wait
+    for the next epoch, so that admitting one person does not create an epoch in every ancestor council.
     """
     effects: list[dict[str, Any]] = []
-    pressing = False
+    is_urgent = False
     for application, tip in sorted(state.seats.items()):
         pool = state.carried.get(application, CarriedEpochPool())
         steps = pool.onwards(tip, state.believed.get(application))
@@ -44,9 +44,9 @@ def absorb_carried_epochs(state: EpochState) -> tuple[EpochState, list[dict[str,
         effect = {"kind": "carried", "seat": application, "child": link.council, "number": link.number}
         effects.append({**effect, "epoch": link.digest, "left": not _is_child(state, link), "reason": reason})
         reached = _list_relevant_facts(state, link) != _list_relevant_facts(state, tip)
-        pressing = pressing or not _is_child(state, link) or reached
+        is_urgent = is_urgent or not _is_child(state, link) or reached
         state = _absorb_link(state, application, link)
-    return state, effects, pressing
+    return state, effects, is_urgent
 
 
 def _is_child(state: EpochState, link: EpochLink) -> bool:
@@ -79,9 +79,9 @@ def _absorb_link(state: EpochState, application: bytes, link: EpochLink) -> Epoc
 
 
 def remove_member(state: EpochState, membership: bytes) -> EpochState:
-    """Return the state without this member, which can be a person or a council.
+    """Return the council's state without a member, which can be a person or another council.
 
-    Of a council, the last known signed state is kept.
+    If it is a council, its last known signed state (epoch) is kept in `gone`.
     """
     last = state.seats.get(membership)
     gone = state.gone if last is None else {**state.gone, last.council: last}

@@ -1,4 +1,4 @@
-"""The delegates of a council in another, term by term, as needed for a charter's term limit."""
+"""Count how many terms in a row each delegate has represented a council, to enforce the charter's term limit."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
@@ -19,7 +19,10 @@ class TermHistory:
     spoke: frozenset[bytes] = frozenset()
 
     def after(self) -> "TermHistory":
-        """Return the history as it is at the beginning of the next term."""
+        """Return the delegates' counts of consecutive terms as they are when the next term begins.
+
+        A person who did not serve in the present term starts again from 0.
+        """
         return TermHistory({person: self.terms(person) for person in self.spoke})
 
     def speaking(self, person: bytes) -> "TermHistory":
@@ -27,5 +30,5 @@ class TermHistory:
         return replace(self, spoke=self.spoke | {person})
 
     def terms(self, person: bytes) -> int:
-        """Return how many terms in a row a person will have served if she serves in this one."""
+        """Return how many terms in a row a delegate will have served, counting the present term."""
         return self.before.get(person, 0) + 1

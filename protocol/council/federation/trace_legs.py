@@ -46,14 +46,14 @@ def build_first_leg(council: Council, load: LoadEnvelope, ballot: Ballot) -> Tra
 def build_next_leg(
     council: Council, load: LoadEnvelope, above: TraceStep, heard: Iterable[Envelope] = ()
 ) -> TraceLeg | Refusal:
-    """Return the next part of a trace (the proof of how a decision follows from votes), for a member council of the one
-    before.
+    """Return a member council's part of a trace, a file that proves how a decision follows from votes.
 
-    This part proves how the council instructed its delegate, or that the delegate had the right to vote for it.
+    The part proves how `council` decided to vote in its parent council, or that its delegate had the right to vote
+    there. Return a refusal if the council did not contribute to the parent's decision.
 
     load: returns an operation of the council by its id.
     above: the verified decision of the parent council.
-    heard: the votes, or signatures under a motion, that counted there, as far as they are known here.
+    heard: the votes, or signatures under a motion, that counted in the parent, as far as this node has them.
     """
     told = None if above.decided is None else _find_instruction(council, above)
     if told is not None:
@@ -111,14 +111,14 @@ def _build_effect_leg(
     unsigned_epochs: set[int],
     delegate_vote: Envelope | None,
 ) -> TraceLeg:
-    """Return this council's part of a trace (the proof of how a decision follows from votes) for the decision that made
-    `effect`.
+    """Return the part of a trace (a file that proves how a decision follows from votes) that proves one change.
 
-    That decision is a ballot, or a motion, whose supporters are named in the council's signed state (epoch).
+    The council decided the change by a ballot, or by a motion, whose supporters are named in its signed state (epoch).
 
     load: returns an operation of the council by its id.
+    effect: the change, such as the appointment of a delegate, as the epoch records it.
     signed_epochs, unsigned_epochs: the numbers of the epochs to include with and without their signatures.
-    delegate_vote: None unless it counted in the parent council.
+    delegate_vote: the vote of the council's delegate if that counted in the parent council, otherwise None.
     """
     ballots = [
         ballot

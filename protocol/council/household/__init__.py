@@ -1,1 +1,1 @@
-"""Rota, group orders, meetings, quick questions and idea questions."""
+"""The everyday activities of a council, such as shifts, group orders, meetings and shopping lists."""

@@ -1,4 +1,7 @@
-"""Archives of texts from elsewhere, such as another program. One member signs them, and they decide nothing."""
+"""Archives: collections of texts imported from elsewhere, such as old discussions from another program.
+
+One member signs all texts of an archive. They have no effect on the council's decisions.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -28,8 +31,12 @@ class ArchiveOperation:
 
 @dataclass(frozen=True, slots=True)
 class StoredPage:
-    """A page of an archive: the operation that added it, the index of its text there, and the day of its
-    entry, if that is known. No one checks that the day exists.
+    """One page of text in an archive, which is a collection of imported texts such as old discussions.
+
+    operation: the id of the operation that added the page.
+    text: the index of that operation's attachment with the text.
+    day: when the discussion (or other archive entry) began, such as `2027-03-01`, or None if that is unknown. It is not
+        checked to be a real date.
     """
 
     operation: bytes
@@ -39,10 +46,12 @@ class StoredPage:
 
 @dataclass(frozen=True, slots=True)
 class Archive:
-    """The state of an archive.
+    """A collection of texts that a member imported into the council's log, such as discussions from another program.
 
-    by: the member who opened it and signed all of its texts.
-    pages: the latest version of each page, by the number of its entry and its own number there.
+    by: the member who created the archive and signed all of its texts.
+    time: when it was created, ms.
+    opened: the fields of the operation that created it.
+    pages: `(entry number, page number)` -> the latest version of that page. An entry is, for example, one discussion.
     """
 
     id: bytes
@@ -53,7 +62,7 @@ class Archive:
 
 
 class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
-    """The archives of one council."""
+    """A council's archives: collections of texts that members imported, such as discussions from another program."""
 
     sorts = ARCHIVE_BODIES
     record = ArchiveOperation
@@ -79,11 +88,11 @@ class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
         return None
 
     def all(self) -> list[Archive]:
-        """Return the state of every archive, in the order of the log. Do not change the result."""
+        """Return every archive (collection of imported texts), in the order of the log. Do not change the result."""
         return self._every.of((self.changes,), self._list_results)
 
     def find(self, archive: bytes) -> Archive | None:
-        """Return the state of an archive, or None if there is none with this id."""
+        """Return the archive (collection of imported texts) with this id, or None if there is none."""
         opened = self.said.get(archive)
         return self._get_result(archive) if opened is not None and isinstance(opened.body, OpenArchive) else None
 

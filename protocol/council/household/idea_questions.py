@@ -1,4 +1,4 @@
-"""Idea questions: questions to which every member can add ideas, and say about each whether they could accept it.
+"""Idea questions: informal questions for which members suggest ideas, and mark the ones that they could accept.
 
 They decide nothing, and the order in which operations arrive does not matter.
 """
@@ -38,9 +38,9 @@ class TopicOperation:
 
 @dataclass(frozen=True, slots=True)
 class Idea:
-    """An idea that a member added to a question.
+    """An idea that a member suggested as an answer to an open question, such as where to go on a trip.
 
-    hides: each member's last operation about hiding its text, in the order of the log.
+    hides: each member's latest request to hide the idea's text or to show it again, in the order of the log.
     """
 
     id: bytes
@@ -52,14 +52,15 @@ class Idea:
 
 @dataclass(frozen=True, slots=True)
 class IdeaQuestion:
-    """The state of an idea question.
+    """A question for which members suggest ideas, with the ideas so far and the members' opinions of them.
 
-    ended: when its author ended it, ms.
+    asked: the fields of the operation that asked it.
+    ended: when its author ended it, ms, or None if she has not.
     back: whether she withdrew it.
-    ideas: all of them by id, in the order of the log.
-    marks: member -> idea -> whether she could accept it. The question's own id, in place of an idea's, stands for
-        leaving everything as it is.
-    times: when she said so, in the same form.
+    ideas: all ideas by id, in the order of the log.
+    marks: member -> idea id -> whether she could accept the idea. The question's own id, in place of an idea's, stands
+        for leaving everything as it is.
+    times: member -> idea id -> when she gave that answer, ms.
     """
 
     id: bytes
@@ -94,10 +95,11 @@ class IdeaQuestion:
         return found
 
     def list_entered(self, erased: Container[bytes]) -> list[Idea]:
-        """Return the ideas that take part, in the order of the log: of each member's ideas that are neither erased nor
-        replaced, the first few.
+        """Return the ideas that members can choose from, in the order of the log.
 
-        erased: the ideas whose titles are erased.
+        Erased and replaced ideas are left out. Of the rest, only each member's first `MAX_OWN_IDEAS` are included.
+
+        erased: the ids of the ideas whose titles are erased.
         """
         replaced, numbers, found = self.find_successors(erased), Counter[Membership](), list[Idea]()
         for idea in self.ideas.values():
@@ -126,7 +128,7 @@ class IdeaQuestion:
 
 
 class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
-    """The idea questions of one council."""
+    """A council's idea questions: informal questions for which members suggest ideas and mark the acceptable ones."""
 
     sorts = TOPIC_BODIES
     record = TopicOperation
@@ -174,10 +176,11 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
         return Refusal("hide-reason", "give a reason for hiding this.") if body.hidden and body.reason is None else None
 
     def _are_ideas(self, ids: list[bytes], ask: bytes, deps: tuple[bytes, ...], allowed: Container[bytes] = ()) -> bool:
-        """Return whether these ids are ascending, and each is `allowed` or an idea for the question `ask`.
+        """Return whether `ids` are sorted, unique, and all ids of ideas that were suggested for one question.
 
-        deps: the operations among which the ideas have to be.
         ask: the id of the question.
+        deps: the ids of the operations on which the checked operation directly builds. Each idea must be among them.
+        allowed: other ids that are accepted too.
         """
         return ids == sorted(set(ids)) and all(
             id in allowed or (id in deps and id in self.said and _is_idea_for(self.said[id], ask)) for id in ids
@@ -202,12 +205,11 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
     def folding(
         self, on: bytes, author: Membership | None, roll: Collection[Membership]
     ) -> tuple[list[TopicOperation], bool]:
-        """Return each present member's last operation about hiding an idea, and whether more than half of them want it
-        hidden.
+        """Return `(each member's latest request to hide or show an idea, whether most requests are to hide it)`.
 
-        on: the idea.
-        author: its author, whose own operation is returned but not counted.
-        roll: the present members.
+        on: the id of the idea.
+        author: the idea's author, whose own request is returned but not counted.
+        roll: the council's present members. The requests of other people are ignored.
         """
         idea = self.idea(on)
         return tally_hides(() if idea is None else idea.hides.values(), author, roll)

@@ -27,10 +27,12 @@ class ListOperation:
 
 @dataclass(frozen=True, slots=True)
 class ListItem:
-    """The state of an item on a list.
+    """An item on a shared list, such as milk on the shopping list.
 
-    who: the member who has taken it, if any.
-    since: when she took it, ms.
+    by, time: the member who added it, and when (ms).
+    added: the fields of the operation that added it.
+    who: the member who has bought, borrowed or taken on the item, if any.
+    since: when she did so, ms.
     is_gone: whether it was removed from the list.
     """
 
@@ -44,7 +46,7 @@ class ListItem:
 
 
 class Lists(Threads[ListBody, ListOperation, ListItem]):
-    """The items on all lists of one council."""
+    """The items on all of a council's shared lists, such as the shopping list."""
 
     sorts = LIST_BODIES
     record = ListOperation
@@ -52,10 +54,12 @@ class Lists(Threads[ListBody, ListOperation, ListItem]):
     def judge(
         self, body: ListBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return a refusal if an operation marks something that is not a list's item among its deps, otherwise None.
+        """Return why an operation on a shared list, such as the shopping list, has no effect, or None if it is valid.
+
+        Adding an item is always valid. An operation that changes an item's status must have the item in `deps`.
 
         deps: the ids of the operations on which it directly builds.
-        author, owner: ignored, since any member can mark any item.
+        author, owner: ignored, since any member can change any item's status.
         """
         if isinstance(body, ListAdd):
             return None

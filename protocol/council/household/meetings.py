@@ -39,7 +39,7 @@ class MeetingOperation:
 
 @dataclass(frozen=True, slots=True)
 class Meeting:
-    """The state of a meeting.
+    """A meeting of the council's members: its time and place, who is coming, and its minutes.
 
     id, by, called: the operation that first announced it, its author, and when it was signed (ms).
     said: the last `meet.call`, which announced, moved or cancelled the meeting.
@@ -47,13 +47,12 @@ class Meeting:
     before: when it was to begin before `said` moved it.
     off: whether it is cancelled.
     where: the attachment with its place, as (operation, index).
-    replies: the last `meet.say` of each member that is about this time.
     notes: the sentences in its minutes, without those that were replaced.
-
     begun: the `meet.hold` operations that state a beginning but no end.
     held: the `meet.hold` that states the end; if several do, the one that most people confirmed.
-    others: the rest of these.
-    attests: the last `meet.attest` of each member who was there.
+    others: the remaining `meet.hold` operations that state an end.
+    attests: the last confirmation of the minutes (`meet.attest`) by each member who was there.
+    replies: each member's last answer (`meet.say`) to whether she can attend at the time `at`.
     """
 
     id: bytes
@@ -80,9 +79,9 @@ def compute_minutes_digest(notes: Iterable[MeetingOperation]) -> Digest:
 
 
 class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
-    """The meetings of one council.
+    """The meetings of a council's members, with their announcements, agenda topics and minutes.
 
-    roll: returns the members of the council as of an operation with the given deps.
+    roll: a callback that takes the ids of some operations, and returns who was a member as of those operations.
     """
 
     sorts = MEETING_BODIES

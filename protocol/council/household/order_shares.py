@@ -94,12 +94,12 @@ def _fill_packs(
     price: Fraction,
     extra_costs: dict[bytes, Fraction],
 ) -> dict[bytes, int]:
-    """Return how many pieces of one article each person gets, so that only whole packs are ordered.
+    """Return how many pieces of one article each person gets in a group order, so that only whole packs are ordered.
 
     wishes: person -> (how many pieces she wants, how many she would take at most).
-    minimum: the supplier's, in pieces.
-    price: that of one piece.
-    extra_costs: the value of what each person takes beyond what she wants, which is updated here.
+    minimum: the smallest number of pieces that the supplier sells.
+    price: the price of one piece.
+    extra_costs: person -> the cost of the pieces that she takes beyond what she wants. It is updated in place.
     """
     gets = {who: wants for who, (wants, _) in wishes.items()}
     wanted, would = sum(gets.values()), sum(most for _, most in wishes.values())

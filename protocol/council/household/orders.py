@@ -30,14 +30,15 @@ class OrderOperation:
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """The state of a group order.
+    """A group order: a purchase that several members make together.
 
+    terms: the fields of the operation that opened it, with the articles on offer.
     until: its deadline, ms.
-    wants: member -> the operation with the wishes of hers that count.
-    sent: the operation that ended the order, if it was placed.
-    came: the operation that reports articles that did not arrive as ordered.
-    late: the last operation of each member whose wishes do not count, because the order had been placed by then, or as
-        many people had joined as an order can have.
+    wants: member -> the operation that says how much she orders.
+    sent: the operation that says that the order was placed with the supplier, or None.
+    came: the operation that reports articles that did not arrive as ordered, or None.
+    late: member -> her last request, if it does not count because the order was already placed or had the maximum
+        number of people.
     """
 
     id: bytes
@@ -53,7 +54,7 @@ class Order:
 
     @property
     def besides(self) -> int:
-        """The costs on the invoice in addition to the articles."""
+        """The extra costs on the order's invoice, such as delivery, in the smallest unit of the currency."""
         last = self.came or self.sent
         return last.body.besides if last is not None and isinstance(last.body, Came | Send) else 0
 

@@ -49,9 +49,9 @@ class Postings(Subject[PostingBody]):
     def judge(
         self, body: PostingBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return why an operation would have no effect: it refers to another one that is not among `deps`, the ids of
-        those on which it directly builds. Return None otherwise.
+        """Return a refusal if a field of the operation names another operation that is not in `deps`, otherwise None.
 
+        deps: the ids of the operations on which it directly builds.
         author, owner: ignored.
         """
         if set(_list_named(body.data().values())) <= set(deps):

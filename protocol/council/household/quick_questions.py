@@ -1,5 +1,6 @@
-"""Quick questions: what a member wants to know today. They decide nothing, and the order in which responses arrive does
-not matter.
+"""Quick questions: informal polls among the members, such as "Who is home for dinner?".
+
+They decide nothing, and the order in which responses arrive does not matter.
 """
 
 import re
@@ -32,12 +33,13 @@ class QuickOperation:
 
 @dataclass(frozen=True, slots=True)
 class QuickQuestion:
-    """The state of a quick question.
+    """An informal poll among the members (a quick question), with the responses so far.
 
-    ended: when its author ended it, ms.
+    asked: the fields of the operation that asked it.
+    ended: when its author ended it, ms, or None if she has not.
     back: whether she withdrew it.
-    says: member -> the position of an offered answer -> her response to it: `yes`, `if need be` or `no`.
-    times: when she gave each response, in the same form, ms.
+    says: member -> the index of an offered answer -> her response to it: `yes`, `if need be` or `no`.
+    times: member -> the index of an offered answer -> when she responded to it, ms.
     """
 
     id: bytes
@@ -51,9 +53,9 @@ class QuickQuestion:
 
     @property
     def several(self) -> bool:
-        """True if members respond to every answer separately, as they do if the answers are days.
+        """True if members respond to each offered answer separately, as in a poll to find a date.
 
-        Otherwise a new response replaces the member's earlier one.
+        Otherwise each member picks one answer, and a new response replaces her earlier one.
         """
         return self.asked.several or self.asked.days
 
@@ -64,7 +66,7 @@ class QuickQuestion:
 
 
 class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
-    """The quick questions of one council."""
+    """A council's quick questions: informal polls that members answer with one press, and that decide nothing."""
 
     sorts = QUICK_BODIES
     record = QuickOperation

@@ -37,10 +37,11 @@ class RotaOperation:
 
 @dataclass(slots=True)
 class Shift:
-    """A task on a day, and the member who does it.
+    """One shift in the rota: a task, such as cooking, on one day, and the member who does it.
 
     of: the id of the shift list to which it belongs.
     number: its position in that list.
+    sort: the type of the task: `heavy`, `plain`, `pleasant` or `leading`.
     """
 
     of: bytes
@@ -61,11 +62,11 @@ class Shift:
 
 @dataclass(slots=True)
 class RotaPreferences:
-    """A member's latest statements about herself.
+    """A member's availability and preferences for the rota, the plan of who does which task when.
 
-    quarters: how much she does, in quarters of a full share.
-    away: the first and last days of her absences.
-    can: task -> whether she can do it: `yes`, `rather not` or `no`, if she mentioned the task.
+    quarters: how much work she takes on, from 0 (none) to 4 (a full share).
+    away: `(first day, last day)` of each of her absences.
+    can: task -> whether she can do it: `yes`, `rather not` or `no`. Tasks that she never mentioned are left out.
     """
 
     quarters: int = 4
@@ -75,11 +76,11 @@ class RotaPreferences:
     """The weekdays on which she never has a task."""
 
     def is_away(self, day: date) -> bool:
-        """Return whether she is away on a day."""
+        """Return whether `day` falls within one of the absences that the member has announced."""
         return any(first <= day <= last for first, last in self.away)
 
     def is_free(self, day: date) -> bool:
-        """Return whether she can have a task on a day: she is not away, and has not ruled out that weekday."""
+        """Return whether the member can have a shift on `day`: she is not away, and has not ruled out that weekday."""
         return day.weekday() not in self.never and not self.is_away(day)
 
 
@@ -176,7 +177,10 @@ class Rota(Subject[RotaBody]):
         return {task: body for task, body in sorted(found.items()) if body.days}
 
     def was(self, task: str) -> dict[Membership, TaskType]:
-        """Return the type that each member last gave a task, such as `heavy`."""
+        """Return each member's latest rating of a task: `heavy`, `plain`, `pleasant` or `leading`.
+
+        task: its name, such as `cooking`.
+        """
         return {
             said.author: said.body.was
             for said in self._list_operations()
@@ -184,9 +188,9 @@ class Rota(Subject[RotaBody]):
         }
 
     def sort_of(self, task: str) -> TaskType:
-        """Return the type that most members give a task, such as `heavy`.
+        """Return how most members rate a task: `heavy`, `plain`, `pleasant` or `leading`.
 
-        In a tie it is the harder one, and `plain` if no one has said anything.
+        A tie goes to the rating that comes first in this list. If no one has rated the task, it is `plain`.
         """
         words = list(self.was(task).values())
         return max(TASK_TYPES, key=lambda sort: (words.count(sort), -TASK_TYPES.index(sort))) if words else "plain"

@@ -86,13 +86,13 @@ class RotaDraft:
 
 
 class ShiftListIssues(NamedTuple):
-    """The problems of a shift list, given what the members say now.
+    """The ways in which a list of shifts conflicts with the members' current availability and preferences.
 
-    parts: members whose share in the list is not the one that they state.
-    cannot: the positions of shifts whose person cannot do the task or never works on that weekday.
-    away: those whose person is away then.
-    twice: those whose person already has the same shift.
-    uneven: whether the shares could be more even, or fewer preferences ignored.
+    parts: the members whose share of the work in the list differs from the share that they have offered.
+    cannot: the indices of shifts whose assignee cannot do the task or never works on that weekday.
+    away: the indices of shifts whose assignee is away on that day.
+    twice: the indices of shifts whose assignee already has the same task on the same day.
+    uneven: whether the work could be divided more evenly, or with fewer preferences ignored.
     """
 
     parts: list[Membership]
@@ -224,8 +224,11 @@ def _scale_part(promised: PromisedWork, part: int) -> int:
 class _Crew:
     """The people among whom the shifts of a list are divided, with their preferences and past work.
 
-    skip: the id of the list itself, which does not count as past work. If some work was not promised by anyone, `doers`
-    has one more entry at the end, and its shifts stay open.
+    If the members promised less work than is needed, `doers` ends with a placeholder, whose shifts stay unassigned.
+
+    first: the first day of the list.
+    people: each member with her share of the work.
+    skip: the id of the list itself, which does not count as past work.
     """
 
     def __init__(
@@ -270,11 +273,11 @@ class _Crew:
         return self._wishes[who].is_free(self._first + timedelta(days=day))
 
     def works(self, slots: Sequence[tuple[int, int]]) -> tuple[list[OpenShift], list[ShiftGroup]]:
-        """Return the shifts to assign, each with its group, and the groups.
+        """Group shifts that are interchangeable, and return `(shifts with the index of their group, groups)`.
 
-        A group has shifts of one task on days on which the same people can do it.
+        Shifts are in one group if they have the same task and the same people are available for them.
 
-        slots: `(day, task)` of each shift, as positions.
+        slots: `(day index, task index)` of each shift.
         """
         numbers: dict[tuple[int, tuple[int, ...]], int] = {}
         here = {day: [who for who in range(len(self.doers)) if self.is_free(who, day)] for day, _ in slots}

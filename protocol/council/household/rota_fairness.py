@@ -28,9 +28,9 @@ ALL_KINDS_INDEX: Final = 4
 
 
 class RotaWorker(NamedTuple):
-    """A person among whom work is divided.
+    """A person who can be given shifts.
 
-    part: her share, relative to those of others.
+    part: her share of the work, relative to the shares of the others.
     before: how much more than her share she has done so far, for each type of task and in total.
     """
 
@@ -40,11 +40,13 @@ class RotaWorker(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ShiftGroup:
-    """Shifts of one type that the same people can do.
+    """A group of shifts that are of one type and that the same people can do.
 
-    count: their number.
-    each: the most that one person can have, since no one can be in two places at once.
-    able, unwilling: the people who can do them, and those of them who would rather not.
+    sort: the index of the type, such as `heavy`, in `TASK_TYPES`.
+    count: the number of shifts.
+    each: the most shifts that one person can have, since no one can be in two places at once.
+    able: the indices of the people who can do them.
+    unwilling: the people in `able` who would rather not.
     long: the length of one shift, relative to those of other groups.
     """
 

@@ -13,9 +13,11 @@ __all__ = ["ActiveShiftList", "get_shift_list_period", "list_active_shift_lists"
 
 @dataclass(frozen=True, slots=True)
 class ActiveShiftList:
-    """A shift list that is in force because the text to which it belongs was adopted.
+    """A list of who does which task when, in force because the council adopted the proposal that it came with.
 
-    epoch: the number of the epoch (a numbered, signed state of the council) that adopted the text.
+    said, body: the `rota.list` operation, and its fields.
+    epoch: the number of the epoch (a numbered, signed state of the council) that adopted the proposal.
+    first, last: the first and the last day that the list covers.
     """
 
     said: RotaOperation

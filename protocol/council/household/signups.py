@@ -41,10 +41,10 @@ class SignupOperation:
 
 
 class Entrant(NamedTuple):
-    """A member who signed up for a slot.
+    """A member who signed up for something with limited places, such as a trip.
 
-    is_confirmed: whether enough tellers have confirmed it, so that later sign-ups come after it.
-    expects: whether the member expected a `place` or to `wait` on the waiting list, by their latest answer.
+    is_confirmed: whether enough tellers have confirmed the sign-up, so that later ones cannot get ahead of it.
+    expects: `place` if the member's latest answer expects a place, or `wait` if it expects the waiting list.
     time: when that answer was signed, ms.
     """
 
@@ -55,8 +55,11 @@ class Entrant(NamedTuple):
 
 
 class Slot(NamedTuple):
-    """The members who signed up for one slot, in their order: those with a place, those on the waiting list, and those
-    who signed up while the list was not open.
+    """One option of a sign-up list, such as one of several dates for a trip, with the members who signed up for it.
+
+    places: how many people can take part.
+    placed, waiting: the members who have a place, and those on the waiting list, in order.
+    late: the members who signed up while the list was not open.
     """
 
     places: int
@@ -67,13 +70,14 @@ class Slot(NamedTuple):
 
 @dataclass(slots=True)
 class SignupList:
-    """The state of an offer with limited places.
+    """An offer with limited places, such as a trip, and the members who signed up for it.
 
-    queues, late: for each slot, who signed up while the list was open, and who did while it was not. They include
-        people who have left.
+    places: the number of places in each slot (an option to sign up for, such as one date).
+    queues: for each slot, who signed up while the list was open, including people who have left the council.
+    late: the same for those who signed up while it was not open.
     answered: everyone who gave any answer.
-    unconfirmed: each operation that too few tellers have confirmed, in the order of the log -> the keys of those that
-        have.
+    unconfirmed: the id of each operation that too few tellers have confirmed, in the order of the log -> the keys of
+        the tellers that have.
     """
 
     id: bytes
@@ -120,9 +124,9 @@ class SignupList:
 
 
 class Signups(Threads[SignupBody, SignupOperation, SignupList]):
-    """The sign-up lists of one council.
+    """A council's sign-up lists: offers with limited places, such as a trip, each with a waiting list.
 
-    dag, branch: its log and its epochs, which say who the tellers were.
+    dag, branch: the council's log and its signed states (epochs), which say who the tellers were at each point.
     """
 
     sorts = SIGNUP_BODIES
@@ -206,11 +210,12 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
         return one
 
     def _read_confirmations(self, words: Iterable[SignupOperation]) -> tuple[dict[bytes, int], dict[bytes, set[bytes]]]:
-        """Return the rank of each operation that a quorum of tellers confirmed, and the tellers that confirmed each.
+        """Read the tellers' confirmations of a sign-up list, and return `(ranks, tellers)`, both by operation id.
 
-        The rank is the depth of the confirmation that completed the quorum.
+        `ranks` orders the operations that a quorum of tellers confirmed: a rank is the depth in the log of the
+        confirmation that completed the quorum. `tellers` has the keys of the tellers that confirmed each operation.
 
-        words: in the order of the log.
+        words: the operations about the sign-up list, in the order of the log.
         """
         ranks, tellers = dict[bytes, int](), dict[bytes, set[bytes]]()
         for said in words:
@@ -225,9 +230,10 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
         return ranks, tellers
 
     def _is_before_replacement(self, said: SignupOperation) -> bool:
-        """Return whether a confirmation's author is still a teller, or the epoch that replaced it builds on this one.
+        """Return whether a teller published its confirmation of sign-ups (`said`) while it was still a teller.
 
-        Otherwise, the finder of an old teller's key could backdate confirmations.
+        If the teller was replaced since, the epoch (signed state) that replaced it must build on the confirmation.
+        Otherwise anyone who found a former teller's key could backdate confirmations.
         """
         number = self._replaced.get(said.author)
         if number is None or self._dag.absorbed[self._dag.rows[said.id]] <= number:

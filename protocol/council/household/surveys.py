@@ -31,12 +31,13 @@ class SurveyOperation:
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """The state of a survey among councils.
+    """A survey that asks the members of all member councils what they think of some statements.
 
-    ended: when its author ended it, ms.
+    asked: the fields of the operation that started it.
+    ended: when its author ended it, ms, or None if she has not.
     back: whether she withdrew it.
-    sums: seat -> the operations with the answers of its council, by their ids, in the order of the log. The first valid
-        one counts.
+    sums: a member council's seat -> the ids of the operations that report its totals, in the order of the log. The
+        first valid one counts.
     """
 
     id: bytes
@@ -54,7 +55,7 @@ class Survey:
 
 
 class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
-    """The surveys of one council."""
+    """A council's surveys, which ask the members of its member councils what they think of some statements."""
 
     sorts = SURVEY_BODIES
     record = SurveyOperation

@@ -1,4 +1,4 @@
-"""Invitations and the requests that use them, and which of these requests are kept."""
+"""Invitations to join a council, the join requests that use them, and which of these requests the log keeps."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -44,18 +44,19 @@ class Invitations:
         return row
 
     def _keeps_requests(self, invitation: bytes) -> bool:
-        """Return whether the log keeps requests to join that use an invitation, even if nothing refers to them.
+        """Return whether the log keeps the join requests that use an invitation, even if nothing refers to them.
 
-        It does not if the invitation's author only published it after she had lost the right to write, since she could
-        write any number of these.
+        False if the invitation's author published it only after losing her right to write to the log. Otherwise a
+        removed member could fill the log with any number of invitations and requests.
         """
         row = self._dag.rows[invitation]
         until = self._standings.all[self._dag.standing[row]].until
         return until is None or self._dag.absorbed[row] <= until
 
     def close(self, ended: Iterable[int]) -> None:
-        """Stop keeping requests to join if the author of their invitation has lost the right to write, and no epoch (a
-        numbered, signed state of the council) included the invitation by then.
+        """Stop keeping the join requests for unconfirmed invitations whose authors can no longer write to the log.
+
+        An invitation is confirmed if an epoch (a signed state of the council) included it before the right ended.
 
         ended: the `Standing.number` of each right to write that has ended, such as that of a removed member's device.
         """
@@ -67,7 +68,7 @@ class Invitations:
                     self._dag.set_root(request, False)
 
     def forget(self) -> None:
-        """Remove the requests that are no longer in the log."""
+        """Drop the join requests that the log has deleted from the index of requests by invitation."""
         for requests in self._requests.values():
             for entry in [entry for entry in requests if entry[0] not in self._dag]:
                 requests.remove(entry)

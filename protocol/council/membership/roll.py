@@ -40,11 +40,12 @@ class Program:
 
 @dataclass(frozen=True, slots=True)
 class SeatStatus:
-    """The facts about another council that has a seat in this one: its latest epoch (a numbered, signed state) that is
-    known here (`number` and `digest`), its people, and whether its seat is suspended.
+    """The status of a council that is a member of this one (has a seat in it).
 
-    people: as stated by that council, or None if it showed no list of its members.
-    until: until when its delegate can vote for it, ms, or None if it has none.
+    number, digest: identify its latest epoch (a numbered, signed state) that this council knows.
+    people: how many people it says that it has, or None if it showed no list of its members.
+    suspended: whether its vote is suspended.
+    until: the time until which its delegate can vote for it, ms, or None if it has no delegate.
     """
 
     number: int
@@ -60,12 +61,12 @@ class SeatStatus:
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """One membership, as of an epoch (a numbered, signed state of the council). `person` is the person's key, and
-    `since` the number of the epoch that admitted her.
+    """A member of a council, as of one epoch (a numbered, signed state of the council).
 
-    A council with a seat here is a member too: `person` is its id, and `seat` is set.
-
-    shares: what the member's vote weighs in an assembly. It is not part of the roll's row.
+    person: the person's public key or, if the member is another council, that council's id.
+    since: the number of the epoch that admitted the member.
+    seat: set only if the member is another council.
+    shares: the weight of the member's vote in an assembly. The digest of the list of members does not cover it.
     """
 
     membership: Membership

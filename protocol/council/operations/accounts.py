@@ -40,12 +40,15 @@ Files = Annotated[list[Index], msgspec.Meta(min_length=1, max_length=16)]
 
 
 class Entry(Body, frozen=True, gc=False):
-    """`book.entry`: an accounting entry. It states what some accounts gave and others received, in one unit. Its author
-    agrees to it.
+    """`book.entry`: an accounting entry, which states what some accounts gave and others received.
 
-    files: receipts.
+    Its author agrees to it by signing it.
+
+    unit: the unit of all amounts, such as a currency.
+    lines: `(account type, account name, amount)`. The amount is positive if the account gave.
+    files: the indices of attachments with receipts.
     heading: what it is for, such as `repairs`.
-    on: what it belongs to, such as a vote or a bill, or what it corrects.
+    on: the id of what it belongs to, such as a vote or a bill, or of what it corrects.
     mark: the hash of a line in a bank statement, which can only be imported once.
     """
 
@@ -67,10 +70,12 @@ class Sign(Body, frozen=True, gc=False):
 
 
 class Bill(Body, frozen=True, gc=False):
-    """`book.bill`: an expense that the member `by` paid for several people, with the whole amount, her own part
-    included.
+    """`book.bill`: an expense that one member paid for several people.
 
-    Each entry by which someone shares it names it in `on`.
+    Each person's share is a separate accounting entry, whose field `on` is the id of this bill.
+
+    paid: the whole amount, including the payer's own share.
+    by: the member who paid.
     """
 
     day: Day
@@ -91,19 +96,21 @@ class Receipt(Body, frozen=True, gc=False):
 
 
 class Mark(Body, frozen=True, gc=False):
-    """`book.mark`: states which lines of a bank statement are in the accounts already. Each is given by the id of the
-    entry and the hash of the line.
+    """`book.mark`: records that lines of a bank statement are already in the accounts.
+
+    marks: `(id of the accounting entry, hash of the statement's line)` for each line.
     """
 
     marks: Annotated[list[tuple[Bytes32, Bytes32]], msgspec.Meta(min_length=1, max_length=60)]
 
 
 class Close(Body, frozen=True, gc=False):
-    """`book.close`: closes a period of the accounts once the version `on` of a text is adopted.
+    """`book.close`: closes an accounting period. It takes effect when the council adopts a proposal.
 
-    balances: the digest of the balances at that time.
-    after: the `book.close` of the period before.
-    entries: those that then count without another confirmation.
+    on: the id of the version of that proposal.
+    balances: the digest of the accounts' balances at the end of the period.
+    after: the id of the `book.close` of the previous period.
+    entries: the ids of accounting entries that count from then on without any further confirmation.
     """
 
     on: Bytes32
@@ -125,14 +132,19 @@ class Even(Body, frozen=True, gc=False):
 
 
 class Gift(Body, frozen=True, gc=False):
-    """`book.gift`: states that the entry of hours `on` is a gift and not help.
+    """`book.gift`: a marker for giving away hours in the time bank. It has no fields.
 
-    Those whose balance goes down in that entry give as many hours of their own credit to those whose balance goes up.
+    An accounting entry of hours whose field `on` names this operation is a gift, and not help that someone gave. The
+    accounts that go down in the entry give that many of their own hours to the accounts that go up.
     """
 
 
 class EntriesSeen(Body, frozen=True, gc=False):
-    """`teller.entries`: a teller had these entries at a time by its clock, in ms, and no one had objected to them."""
+    """`teller.entries`: a teller states that it has received accounting entries, and has seen no objection to them.
+
+    entries: their ids.
+    at: the time of the statement by the teller's clock, ms.
+    """
 
     entries: Annotated[list[Bytes32], msgspec.Meta(min_length=1, max_length=60)]
     at: Time

@@ -47,7 +47,11 @@ class Touch(Body, frozen=True):
 
 
 class Hide(Body, frozen=True):
-    """`talk.hide`: a member wants a text to be hidden, for a public reason, or to be shown."""
+    """`talk.hide`: a member asks for a text, such as a comment, to be hidden, or to be shown again.
+
+    on: the id of the text's operation.
+    reason: the index of the attachment with her reason, which is public.
+    """
 
     on: Bytes32
     hidden: bool
@@ -83,8 +87,10 @@ class Undertake(Body, frozen=True):
 
 
 class Classify(Body, frozen=True):
-    """`talk.rule`: states whether a proposal or a ballot is about a rule (`rule` is true) or about something to do
-    (false). Without `rule`, it is neither.
+    """`talk.rule`: labels a proposal or a ballot as a rule or as something to do.
+
+    on: the id of the proposal or ballot.
+    rule: true for a rule, false for something to do, None for neither.
     """
 
     on: Bytes32
@@ -108,11 +114,12 @@ class EditComment(Body, frozen=True):
 
 
 class SayInApp(Body, frozen=True):
-    """`app.say`: an entry in the app that came with the proposal `on`.
+    """`app.say`: data that a member enters in an app, which is an HTML file attached to a proposal.
 
+    on: the id of the proposal.
     version: the version of the proposal to which the app's file belongs.
     word: the type of the entry, as the app names it.
-    own: the app's data. In the log this field is called `data`, which is the name of a method here.
+    own: the app's data. In the log this field is called `data`, which would clash with the method `Body.data`.
     """
 
     on: Bytes32
@@ -139,9 +146,9 @@ ANNOTATION_BODIES: Final = (Touch, Hide, Summarise, Undertake, Classify, NameFil
 
 
 def is_portable_json(data: Any) -> bool:
-    """Return whether programs in all languages read the same values from this data.
+    """Return whether `data` can be written as JSON that programs in every language read alike.
 
-    JavaScript rounds larger numbers and fractions, and its JSON has no bytes.
+    Floats, bytes and integers from 2^53 on are not allowed: JavaScript rounds such numbers, and JSON has no bytes.
     """
     if isinstance(data, dict | list):
         return all(map(is_portable_json, data.values() if isinstance(data, dict) else data))

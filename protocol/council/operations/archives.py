@@ -20,10 +20,12 @@ class OpenArchive(Body, frozen=True):
 
 
 class AddToArchive(Body, frozen=True):
-    """`archive.add`: more texts for the archive `on`.
+    """`archive.add`: adds pages to an archive, a collection of imported texts such as old discussions.
 
-    pages: the place of each text: the number of the entry that it belongs to, such as a discussion; its page there,
-    from 0; and when the entry began, or None if that is unknown. A text replaces an earlier one at the same place.
+    on: the id of the archive.
+    texts: the indices of the attachments with the pages.
+    pages: `(entry number, page number from 0, day on which the entry began or None)` for each text. An entry is, for
+        example, one discussion. A page replaces an earlier one with the same numbers.
     """
 
     on: Bytes32

@@ -17,11 +17,11 @@ OfficeName = Annotated[str, msgspec.Meta(min_length=1, max_length=80)]
 
 
 class CallAssembly(Body, frozen=True):
-    """`assembly.call`: the invitation to an assembly, with its agenda.
+    """`assembly.call`: the invitation to a general assembly (a formal meeting with votes), with its agenda.
 
-    epoch: the digest of the operation's own epoch.
-    chairs: the only members who can open votes on the items.
-    titles: one for each item.
+    epoch: the digest of the council's latest signed state on which this operation builds.
+    chairs: the only members who can open votes on the agenda items.
+    titles: for each agenda item, the index of the attachment with its title.
     items: for each item, a tuple of its majority or counting rule, the version of a text that it would adopt, the
         office that it fills, and whether the text can still be amended at the assembly.
     """
@@ -40,7 +40,12 @@ class CallAssembly(Body, frozen=True):
 
 
 class ConfirmCall(Body, frozen=True):
-    """`teller.noticed`: a teller confirms that it had an invitation, with all its texts, at this operation's time."""
+    """`teller.noticed`: a teller confirms that it has received the invitation to an assembly, with all its texts.
+
+    The time of this operation shows that the assembly was announced early enough.
+
+    call: the id of the invitation.
+    """
 
     call: Bytes32
 
@@ -62,9 +67,12 @@ class OpenItem(OpenBallot, frozen=True, kw_only=True):
 
 
 class GiveProxy(Body, frozen=True):
-    """`proxy.give`: the author lets another member vote for her at one assembly, or no one (None).
+    """`proxy.give`: the author appoints another member to vote for her at one assembly.
 
-    revision, replaces: as for votes.
+    call: the id of the invitation to the assembly.
+    to: the member who is appointed, or None to revoke an earlier appointment.
+    revision: 0 for her first appointment, and 1 more with each change.
+    replaces: the id of her previous appointment, or None for the first.
     """
 
     call: Bytes32
@@ -74,7 +82,7 @@ class GiveProxy(Body, frozen=True):
 
 
 class CastProxy(CastBody, frozen=True, kw_only=True):
-    """`proxy.cast`: the author's vote for another member, `owner`, who asked for it."""
+    """`proxy.cast`: a vote at an assembly for another member, `owner`, who appointed the author as her proxy."""
 
     owner: Bytes32 = msgspec.field(name="for")
 

@@ -54,20 +54,19 @@ class Support(Body, frozen=True):
 
 
 class OpenBallot(Body, frozen=True):
-    """`ballot.open`: a question with a deadline, put to the members as of one epoch (a numbered, signed state of the
-    council).
+    """`ballot.open`: opens a ballot, which puts a question with a deadline to the members.
 
-    epoch: the digest of the epoch on which it is opened, which must be the operation's own.
-    pins: ids of versions whose texts are voted on, all among the deps.
-    proposal, supports: used if the charter requires supporters.
-    effect: what follows if the question is adopted, as in a motion, or an election to an office.
-    hidden: votes are commitments until the close.
-    weights: `[membership, a, b]` if not all votes weigh 1.
-    classes: how the members are divided into classes, if the charter does not say so.
-    committee: the only ones who are asked, and who decide for themselves.
-    endorses: the version of a text, or the charter's digest, if the councils with a seat in this one are asked whether
-        they agree to it.
-    secret: the `teller.key` of each teller that is to open the votes, all among the deps.
+    epoch: the digest of the council's latest signed state on which this operation builds. Its members are asked.
+    pins: the ids of the versions of texts that are voted on. The operation must directly build on them.
+    proposal, supports: the proposal and the `ballot.support` operations for it, if the charter requires supporters.
+    effect: the change that follows if the question is adopted, such as an admission, or an election to an office.
+    hidden: whether voters only publish a hash of their choice (a commitment) until the ballot ends.
+    weights: `[membership, a, b]` for a vote that weighs a/b, if not all votes weigh 1.
+    classes: how the members are divided into classes, such as workers and users, if the charter does not say so.
+    committee: the name of a committee, if only its members are asked and decide.
+    endorses: the id of a text's version, or a charter's digest, if the member councils are asked to agree to it.
+    secret: for a secret ballot, the id of a `teller.key` of each teller that is to decrypt the votes. The operation
+        must directly build on them.
     """
 
     epoch: Bytes32
@@ -92,12 +91,15 @@ class OpenBallot(Body, frozen=True):
 
 
 class CastBody(Body, frozen=True):
-    """`ballot.cast`: a choice or, in a hidden ballot, a commitment and boxes for the tellers.
+    """`ballot.cast`: a member's vote in a ballot.
 
-    revision: 0, or 1 more than that of the vote in `replaces`, which is among the deps.
+    A public vote has `choice`. A vote that is hidden until the ballot ends has `commitment` and `boxes` instead, and a
+    secret vote has `sealed`.
+
+    revision: 0 for her first vote, otherwise 1 more than that of the vote in `replaces`, on which it directly builds.
     commitment: SHA-256 of salt (16 bytes) and the choice's canonical CBOR.
     boxes: an attachment, canonical CBOR `[[teller key, sealed box of salt + choice] ...]` sorted by key.
-    sealed: in a secret ballot an attachment, the choice encrypted for each quorum of tellers.
+    sealed: an attachment with the choice encrypted for each quorum of tellers.
     """
 
     ballot: Bytes32
@@ -111,9 +113,10 @@ class CastBody(Body, frozen=True):
 
 
 def check_cast_form(body: CastBody, *, hidden: bool, secret: bool) -> Refusal | None:
-    """Return why a vote does not have the form that its ballot requires, or None.
+    """Return why a vote does not have the fields that its type of ballot requires, or None.
 
-    hidden, secret: the type of the ballot.
+    hidden: whether the ballot's votes are hidden until it ends.
+    secret: whether they are encrypted, so that no one ever learns who voted how.
     """
     if hidden:
         if body.commitment is None or body.boxes is None or body.choice is not None or body.sealed is not msgspec.UNSET:
@@ -148,10 +151,10 @@ class HeedEarly(Body, frozen=True):
 
 
 class Accept(Body, frozen=True):
-    """`teller.accept`: the teller will count this ballot.
+    """`teller.accept`: a teller promises to count the votes of a ballot.
 
-    commitment: commits the teller to the random numbers (nonces) in its closes, from which lots are drawn. It is the
-    SHA-256 of the first nonce, which is the SHA-256 of the second, and so on.
+    commitment: fixes in advance the teller's random numbers (nonces) for drawing lots, one for each attempt to close
+        the ballot. It is the SHA-256 of the first nonce, which is the SHA-256 of the second, and so on.
     """
 
     ballot: Bytes32
@@ -181,13 +184,13 @@ class Seen(Body, frozen=True):
 class CloseBody(Body, frozen=True):
     """`teller.close`: a teller's list of the votes that reached it on time, published when the ballot ends.
 
-    instance: the attempt to close the ballot, from 0.
+    instance: the number of the attempt to close the ballot, from 0.
     casts: an attachment, a sorted list of the votes' ids.
+    nonce: a random number for drawing lots. Its SHA-256 is the nonce of the previous attempt or, for the first one, the
+        commitment in `teller.accept`. So no close reveals the nonce of a later one.
     at: the teller's clock, ms.
-    openings: for hidden votes an attachment, `[[cast, salt, choice] ...]` sorted by cast.
-
-    nonce: a random number for lots. Its SHA-256 is the nonce of the previous attempt or, for the first one, the
-    commitment in `teller.accept`. So no close reveals the nonce of a later one.
+    attended: whether the teller was online, and in contact with enough other tellers, when the ballot ended.
+    openings: for hidden votes an attachment, `[[vote id, salt, choice] ...]` sorted by vote id.
     """
 
     ballot: Bytes32
@@ -219,8 +222,11 @@ class Propose(Body, frozen=True):
 
 
 class Prevote(Body, frozen=True):
-    """`teller.prevote`: a teller's first vote in one round of the tellers' agreement, for a value (32 bytes) or for
-    none (empty).
+    """`teller.prevote`: a teller's first vote in one round of the tellers' consensus (Tendermint).
+
+    of: the id of the ballot whose result is being agreed, or the digest of the epoch (signed state) to be followed.
+    instance: for a ballot, the number of the attempt to close it.
+    value: the 32-byte hash of the proposal that the teller votes for, or empty for none.
     """
 
     of: Bytes32
@@ -230,8 +236,12 @@ class Prevote(Body, frozen=True):
 
 
 class Precommit(Body, frozen=True):
-    """`teller.precommit`: a teller's final vote for a value in one round of the tellers' agreement, with a signature
-    over the value's record and the round.
+    """`teller.precommit`: a teller's final vote in one round of the tellers' consensus (Tendermint).
+
+    of: the id of the ballot whose result is being agreed, or the digest of the epoch (signed state) to be followed.
+    instance: for a ballot, the number of the attempt to close it.
+    value: the 32-byte hash of the proposal that the teller votes for, or empty for none.
+    signature: over the round and the record (ballot result or epoch) that follows from the value.
     """
 
     of: Bytes32
@@ -242,7 +252,7 @@ class Precommit(Body, frozen=True):
 
 
 class BallotKey(Body, frozen=True):
-    """`teller.key`: a key with which a teller can open secret ballots, and the proof that it knows the secret."""
+    """`teller.key`: a teller's public key for encrypting votes in secret ballots, with proof that it has the secret."""
 
     key: Bytes32
     proof: Signature

@@ -41,7 +41,10 @@ class Form(Body, frozen=True, tag="form", tag_field="kind"):
 
 
 class Reform(Body, frozen=True, tag="reform", tag_field="kind"):
-    """A decision's effect: a committee gets this remit, and exactly these members. None leaves a field unchanged."""
+    """A decision's effect: a committee gets a new remit (what it may decide, in words) or a new list of members.
+
+    A field that is None stays unchanged.
+    """
 
     committee: CommitteeName
     remit: Remit | None = None
@@ -61,7 +64,10 @@ class Overrule(Body, frozen=True, tag="overrule", tag_field="kind"):
 
 
 def check_committee(effect: Form | Reform) -> Refusal | None:
-    """Return why a committee cannot be formed or changed like this, no matter who its members are, or None."""
+    """Return why a proposal to form or change a committee is invalid, such as a blank name, or None.
+
+    This does not check whether the listed people are members of the council.
+    """
     if not effect.committee.strip() or (effect.remit is not None and not effect.remit.strip()):
         return Refusal("motion-committee", "the committee needs a name, and a remit that says what it can decide.")
     if effect.members is not None and len(set(effect.members)) != len(effect.members):

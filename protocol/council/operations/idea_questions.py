@@ -21,7 +21,8 @@ Files = Annotated[list[Index], msgspec.Meta(max_length=16)]
 class TopicAsk(Body, frozen=True):
     """`topic.ask`: a question with a deadline, to which every member can add ideas.
 
-    origin: an operation from which it resulted. In the log this field is called `from`, which is a keyword here.
+    origin: the id of an operation that prompted the question. In the log this field is called `from`, which is a Python
+        keyword.
     """
 
     title: Index
@@ -32,10 +33,11 @@ class TopicAsk(Body, frozen=True):
 
 
 class TopicIdea(Body, frozen=True):
-    """`topic.idea`: an idea for the question `ask`.
+    """`topic.idea`: a member suggests an idea as an answer to an open question.
 
-    sources: the ideas from which it was made, ascending. It replaces those by the same membership. In the log this
-    field is called `from`.
+    ask: the id of the question.
+    sources: the sorted ids of earlier ideas on which it is based. It replaces those that the same membership wrote. In
+        the log this field is called `from`.
     """
 
     ask: Bytes32
@@ -48,8 +50,11 @@ class TopicIdea(Body, frozen=True):
 
 
 class TopicMark(Body, frozen=True):
-    """`topic.mark`: whether a member could accept some ideas, as `[idea, answer]`, ascending by idea. The id of the
-    question, in place of an idea's, stands for leaving everything as it is.
+    """`topic.mark`: a member says which of the ideas suggested for a question she could accept.
+
+    ask: the id of the question.
+    marks: `[idea id, answer]` pairs, sorted by id, where an answer is `yes`, `if need be` or `no`. The question's own
+        id, in place of an idea's, stands for leaving everything as it is.
     """
 
     ask: Bytes32
@@ -64,7 +69,11 @@ class TopicEnd(Body, frozen=True):
 
 
 class TopicHide(Body, frozen=True):
-    """`topic.hide`: a member wants the text of an idea to be hidden, for a public reason, or to be shown."""
+    """`topic.hide`: a member asks for the text of a suggested idea to be hidden, or to be shown again.
+
+    on: the id of the idea.
+    reason: the index of the attachment with her reason, which is public.
+    """
 
     on: Bytes32
     hidden: bool

@@ -88,15 +88,19 @@ def enrolment_message(context: bytes, person: bytes, device: bytes) -> bytes:
 
     The device signs it too, with `POSSESSION_DOMAIN`, to agree.
 
-    context: the founding nonce, the invitation's id, or the membership.
+    context: prevents reuse of the signature. It is the nonce of the founding operation for a founder, the invitation's
+        id for an applicant, and the membership for a member.
+    person, device: their public keys.
     """
     return encode([context, person, device])
 
 
 def node_message(context: bytes, node: bytes) -> bytes:
-    """Return the message that a node signs, with `NODE_DOMAIN`, to be listed under a member.
+    """Return the message that a node signs, with `NODE_DOMAIN`, to agree to be listed as a member's node.
 
-    context: the founding nonce, the invitation's id, or the membership.
+    context: prevents reuse of the signature. It is the nonce of the founding operation for a founder, the invitation's
+        id for an applicant, and the membership for a member.
+    node: the node's public key.
     """
     return encode([context, node])
 
@@ -104,8 +108,8 @@ def node_message(context: bytes, node: bytes) -> bytes:
 def teller_message(context: bytes, key: bytes, node: bytes) -> bytes:
     """Return the message that a teller signs, with `TELLER_DOMAIN`, to prove that it has its key.
 
-    context: the founding nonce, or the council's id.
-    node: the key of the node on which it runs.
+    context: the council's id or, while it is being founded and has none, the nonce of its founding operation.
+    node: the key of the node on which the teller runs.
     """
     return encode([context, key, node])
 
@@ -170,8 +174,11 @@ class Uninvite(Body, frozen=True):
 
 
 class Request(Body, frozen=True):
-    """`council.request`: an applicant's person, device and node keys, signed with the key that came with the
-    invitation.
+    """`council.request`: a request to join the council, signed with the key that came with an invitation.
+
+    person, device, node: the applicant's public keys.
+    grant, possession, node_possession: the signatures by these three keys, which prove that the applicant has them.
+    name, letter: the indices of the attachments with the applicant's name and a message to the members.
     """
 
     person: Bytes32
@@ -206,11 +213,10 @@ class Choose(Body, frozen=True):
 
 
 class Accept(Request, frozen=True, kw_only=True):
-    """`council.accept`: the request to join of a person who was invited by `council.choose`, signed with their device's
-    key.
+    """`council.accept`: a request to join in answer to a personal invitation (`council.choose`), signed by a device.
 
-    context: the context of the signature (`grant`) by which the person enrolled the device in another council. Reusing
-    that signature means that no one has to type their recovery words again.
+    context: the value to which `grant` is bound. `grant` is the signature by which the person enrolled the device in
+        another council. Reusing it means that no one has to type their recovery words again.
     """
 
     context: Bytes32
@@ -274,9 +280,10 @@ class CharterChange(Body, frozen=True, tag="charter", tag_field="kind"):
 
 
 class TellersChange(Body, frozen=True, tag="tellers", tag_field="kind"):
-    """A decision's effect: these tellers replace those with digest `replaces`.
+    """A decision's effect: the council gets new tellers, the nodes that sign its states and count its ballots.
 
-    profile: how many of them must agree.
+    profile: a key of `TELLER_PROFILES`, which says how many tellers there are and how many must agree.
+    replaces: the digest of the present tellers.
     """
 
     profile: Annotated[str, msgspec.Meta(max_length=40)]
@@ -285,8 +292,11 @@ class TellersChange(Body, frozen=True, tag="tellers", tag_field="kind"):
 
 
 class Rekey(Body, frozen=True, tag="rekey", tag_field="kind"):
-    """A decision's effect: a membership gets a new person key and a new first device, and all its old devices are
-    revoked.
+    """A decision's effect: a member gets a new person key and a new device, and all her old devices are revoked.
+
+    person, device: the new public keys.
+    grant, possession: the signatures by these two keys, which say that they belong to the membership.
+    replaces: her old person key.
     """
 
     membership: Bytes32
@@ -305,10 +315,11 @@ class Rekey(Body, frozen=True, tag="rekey", tag_field="kind"):
 
 
 class Adopt(Body, frozen=True, tag="adopt", tag_field="kind"):
-    """A decision's effect: this version of the proposal is adopted and replaces version `replaces` (None for the
-    first).
+    """A decision's effect: the council adopts a version of a proposal's text.
 
-    matter: if given, the text only binds the member councils that have delegated this subject, otherwise all of them.
+    replaces: the version that was adopted before, or None for the first.
+    matter: a subject. If it is given, the text only binds the member councils that let this council decide on that
+        subject. Otherwise it binds all of them.
     """
 
     proposal: Bytes32
@@ -337,7 +348,10 @@ class Office(Body, frozen=True, tag="office", tag_field="kind"):
 
 
 class SetShares(Body, frozen=True, tag="shares", tag_field="kind"):
-    """Effect of a motion: these members have this many shares. With 0, a member has no vote."""
+    """A motion's effect: sets the numbers of voting shares of some members.
+
+    shares: `(membership, number of shares)` pairs. A member with 0 shares has no vote.
+    """
 
     shares: Annotated[
         list[tuple[Bytes32, Annotated[int, msgspec.Meta(ge=0, le=1_000_000)]]],
@@ -346,9 +360,9 @@ class SetShares(Body, frozen=True, tag="shares", tag_field="kind"):
 
 
 class Elect(Body, frozen=True, tag="elect", tag_field="kind"):
-    """Effect of a ballot with options: those who are elected hold this office.
+    """A ballot's effect: the winning candidates get an office, such as treasurer.
 
-    candidates: a membership for each option, or None for an option that is no person.
+    candidates: for each option of the ballot, the candidate's membership, or None if the option is not a person.
     """
 
     office: OfficeName

@@ -23,8 +23,10 @@ class ListAdd(Body, frozen=True):
 
 
 class ListMark(Body, frozen=True):
-    """`list.mark`: states that the author has taken an item, that no one has it any more, or that it is removed from
-    its list.
+    """`list.mark`: changes the status of an item on a shared list, such as the shopping list.
+
+    state: `taken` if the author has bought, borrowed or taken on the item, `free` if no one has it any more, or `gone`
+        to remove it from the list.
     """
 
     item: Bytes32

@@ -76,9 +76,10 @@ class Hold(Body, frozen=True):
 
 
 class Attest(Body, frozen=True):
-    """`meet.attest`: a member was at the meeting and confirms the minutes.
+    """`meet.attest`: a member confirms that she was at a meeting and that its minutes are correct.
 
-    held: the `meet.hold` that she saw.
+    on: the id of the meeting.
+    held: the id of the `meet.hold` that she confirms, which says when the meeting took place.
     saw: the digest of the sentences in the minutes that she saw.
     """
 

@@ -33,16 +33,19 @@ _RETRACTING: Final = ("proposal.withdraw", "talk.erase")
 
 
 class Leave(Body, frozen=True):
-    """`member.leave`: the author's membership ends.
+    """`member.leave`: the author leaves the council.
 
-    grant: signed with the person's key over the membership.
+    grant: a signature over the id of her membership, made with her person key.
     """
 
     grant: Signature
 
 
 class Absent(Body, frozen=True):
-    """`member.absent`: the author does not count among those whose support motions need, until she acts or returns."""
+    """`member.absent`: the author declares herself away, so that motions can pass without her.
+
+    Until she acts or returns, she is left out of the total from which a motion's required support is computed.
+    """
 
 
 class Return(Body, frozen=True):
@@ -74,7 +77,12 @@ class RevokeDevice(Body, frozen=True):
 
 
 class EnrolProgram(Body, frozen=True):
-    """`program.enrol`: adds the key of a program that may only write operations of these kinds in a member's name."""
+    """`program.enrol`: lets a program, such as a bot, write some kinds of operations in a member's name.
+
+    device: the program's public key.
+    kinds: the kinds that it may write, such as `comment.write`.
+    grant, possession: the signatures by the member's person key and by the program's key.
+    """
 
     membership: Bytes32
     device: Bytes32
@@ -106,7 +114,10 @@ def program_message(membership: bytes, person: bytes, device: bytes, kinds: list
 
 
 class EnrolNode(Body, frozen=True):
-    """`node.enrol`: lists a node of the author's with its addresses. A repetition changes the addresses."""
+    """`node.enrol`: adds a node to the author's entry in the list of members, or updates its network addresses.
+
+    possession: the signature by which the node agrees to be listed.
+    """
 
     node: Bytes32
     possession: Signature

@@ -59,10 +59,9 @@ class Prolong(Body, frozen=True):
 
 
 class Wants(Body, frozen=True):
-    """`order.say`: what a member wants from a group order, as `[article, wants, most]`, the article by its position.
+    """`order.say`: a member says how much she wants from a group order.
 
-    wants: how many she wants.
-    most: how many she would take at most.
+    wants: `[index of the article, pieces that she wants, pieces that she would take at most]` for each article.
     """
 
     order: Bytes32
@@ -70,9 +69,10 @@ class Wants(Body, frozen=True):
 
 
 class Send(Body, frozen=True):
-    """`order.sent`: the member who opened the order has placed it, and counted these `order.say` operations.
+    """`order.sent`: the member who opened a group order has placed it with the supplier.
 
-    besides: further costs on the invoice, such as delivery.
+    says: the ids of the members' requests (`order.say`) that she included.
+    besides: extra costs on the invoice, such as delivery.
     """
 
     order: Bytes32
@@ -81,10 +81,10 @@ class Send(Body, frozen=True):
 
 
 class Came(Body, frozen=True):
-    """`order.came`: which articles of a group order did not arrive as ordered, as `[article, pieces, cost]`, the
-    article by its position: how many arrived, and what the invoice charges for them.
+    """`order.came`: reports the articles of a group order that did not arrive as ordered.
 
-    besides: replaces the further costs in `order.sent`.
+    came: `[index of the article, pieces that arrived, what the invoice charges for them]` for each such article.
+    besides: extra costs on the invoice, such as delivery. This replaces the amount in `order.sent`.
     """
 
     order: Bytes32

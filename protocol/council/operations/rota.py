@@ -19,9 +19,11 @@ Place = Annotated[int, msgspec.Meta(ge=0, le=4000)]
 
 
 class Task(Body, frozen=True):
-    """`rota.task`: the weekdays on which a task is done (0: Monday), and by how many people. Without weekdays, the task
-    is given up.
+    """`rota.task`: defines or changes a recurring task, such as cooking.
 
+    task: its name.
+    days: the weekdays on which it is done (0 is Monday). An empty list ends the task.
+    people: how many people it needs.
     weeks: the interval in weeks, counted from the week of `since`.
     """
 
@@ -66,12 +68,14 @@ class Week(Body, frozen=True):
 
 
 class ShiftList(Body, frozen=True):
-    """`rota.list`: who does what on each of `days` days from `day` on, once the version `on` is adopted.
+    """`rota.list`: a plan of who does which task on which day. It takes effect when the council adopts a proposal.
 
-    tasks: each with its type.
-    people: each with her share relative to the others.
-    shifts: `[day, task, person]`, as positions in the period and in these lists. Without a person, no one does the
-        shift yet.
+    on: the id of the version of that proposal.
+    day, days: the first day of the plan, and its length in days.
+    tasks: `(name, type)` of each task, where the type is, for example, `heavy`.
+    people: `(membership, share of the work relative to the others)` of each person.
+    shifts: `[day, task, person]`, as indices into the period, `tasks` and `people`. A shift without a person is not
+        assigned yet.
     """
 
     on: Bytes32
@@ -88,9 +92,10 @@ class ShiftList(Body, frozen=True):
 
 
 class Swap(Body, frozen=True):
-    """`rota.swap`: the member who has a shift looks for someone else to do it.
+    """`rota.swap`: a member offers one of her shifts for someone else to take. Anyone can offer an unassigned shift.
 
-    A shift that no one has can be offered by anyone.
+    list: the id of the shift list.
+    shift: the shift's position in that list.
     """
 
     list: Bytes32

@@ -31,13 +31,14 @@ __all__ = [
 
 
 class Apply(Body, frozen=True):
-    """`seat.apply`: another council asks for a seat.
+    """`seat.apply`: another council applies to become a member of this one.
 
-    founding, epochs: attachments.
+    Each field is an index into the operation's contents.
 
-    founding: that council's founding operation with its signature, without attachments.
-    epochs: canonical CBOR `[[record, signatures, roll or null] ...]`, from its first epoch (a numbered, signed state)
-        on.
+    founding: the applicant's founding operation with its signature, without attachments.
+    epochs: the applicant's numbered, signed states from the first on, as canonical CBOR `[[record, signatures, list of
+        members or null] ...]`.
+    letter: a message to the members.
     """
 
     founding: Index
@@ -71,11 +72,11 @@ class Part(Body, frozen=True, tag="part", tag_field="kind"):
 
 
 class Mandated(Body, frozen=True, tag="mandate", tag_field="kind"):
-    """A decision's effect: these delegates represent the council in a parent council: the first one until she is
-    recalled, then the next.
+    """A decision's effect: appoints the delegates who represent the council in a parent council.
 
-    since, until: ms. Their right to do so covers ballots whose deadline is not after `until`, and motions that were
-    moved before.
+    delegates: in order. The first one serves until she is recalled, then the next.
+    since, until: their term, ms. It covers ballots whose deadline is not after `until`, and motions that were moved
+        before `until`.
     """
 
     parent: Bytes32
@@ -107,12 +108,11 @@ class Recall(Body, frozen=True, tag="recall", tag_field="kind"):
 
 
 class Instruct(Body, frozen=True, tag="instruct", tag_field="kind"):
-    """A decision's effect: how the council's seat votes in a parent council's ballot, or what its delegate may choose
-    there.
+    """A decision's effect: sets how the council votes in a parent council's ballot, or limits its delegate's choice.
 
-    split: `[a, b, choice]`, with a/b of the seat's weight for the choice.
-    allowed: the choices that the delegate has.
-    why: the reasons that the other council gets to know.
+    split: `[a, b, choice]` for each part of the council's vote, which gives a/b of its weight to the choice.
+    allowed: if `split` is empty, the choices among which the delegate may decide.
+    why: the reasons, which the parent council can read.
     """
 
     parent: Bytes32
@@ -133,10 +133,12 @@ class HandUp(Body, frozen=True, tag="hand-up", tag_field="kind"):
 
 
 class Tell(Body, frozen=True):
-    """`seat.tell`: reports to a ballot how a council instructs its seat, and who its delegate is, as of its latest
-    epoch (a numbered, signed state) that is known here.
+    """`seat.tell`: reports to a ballot how a member council has decided to vote in it, and who its delegate is.
 
-    Anyone who may write can publish it, since the delegates and instructions are in that council's own signed states.
+    Both are read from that council's latest epoch (a numbered, signed state) in this log. So anyone who may write can
+    publish this operation.
+
+    seat: that council's membership in this one.
     """
 
     ballot: Bytes32
@@ -144,11 +146,13 @@ class Tell(Body, frozen=True):
 
 
 class Bring(Body, frozen=True):
-    """`trace.bring`: reports the outcome of a ballot in a council above, in which this council had a say.
+    """`trace.bring`: reports the result of a ballot in an ancestor council, in which this council had a say.
+
+    It does not change this council's state.
 
     ballot: the id of that ballot.
-    trace: an attachment with the proof of how that result followed from the decisions below, down to this council's
-        parent. Readers verify it themselves. It does not change this council's state.
+    trace: an attachment that proves how the result followed from the decisions of the councils in between, down to this
+        council's parent. Readers verify it themselves.
     """
 
     ballot: Bytes32
@@ -162,7 +166,7 @@ class SeatChild(Body, frozen=True, tag="seat", tag_field="kind"):
 
 
 class Suspend(Body, frozen=True, tag="suspend", tag_field="kind"):
-    """A decision's effect: a seat loses its vote until the council decides otherwise (suspended: false)."""
+    """A decision's effect: a member council (`seat`) loses its vote or, if `suspended` is false, gets it back."""
 
     seat: Bytes32
     suspended: bool

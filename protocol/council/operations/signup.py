@@ -27,11 +27,11 @@ SignupState = Literal["open", "closed", "cancelled"]
 
 
 class SignupOffer(Body, frozen=True):
-    """`signup.offer`: something with limited places, such as a trip.
+    """`signup.offer`: invites members to sign up for something with limited places, such as a trip.
 
     day: when it takes place.
-    places: the number for each slot.
-    names: the names of the slots, one per line.
+    places: the number of places in each slot. A slot is one option to sign up for, such as the morning group.
+    names: the index of the attachment with the names of the slots, one per line.
     """
 
     title: Index

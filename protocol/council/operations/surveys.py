@@ -30,11 +30,14 @@ class SurveyEnd(Body, frozen=True):
 
 
 class SurveySum(Body, frozen=True):
-    """`survey.sum`: how the members of a council with a seat in this one answered a survey, signed by that council's
-    tellers.
+    """`survey.sum`: the totals of a member council's answers to a survey, with a proof that readers verify.
 
-    founding, epochs, record, signatures, opening: attachments that prove this: the council's founding operation, its
-    signed states, the result with its signatures, and the operation that opened the ballot. Readers verify them.
+    The fields from `founding` on are indices into the operation's contents.
+
+    ask, seat: the id of the survey, and that council's membership in this one.
+    founding, epochs: that council's founding operation and signed states, which show who its tellers are.
+    record, signatures: the result of the ballot in which its members answered, and the tellers' signatures of it.
+    opening: the operation that opened that ballot.
     """
 
     ask: Bytes32

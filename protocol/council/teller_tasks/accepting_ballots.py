@@ -48,10 +48,10 @@ class AcceptanceTasks:
     assemblies: AssemblyTasks
 
     def joins(self, ballot: Ballot, now: int) -> bool:
-        """Return whether this teller accepts a ballot because others did, even if it would decline it itself.
+        """Return whether this teller agrees to count a ballot because other tellers did, despite its own objections.
 
-        If enough have accepted it, this also applies after the end, since one of them may be off when the votes are
-        counted.
+        If a quorum has agreed, this also applies after the deadline, since one of those tellers may be offline when the
+        votes are counted.
 
         now: the teller's clock, ms.
         """
@@ -168,10 +168,11 @@ class AcceptanceTasks:
 
 
 def is_roll_settled(council: Council, committee: str | None = None) -> bool:
-    """Return whether a ballot that is opened now asks the present members, because no pending epoch (a numbered, signed
-    state of the council) would change whom it asks.
+    """Return whether a ballot can be opened now without a pending change altering who may vote or by which rules.
 
-    committee: the committee whose ballot it is, or None for the council's.
+    A change, such as an admission, is pending if it is decided but not yet in a signed state (epoch) of the council.
+
+    committee: the name of the committee that would vote, or None for the whole council.
     """
     try:
         waits = council.compose()
@@ -191,11 +192,11 @@ def _is_ballot_affected(ballot: Ballot, effect: Mapping[str, Any]) -> bool:
 
 
 def _is_electorate_changed(effect: Mapping[str, Any], openers: str | None, committee: str | None) -> bool:
-    """Return whether ballots ask other members after this effect (a change in the council), or other rules apply to
-    them.
+    """Return whether a change in the council, such as an admission, affects who votes in ballots or by which rules.
 
-    openers: the office that opens ballots.
-    committee: the committee whose ballot it is, or None for the council's.
+    effect: the change, as the council's signed record states it.
+    openers: the name of the office whose holders may open ballots, if there is one.
+    committee: the name of the committee that votes, or None for the whole council.
     """
     kind = effect["kind"]
     if kind == "office":

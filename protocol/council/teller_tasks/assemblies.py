@@ -28,9 +28,10 @@ Words = tuple[bytes, int]
 
 @dataclass(slots=True)
 class AssemblyTasks:
-    """One teller's tasks in assemblies.
+    """One teller's checks for general assemblies: that invitations arrived in time, and that agenda votes are valid.
 
-    key: the teller's key.
+    key: the teller's public key.
+    surroundings: tells when operations arrived at the teller's node, and which attachments it has.
     """
 
     council: Council
@@ -40,9 +41,10 @@ class AssemblyTasks:
     # --- notice -----------------------------------------------------------------------------------
 
     def deed(self, now: int, sleep_until: Callable[[int], None]) -> TellerAction | None:
-        """Return the next call to confirm, or None.
+        """Return the operation by which this teller confirms the next invitation to an assembly, or None.
 
-        sleep_until: asks to be called again at a time.
+        now: the teller's clock, ms.
+        sleep_until: a callback that schedules another call of this method at the given time, ms.
         """
         council = self.council
         if council.charter.assembly is None or self.key not in {teller.key for teller in council.head.tellers}:
@@ -91,16 +93,17 @@ class AssemblyTasks:
     # --- votes on items ---------------------------------------------------------------------------
 
     def lacks_words(self, ballot: ItemBallot) -> bool:
-        """Return whether this node still lacks a vote's title, or the text that the vote would adopt."""
+        """Return whether this node has yet to receive the title of an assembly's ballot, or the text to be adopted."""
         words = [(ballot.id, ballot.body.title)]
         if ballot.adopts is not None:
             words += self._list_version_words(ballot.adopts)
         return not all(self.surroundings.has_words(*one) for one in words)
 
     def fault(self, ballot: ItemBallot) -> str:
-        """Return the name of the assembly rule that a vote breaks, or an empty string.
+        """Return why this teller declines a ballot on an assembly's agenda item, or an empty string.
 
-        The rules for all ballots are checked elsewhere.
+        The reason is the short name of a rule: `epoch`, `text`, `called off` or `item`. The rules that apply to every
+        ballot are checked elsewhere.
         """
         members, effect = self.council.head.members.values(), read_effect(ballot.body.effect)
         if not any(ballot.device in one.devices for one in members) or any(one.seat for one in members):
@@ -135,9 +138,9 @@ class AssemblyTasks:
         )
 
     def _can_have_result(self, ballot: ItemBallot) -> bool:
-        """Return whether a vote is still running.
+        """Return whether a ballot at an assembly is still running: it is not decided, refused, outdated or withdrawn.
 
-        A withdrawal counts by the time at which it arrived, since the chair can pretend not to know of any votes.
+        A withdrawal is judged by when it reached this teller, since the chair could pretend not to have seen any votes.
         """
         if ballot.certificates or ballot.refused() or ballot.epoch < self.council.head.replaced:
             return False

@@ -53,9 +53,9 @@ def _get_latest_answer(ballot: Ballot) -> int:
 
 @dataclass(slots=True)
 class _CloseProgress:
-    """This teller's progress in one attempt to close a ballot.
+    """One teller's progress in an attempt to end a ballot, in which the tellers have to agree on which votes count.
 
-    step: its progress in the tellers' agreement on which votes count.
+    step: the teller's round and step in that agreement.
     """
 
     step: AgreementProgress
@@ -68,11 +68,12 @@ class _CloseProgress:
 
 @dataclass(slots=True)
 class BallotTasks:
-    """One teller's tasks in ballots.
+    """Determines what one teller has to publish for a council's ballots, from accepting one to signing its result.
 
-    astray: whether the clock differs by more than a minute from those of other tellers. Nothing that depends on the
-        time is published then.
-    certain: a time that has certainly passed, ms, if the clock may be wrong.
+    seed, key: the teller's private seed and public key.
+    astray: whether the teller's clock differs by more than a minute from those of other tellers. Nothing that depends
+        on the time is published then.
+    certain: a time that has certainly passed, ms, for use if the clock may be wrong.
     """
 
     council: Council
@@ -142,12 +143,12 @@ class BallotTasks:
                 yield due
 
     def _list_served_ballots(self, running: Iterable[Ballot], now: int) -> list[Ballot]:
-        """Return those of the running ballots that this teller has to deal with, the earliest deadline first.
+        """Return the running ballots that this teller has to accept, decline or count, the earliest deadline first.
 
-        While `MAX_MEMBER_BALLOTS` of one member's ballots are open, her others are not answered, so that no one else's
-        wait behind them.
+        While a member has `MAX_MEMBER_BALLOTS` open ballots, her further ones are left out, so that she cannot delay
+        the ballots of other members.
 
-        now: ms.
+        now: the teller's clock, ms.
         """
         asked: list[Ballot] = []
         served: list[Ballot] = []
@@ -298,10 +299,11 @@ class BallotTasks:
     # --- after the deadline -------------------------------------------------------------------------
 
     def _get_close_time(self, ballot: Ballot, attempt: CloseAttempt, now: int) -> int:
-        """Return the time from which this teller may publish its list of the votes that were on time (its close), ms.
+        """Return the earliest time at which this teller may publish its list of the votes that arrived on time, ms.
 
-        A teller that was off at the end of a secret ballot first waits for what it missed. One close is enough there
-        for a vote to count, so a teller that lists few would choose whose votes are opened.
+        This is `now`, unless the teller was offline when a secret ballot ended. Then it first waits for the votes that
+        it missed. In a secret ballot one teller's list is enough for a vote to count, so a short list would determine
+        whose votes are decrypted.
         """
         place = (ballot.id, attempt.number)
         grace = ballot.charter.durations.grace * 1000
@@ -351,8 +353,8 @@ class BallotTasks:
         if run.whole_at is None and len(best) == ballot.profile.n:
             run.whole_at = now
         deadline = self._time.end(ballot, instance, now)
-        floor = CloseStatus(ballot, instance, deadline, best, run.quorum_at, run.whole_at)
-        wait = floor.ripe()
+        status = CloseStatus(ballot, instance, deadline, best, run.quorum_at, run.whole_at)
+        wait = status.ripe()
 
         def fresh(now: int) -> Fresh | None:
             if now < wait:
@@ -363,7 +365,7 @@ class BallotTasks:
 
         step = run.step
         step.fresh, step.ripe = fresh, lambda: wait
-        step.accepts = lambda value, now: not self._has_objection(floor, value, now)
+        step.accepts = lambda value, now: not self._has_objection(status, value, now)
         intent = step.poll(now)
         if step.wake is not None:
             self.sleep_until(step.wake)
@@ -384,13 +386,13 @@ class BallotTasks:
         return TellerAction(f"teller.{intent.sort}", body, (best.get(self.key) or min(best.values()), *intent.needs))
 
     def _has_objection(self, status: CloseStatus, value: bytes, now: int) -> bool:
-        """Return whether this teller votes against a proposed set of tellers' lists of votes (closes) to count.
+        """Return whether this teller rejects a proposal of which closes (tellers' lists of timely votes) to count.
 
-        It does if the set leaves out a close that has been here for long, or has too few tellers who attended the end
-        although more are available or may still come.
+        It does if the proposal omits a close that arrived more than the grace period ago. It also does if too few of
+        the closes are from tellers that were online at the deadline, although more are available or may still arrive.
 
         value: the hash that stands for the proposed closes.
-        now: ms.
+        now: the teller's clock, ms.
         """
         closes = status.instance.closes_of(value)
         if not status.enough(closes) and (status.enough(status.instance.closes.values()) or now < status.patience):

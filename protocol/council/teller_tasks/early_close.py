@@ -25,9 +25,9 @@ It begins when the last member has voted, or when those who had not have left.
 
 @dataclass(frozen=True, slots=True)
 class EarlyCloseTasks:
-    """One teller's tasks in ballots that end early.
+    """Determines whether and when one teller ends a ballot before its deadline because everyone has voted.
 
-    key: the teller's key.
+    key: the teller's public key.
     """
 
     council: Council
@@ -35,10 +35,10 @@ class EarlyCloseTasks:
     surroundings: TellerEnvironment
 
     def wish(self, ballot: Ballot) -> bytes | None:
-        """Return the opener's request to close a ballot as soon as everyone has voted, if this teller still has to
-        agree to it. Otherwise return None.
+        """Return the id of a request to end a ballot once everyone has voted, if this teller should agree to it now.
 
-        It does not agree if it received someone else's vote before the request, unless that voter knew of the request.
+        The request comes from the member who opened the ballot. Return None if there is none, if the teller has already
+        agreed, or if it received another member's vote first and that voter did not know of the request.
         """
         if not ballot.early or self.key in ballot.heeding.values():
             return None

@@ -37,9 +37,11 @@ _MAX_MEMBER_ENTRIES: Final = 300
 
 @dataclass(slots=True)
 class EntryTasks:
-    """One teller's statements that it has accounting entries to which no one has objected.
+    """Determines when one teller has to state (`teller.entries`) that no one has objected to accounting entries.
 
-    key: the teller's key.
+    Under the rules `folkmoot/5`, after three days of such statements an entry counts without being confirmed.
+
+    key: the teller's public key.
     """
 
     council: Council
@@ -81,9 +83,9 @@ class EntryTasks:
         return None
 
     def _list_due(self, now: int) -> tuple[list[bytes], int | None]:
-        """Return the entries about which to publish a statement now, and when to check again, ms.
+        """Return `(ids, time)`: the accounting entries to report as undisputed now, or else when to check again (ms).
 
-        If one entry is due, all others are included, so that they share later statements.
+        If one entry is due, all others are included, so that they share later reports.
         """
         book, counts, times = self.council.book, Counter[bytes](), dict[bytes, int]()
         for entry in book.waiting():
@@ -100,10 +102,11 @@ class EntryTasks:
         return (list(times), None) if first is not None and first <= now else ([], first)
 
     def _get_next_time(self, mine: SilentTime, now: int) -> int:
-        """Return when to state again that this teller has an entry, ms.
+        """Return when this teller should next state that an accounting entry is still undisputed, ms.
 
-        mine: how long it has had the entry so far.
-        now: ms.
+        mine: the teller's latest such statement, and how much of the period for objections has passed by its
+            statements.
+        now: the teller's clock, ms.
         """
         latest, left = mine.latest.body.at, OBJECTION_PERIOD - mine.elapsed
         if now < latest:

@@ -139,14 +139,12 @@ class EpochTasks:
         )
 
     def _is_acceptable(self, record: bytes, now: int) -> bool:
-        """Return whether this teller votes for a newly proposed record of an epoch (a numbered, signed state of the
-        council).
+        """Return whether this teller votes for the proposed `record` of the council's next signed state (epoch).
 
-        The record has to follow from the operations on which it builds, and must not leave out any decision that was
-        complete for long.
+        The record has to follow from the operations on which it builds. It must not omit a decision that has been due
+        for longer than the charter's grace period.
 
-        now: ms.
-        record: the proposed record.
+        now: the teller's clock, ms.
         """
         follows = self.council.follows(record)
         if follows is None or any("by" in effect for effect in follows.effects):

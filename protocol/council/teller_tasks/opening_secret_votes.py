@@ -75,9 +75,9 @@ class BallotKeys(Protocol):
         """Return a key's secret, or None if it is lost or was deleted."""
 
     def forget(self, key: bytes, ballots: Iterable[bytes]) -> None:
-        """Delete a key's secret for good, with the records of these ballots.
+        """Permanently delete the secret of a key for secret ballots, and the record of which votes it decrypted.
 
-        All ballots for which it was used are decided.
+        ballots: the ids of the ballots that used the key. All of them are decided.
         """
 
     def pledge(self, ballot: bytes, value: bytes) -> bool:
@@ -88,16 +88,18 @@ class BallotKeys(Protocol):
         """
 
     def among_others(self) -> bool:
-        """Return whether this node recently synced with a node on which no teller runs. Also True if the council has no
-        such node.
+        """Return whether this node recently synced with a node that is not a teller's, or the council has no such node.
+
+        If not, the teller may be cut off from the council, and waits longer before it decrypts votes.
         """
 
 
 @dataclass(slots=True)
 class OpeningTasks:
-    """One teller's tasks in opening secret ballots.
+    """Determines what one teller has to publish to decrypt (open) secret ballots: keys, shuffles and signed results.
 
-    keys: the stored keys for this. None for a node that stores none, and therefore serves no such ballot.
+    seed, key: the teller's private seed and public key for signing.
+    keys: the node's store of decryption keys. If it is None, the teller counts no secret ballots.
     """
 
     council: Council
@@ -174,12 +176,12 @@ class OpeningTasks:
         return [ballot for ballot in found if any(teller == self.key for teller, _ in ballot.accepts.values())]
 
     def serves(self, votes: SecretVotes, now: int) -> bool:
-        """Return whether this teller can open a secret ballot's votes.
+        """Return whether this teller can help to decrypt the votes of a secret ballot.
 
-        It needs the secret of the key that the ballot names. It also cannot if another ballot that it accepted with the
-        same key is over.
+        False if it lacks the secret of the key that the ballot names, or if it has accepted another ballot with the
+        same key whose deadline has passed.
 
-        now: ms.
+        now: the teller's clock, ms.
         """
         if self.keys is None or self.keys.secret(votes.keys[self.key]) is None:
             return False
@@ -187,11 +189,12 @@ class OpeningTasks:
         return not any(ballot.current.deadline <= now for ballot in others if ballot.id != votes.ballot)
 
     def spared(self, ballot: Ballot, now: int) -> bool:
-        """Return whether this teller can still accept a secret ballot that is over.
+        """Return whether this teller can still agree to count a secret ballot whose deadline has passed.
 
-        It cannot if another ballot with the same key is still running, since that could then not be opened.
+        False if another ballot with the same decryption key is still running, since the teller could then no longer
+        decrypt that other ballot.
 
-        now: ms.
+        now: the teller's clock, ms.
         """
         assert ballot.votes is not None
         named = self.council.box.keys.ballots_of(ballot.votes.keys[self.key])
@@ -384,9 +387,9 @@ def _find_agreed_value(ballot: Ballot) -> tuple[CloseAttempt, bytes] | None:
 
 
 def has_conflicting_values(ballot: Ballot) -> bool:
-    """Return whether dishonest tellers made others agree on two lists of secret votes.
+    """Return whether quorums of tellers agreed on two different sets of votes to decrypt in a secret ballot.
 
-    No one then opens any, and people vote again.
+    Only dishonest tellers can cause this. No votes are decrypted then, and the members have to vote again.
     """
     found = _collect_precommits(ballot)[0] if ballot.secret else {}
     return len({value for (_, value), who in found.items() if len(who) >= ballot.profile.q}) > 1

@@ -18,8 +18,14 @@ ATTENDANCE_PERIOD: Final = 60_000
 
 @dataclass(frozen=True, slots=True)
 class CloseStatus:
-    """The state of one attempt to close a ballot, as this teller sees it. It determines which closes (tellers' lists of
-    votes) it proposes for counting, and which proposals it accepts.
+    """One teller's view of an attempt to end a ballot: which closes (tellers' lists of timely votes) it has received.
+
+    It determines which closes the teller proposes for counting, and which proposals it accepts.
+
+    instance: the attempt.
+    deadline: when the ballot ended for this teller, ms.
+    best: teller key -> the id of the close to propose from that teller.
+    since: when this teller first had the closes of a quorum, ms.
     """
 
     ballot: Ballot
@@ -41,8 +47,9 @@ class CloseStatus:
 
     @property
     def patience(self) -> int:
-        """The time until which to wait for missing closes (tellers' lists of votes), since their tellers may have
-        attended the end of the ballot, ms. It is 0 if none is missing.
+        """The time until which to wait for tellers that have not published their list of votes, ms, or 0 if all have.
+
+        They may have been online when the ballot ended.
         """
         return 0 if self.whole is not None else self.deadline + ATTENDANCE_PERIOD + self.grace
 
@@ -53,9 +60,7 @@ class CloseStatus:
         return len({close.teller for close in closes if close.attended}) > 2 * self.ballot.profile.f
 
     def ripe(self) -> int:
-        """Return the time from which on this teller would propose a set of closes (tellers' lists of votes) for
-        counting, ms.
-        """
+        """Return when this teller stops waiting for other tellers' lists of votes and proposes which to count, ms."""
         if self.whole is not None:
             return self.whole
         chosen = [self.instance.closes[id] for id in self.best.values()]
@@ -63,9 +68,9 @@ class CloseStatus:
 
 
 def select_closes(instance: CloseAttempt) -> dict[bytes, bytes]:
-    """Return one close (list of votes) for each teller: the teller's key -> the id of the close.
+    """Choose one close (list of timely votes) from each teller, and return teller key -> the id of the close.
 
-    Those published by tellers that were present at the end come first, then the lowest id decides.
+    If a teller published several, one that says that it was online at the deadline is preferred, then the lowest id.
 
     instance: the attempt to close the ballot.
     """

@@ -96,11 +96,13 @@ class RollChangeTasks:
         return (roll | came, min(most, ballot.share)) if most and fits else (roll, ballot.share)
 
     def people(self, ballot: Ballot, end: int, *, late: bool) -> list[bytes]:
-        """Return the members whom this teller reports at the end of a ballot: those who joined after it was opened but
-        before it began, and those who had left by its end.
+        """Return the memberships that this teller reports as having joined or left, when a ballot ends.
 
-        end: ms.
-        late: whether this teller was off at that time, and therefore relies on people's clocks.
+        These are the members who joined after the ballot was opened but before the tellers accepted it, and those who
+        had left by its end.
+
+        end: when the ballot ended, ms.
+        late: whether this teller was offline then, and therefore relies on the members' own timestamps.
         """
         comings = ballot.comings
         if comings is None:
@@ -117,11 +119,12 @@ class RollChangeTasks:
         return sorted((came - left) | (gone & left))
 
     def list_departed_proxies(self, ballot: ItemBallot, *, late: bool) -> set[Membership]:
-        """Return the members without shares who had left by the first end of a vote, and have not returned.
+        """Return the members without voting shares who left the council before an assembly ballot's original deadline.
 
-        A close cannot report them, since the vote does not ask them.
+        Such members can only vote as proxies. The ballot does not ask them, so a teller's list of votes cannot report
+        their departure. Members who have joined again are not included.
 
-        late: whether this teller also relies on people's clocks.
+        late: whether this teller was offline at the deadline, and therefore also relies on the members' own timestamps.
         """
         here = {ballot.place(member) for member in self.council.coming().members}
         gone = filter(ballot.is_without_shares, ballot.whole.keys() - here)

@@ -27,9 +27,11 @@ __all__ = ["VotesInTime"]
 
 @dataclass(frozen=True, slots=True)
 class VotesInTime:
-    """One teller's view of which votes were on time.
+    """Determines which votes in a ballot reached one teller before the deadline, by that teller's clock.
 
-    key: the teller's key.
+    seed, key: the teller's private seed and public key.
+    roll: reports who joined or left while the ballot ran.
+    early: decides whether the ballot ends early because everyone has voted.
     """
 
     council: Council
@@ -80,8 +82,9 @@ class VotesInTime:
         return min(self.deadline(ballot, instance), ballot.get_end(instance, min([now, *closed])))
 
     def called_off(self, ballot: Ballot, instance: CloseAttempt) -> int | None:
-        """Return when the ballot was withdrawn, ms, if that was before the deadline of this attempt (`instance`) to
-        close it, or None.
+        """Return when a ballot was withdrawn, ms, or None if it was not withdrawn before the deadline.
+
+        instance: the attempt to close the ballot, whose deadline applies.
         """
         at = self._find_withdrawal(ballot)
         if at is not None and at < instance.deadline:
@@ -92,10 +95,11 @@ class VotesInTime:
         return instance.deadline - 1 if late else None
 
     def all_voted(self, ballot: Ballot, instance: CloseAttempt) -> int | None:
-        """Return when a ballot ends because all have voted, ms, if that is before the deadline of this attempt
-        (`instance`) to close it, or None.
+        """Return the time at which a ballot ends early because everyone has voted, ms, or None if it does not.
 
-        This is final once this teller has closed the ballot in this attempt.
+        The time is final once this teller has published its list of votes.
+
+        instance: the current attempt to close the ballot. Only a time before its deadline is returned.
         """
         if not ballot.ends_early():
             return None

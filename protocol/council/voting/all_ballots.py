@@ -64,7 +64,11 @@ _JUDGED_BODIES: Final = (
 
 
 class BallotBox:
-    """The ballots of one council."""
+    """All ballots of one council. Checks and applies the operations about them, such as votes and signed results.
+
+    council: the council's id.
+    ask: callbacks that look up the council's members, charter and log.
+    """
 
     def __init__(self, council: bytes, ask: CouncilLookup) -> None:
         self._council, self._ask = council, ask

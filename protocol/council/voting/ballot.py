@@ -63,17 +63,16 @@ def hash_repeatedly(nonce: bytes, times: int) -> bytes:
 
 
 class Ballot(BallotRoll):
-    """The state of one ballot: its terms, and everything that was signed about it."""
+    """One ballot: its question and voters, the votes cast, and the tellers' messages up to the signed result."""
 
     def __init__(self, *terms: Any, again: bool = False, keys: Mapping[bytes, bytes] | None = None) -> None:
         """Create a ballot from the arguments of `BallotTerms`.
 
-        keys: for a secret ballot, each teller's key -> the key with which it opens the votes.
+        again: whether the member councils are asked a second time about an adopted text, because the council that
+            reviews it sent it back.
+        keys: for a secret ballot, each teller's signing key -> its public key for encrypting the votes.
 
         Raises `Malformed` if some of these keys cancel each other out.
-
-        again: whether other councils are asked a second time about an adopted text, because the reviewing council sent
-            it back.
         """
         super().__init__(*terms, again=again)
         self.votes = None if keys is None else SecretVotes(self.id, self.body.question, keys, self.profile.q)
@@ -218,7 +217,10 @@ class Ballot(BallotRoll):
         return {id for id, cast in self.casts.items() if cast.voter != self.opener} | self.standpoints.told.keys()
 
     def called_off(self) -> Literal["opener", "council"] | None:
-        """Return who withdrew the ballot, if the requests that are known here are enough to end it without a result."""
+        """Return who withdrew the ballot, so that it ends without a result, or None if it is not withdrawn.
+
+        `opener` is the member who opened it, before anyone else voted. `council` is more than half of its voters.
+        """
         return find_withdrawer(
             [one for one in self.withdrawals.values() if one.first or one.who in self.roll], len(self.roll)
         )
@@ -333,23 +335,29 @@ class Ballot(BallotRoll):
         return self.enrolments.get(operation)
 
     def returned(self, casts: Iterable[bytes]) -> list[tuple[bytes, bytes]]:
-        """Return `(new membership, membership that the ballot asks)` for the authors of these votes who left and joined
-        again.
+        """Return `(new membership, original membership)` for each voter who left the council and joined again.
 
-        The pairs are sorted.
+        A person gets a new membership each time that she joins. The pairs are sorted.
+
+        casts: the ids of the votes whose authors to check.
         """
         return [] if self.electorate is None else self.electorate.returned(self._all_casts[id].voter for id in casts)
 
     def age(self, operation: bytes) -> tuple[int, int, bytes]:
-        """Return a sort key for a vote, or for a council's decision how its seat votes (instruction), by its id. Of one
-        voter's votes, the one with the lowest key counts. Instructions of councils come first.
+        """Return a sort key that puts the vote that counts before the same voter's other votes.
+
+        A member council's decision on how it votes (instruction) comes first, then the highest revision, then the
+        latest vote.
+
+        operation: the id of the vote or instruction.
         """
         cast = self.casts.get(operation)
         return (-1 << 32, 0, operation) if cast is None else (-cast.revision, -cast.time, cast.id)
 
     def whose(self, cast: CastVote) -> Membership:
-        """Return the membership under which a vote was cast. It can be a later one than that under which the ballot
-        asks the person.
+        """Return the membership that the voter had when she cast a vote.
+
+        If she left the council and joined again, this differs from the membership in the ballot's list of voters.
         """
         return Membership(self._all_casts.get(cast.id, cast).voter)
 
@@ -487,11 +495,12 @@ class Ballot(BallotRoll):
         openings: list[Any],
         people: Iterable[bytes] = (),
     ) -> None:
-        """Add a teller's close, which is its list of the votes that were on time.
+        """Add a teller's close, which is its list of the votes that arrived on time.
 
-        openings: `[cast, salt, choice]` for hidden votes; only those that match their commitment are listed.
-        people: the memberships that were admitted or ended meanwhile, from version `folkmoot/4` of the rules on.
         operation: the id of the close.
+        casts: the ids of the listed votes.
+        openings: `[vote id, salt, choice]` for hidden votes. Those that do not match their commitment are dropped.
+        people: the memberships that began or ended while the ballot ran, from version `folkmoot/4` of the rules on.
         """
         listed = self.standpoints.named(casts)
         if self.body.hidden:

@@ -47,13 +47,15 @@ class BallotOperation:
 class CouncilLookup:
     """The callbacks by which a `BallotBox` looks up facts about its council.
 
-    link: returns the signed state (epoch) with a given number.
+    `deps` are the ids of the operations on which an operation directly builds.
+
+    link: returns the council's signed state (epoch) with a given number.
     charter: returns the charter of the epoch with a given number.
     version_of: returns the proposal to which a version of a text belongs, or None.
-    past_holds: called with deps and ids; returns whether all ids are among the deps or in their past.
-    past_meets: returns whether any of the ids is. Its last argument is an operation on which all of them build, so that
-        the search can end there.
-    judge_effect: returns why an operation with these deps cannot propose a change, or None.
+    past_holds: `(deps, ids)` -> whether all ids are among the deps or their ancestors.
+    past_meets: `(deps, ids, start)` -> whether any of the ids is among the deps or their ancestors. All of the ids
+        build on the operation `start`, so the search can end there.
+    judge_effect: `(change, deps)` -> why an operation with these deps cannot propose the change, or None.
     assented: returns the change that a motion or a signature under it supports, and the member who signed.
     """
 
@@ -72,6 +74,6 @@ class CouncilLookup:
     """Does what `past_among` does in a single search. Without it, there is one search for each id."""
 
     def past_among(self, deps: Sequence[bytes], ids: Collection[bytes]) -> Set[bytes]:
-        """Return those of the ids that are among the deps or in their past."""
+        """Return the operation ids in `ids` that are among `deps` or their ancestors in the log."""
         search = self.search_past
         return {id for id in ids if self.past_holds(deps, [id])} if search is None else search(deps, ids)

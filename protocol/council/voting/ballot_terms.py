@@ -129,7 +129,7 @@ class BallotTerms:
 
     @property
     def stated(self) -> bool:
-        """True if the votes have weights that the opener set, and not the charter."""
+        """True if the member who opened the ballot chose the weights of its votes, instead of the charter."""
         return bool(self.weights) and self.ruled is None and self.assembly is None
 
     @property
@@ -146,7 +146,10 @@ class BallotTerms:
 
     @property
     def quorum_rules(self) -> AssemblyRules | SecondCall | None:
-        """For a vote in an assembly, the rules that set its quorum: the usual ones, or those for a second call."""
+        """The charter's rules that set the quorum of a ballot at an assembly, or None for other ballots.
+
+        A ballot that repeats one that missed its quorum has rules of its own (`SecondCall`).
+        """
         again = isinstance(self.body, OpenItem) and self.body.again is not None
         return self.assembly.second if again and self.assembly is not None else self.assembly
 
@@ -195,7 +198,7 @@ class BallotTerms:
 
     @property
     def notice(self) -> int:
-        """The time before its deadline by which the ballot has to arrive, seconds."""
+        """The minimum time between the ballot reaching the tellers and its deadline, in seconds."""
         if self.assembly is not None:
             return self.assembly.vote // 2
         if self.endorsing and self.charter.endorsement is not None:
@@ -216,11 +219,11 @@ def filter_voters(
 
 
 def _get_charter_classes(charter: Charter, voters: frozenset[Membership] | None) -> Classes | None:
-    """Return the charter's classes, or None if only a part of the council is asked.
+    """Return the classes of members, such as workers and users, that the charter defines for a ballot, or None.
 
-    They divide the whole council, so they do not apply to a part of it.
+    Classes divide the whole council, so they do not apply if only a part of it votes.
 
-    voters: those who are asked, or None for everyone.
+    voters: the members who may vote, or None for everyone.
     """
     return charter.ballots.classes if voters is None else None
 
@@ -238,8 +241,9 @@ def _get_election_type(rule: CountingRule | Refusal) -> type | None:
 
 
 class _EffectHolder(msgspec.Struct, array_like=True):
-    """A list with one effect of a ballot, such as an admission. msgspec caches how to read a struct, but analyses a
-    bare union again in each call.
+    """A wrapper for decoding a ballot's effect (the change that it would make, such as an admission) faster.
+
+    msgspec caches how to decode a struct, but analyses a bare union again in each call.
     """
 
     effect: Effect | Elect | ElectDelegates
@@ -257,10 +261,12 @@ def read_effect(data: object) -> Effect | Elect | ElectDelegates | None:
 
 
 def get_petition_threshold(effect: object, charter: Charter) -> Threshold | None:
-    """Return the share of the members who can ask for a ballot with this effect, such as a recall, by petition,
-    whatever else the charter requires.
+    """Return the share of the members who can force a ballot by petition, or None if no petition is possible.
 
-    None if no petition is possible for this effect.
+    Only the recall of a delegate can be petitioned for. The charter's other conditions for opening a ballot then do not
+    apply.
+
+    effect: the change that the ballot would make.
     """
     return charter.mandates.petition if isinstance(effect, Recall) and charter.mandates is not None else None
 

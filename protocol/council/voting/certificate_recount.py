@@ -30,8 +30,11 @@ __all__ = ["add_members_without_vote", "count_again", "is_enrolment_of", "list_s
 
 
 def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, opening: Envelope) -> Refusal | None:
-    """Return why the votes in a certificate do not add up to its record, or None. Raises `Malformed` if an envelope breaks
-    the format.
+    """Recount the votes in a ballot's certificate. Return why they do not give its signed result, or None if they do.
+
+    Raises `Malformed` if an operation in the certificate breaks the format.
+
+    body, opening: the fields of the operation that opened the ballot, and that operation itself.
     """
     fields = certificate.fields()
     if digest(encode(convert_tuples(certificate.roll))) != fields["roll"]:
@@ -105,9 +108,9 @@ def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, op
 
 
 def _read_persons(back: Iterable[tuple[bytes, bytes]]) -> Persons:
-    """Return which memberships belong to the same person, as far as the file says.
+    """Return which memberships belong to the same person, according to a ballot's certificate.
 
-    back: later memberships, each with the one under which the person was asked.
+    back: `(new membership, original membership)` for each voter who left the council and joined again.
     """
     persons = Persons()
     for who, asked in back:
@@ -207,12 +210,16 @@ def _list_contents(envelope: Envelope) -> dict[int, bytes]:
 def add_members_without_vote(
     whole: Mapping[Membership, Member], asked: Mapping[Membership, Member]
 ) -> Mapping[Membership, Member]:
-    """Return everyone who can sign a vote: those who are asked, and members without shares, who can vote for others."""
+    """Return everyone who may sign a vote: the ballot's voters, plus members without shares, who can act as proxies.
+
+    whole: all members of the council.
+    asked: the members who have a vote in the ballot.
+    """
     return {**{who: member for who, member in whole.items() if not member.has_vote}, **asked}
 
 
 def is_enrolment_of(envelope: Envelope, device: bytes, member: Member) -> bool:
-    """Return whether the operation carries the person's own signature for this device."""
+    """Return whether `envelope` is a `device.enrol` for `device` with a valid signature by the member's person key."""
     body = parse_body(envelope.operation)
     if not isinstance(body, EnrolDevice) or (body.membership, body.device) != (member.membership, device):
         return False

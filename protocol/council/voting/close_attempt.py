@@ -34,9 +34,13 @@ must come from a wrong clock. For long extensions the limit is higher.
 
 @dataclass(slots=True)
 class CloseAttempt:
-    """One attempt to close a ballot. `number` counts from 0.
+    """One attempt by the tellers to end a ballot and agree on which votes count.
 
+    If too few tellers were online at the deadline, the ballot can be extended, and another attempt follows.
+
+    number: counted from 0.
     deadline: ms.
+    closes: the tellers' lists of the votes that arrived on time, by id.
     secret: whether the ballot is secret.
     """
 
@@ -57,10 +61,12 @@ class CloseAttempt:
     """In an assembly, the time by which a vote is extended if its tellers were only off for a moment, seconds."""
 
     def is_misdated(self, now: int) -> bool:
-        """Return whether the deadline is so far ahead that only a wrong clock can have extended the ballot to it.
+        """Return whether a ballot was extended to a deadline so far ahead that a teller's clock must have been wrong.
 
-        now: the correct time, ms. Before version `folkmoot/5` of the rules, this is never the case for a secret ballot,
-        because its votes stay sealed if a teller closes it before its deadline.
+        Before version `folkmoot/5` of the rules, this is always False for a secret ballot, because its votes stay
+        sealed if a teller closes it before its deadline.
+
+        now: the correct time, ms.
         """
         longest = max(2 * self.durations.extension * 1000, _MIN_POSTPONEMENT)
         return self.number > 0 and (self.lasting or not self.secret) and self.deadline > now + longest

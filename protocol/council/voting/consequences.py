@@ -45,12 +45,12 @@ def get_effect_vote(ballot: Ballot, cast: CastBody) -> EffectVote | None:
 
 
 def get_ballot_outcome(ballot: Ballot, certified: VerifiedDecision) -> BallotOutcome:
-    """Return whom a decided ballot asked, whose votes counted, and who the count revealed to be against its change.
+    """Return who could vote in a decided ballot, whose votes counted, and who is known to have voted against it.
 
-    The result also says whether an election failed, and whether the ballot kept its text readable. `BallotOutcome`
-    describes the fields. The next epoch uses them to weigh the ballot against motions on the same subject.
+    The result also says whether an election failed, and whether the ballot protected its text from being erased. The
+    council's next signed state (epoch) uses these facts to weigh the ballot against motions on the same subject.
 
-    certified: the result with the tellers' signatures.
+    certified: the ballot's result with the tellers' signatures.
     """
     record = read_decision(certified.record)
     instance = ballot.instances[record["instance"]]
@@ -85,10 +85,10 @@ def find_failed_election(body: OpenBallot, record: Mapping[str, Any]) -> Elect |
 
 
 def find_proposed_text(ballot: Ballot) -> bytes | None:
-    """Return the id of the text that a ballot would adopt, or None if there is none or it does not have to stay
-    readable.
+    """Return the id of the text that a ballot would adopt, if the ballot protects it from being erased, otherwise None.
 
-    If it has to, it stays readable until the ballot ends, even if its author erases it.
+    A protected text stays readable until the ballot ends, even if its author erases it. A ballot that runs for longer
+    than `MAX_TEXT_PINNING` protects no text.
     """
     effect = read_effect(ballot.body.effect)
     lasting = ballot.charter.in_turn and ballot.lasts <= MAX_TEXT_PINNING
@@ -96,9 +96,9 @@ def find_proposed_text(ballot: Ballot) -> bytes | None:
 
 
 def can_still_adopt(ballot: Ballot) -> bool:
-    """Return whether a ballot may still adopt its text, or has done so.
+    """Return whether a ballot has adopted the text that it proposes, or may still do so.
 
-    Without a result, that is so if the tellers have accepted the ballot and it was not withdrawn.
+    An undecided ballot may still adopt it if the tellers have agreed to count it and it was not withdrawn.
     """
     certified = ballot.certified
     if certified:

@@ -254,10 +254,12 @@ def _count_classes(terms: BallotTerms, casts: list[CastVote], seed: bytes) -> li
 
 
 def is_decision_adopted(record: dict[str, Any]) -> bool:
-    """Return whether a decision elects anything or adopts its question, in every class if each has a say, and by heads
-    and shares if both count.
+    """Return whether a ballot's result adopts its question or elects at least one option.
 
-    record: the fields of the decision's record.
+    If the ballot needs several majorities, all must be reached: one in each class of members, or one of people as well
+    as one of voting shares.
+
+    record: the fields of the result that the tellers signed.
     """
     if "result" not in record:
         return False

@@ -93,9 +93,10 @@ class Electorate:
         )
 
     def returned(self, voters: Iterable[bytes]) -> list[tuple[bytes, bytes]]:
-        """Return `(new membership, membership that the ballot asks)` for the voters who left and joined again.
+        """Return `(new membership, original membership)` for each voter who left the council and joined again.
 
-        The pairs of one person are in the order of her memberships.
+        A person gets a new membership each time that she joins, and the ballot lists her under the original one. The
+        pairs of one person are in the order of her memberships.
 
         voters: the memberships under which people voted.
         """

@@ -46,10 +46,11 @@ class RollChanges(Electorate):
         return self.row(who).person if who in self._persons.since else None
 
     def came(self, members: Iterable[Membership]) -> set[Membership]:
-        """Return the people whom a ballot asks although they were not members yet when it was opened, because they
-        joined before it began.
+        """Return the new members who may vote in a ballot because they joined between its opening and its start.
 
-        members: the members at the time when it began.
+        A ballot starts when enough tellers have agreed to count it.
+
+        members: the council's members when it started.
         """
         return {self.place(member) for member in members if self._is_new(member) and self._may_join(self.place(member))}
 
@@ -102,9 +103,9 @@ class RollChanges(Electorate):
         return self._seen[1]
 
     def shown(self, asked: Mapping[Membership, Member]) -> Mapping[Membership, Member]:
-        """Return the people who were asked, under the last membership that each had.
+        """Return a ballot's voters keyed by the latest membership of each, which is new if she left and joined again.
 
-        asked: the same people under the memberships that the ballot asks.
+        asked: the voters, keyed by the memberships under which the ballot lists them.
         """
         latest = self._link(-1).number
         if self._seen[0] != (latest, id(asked)):

@@ -18,7 +18,7 @@ __all__ = ["BallotRoll"]
 
 
 class BallotRoll(BallotTerms):
-    """The terms of a ballot, and the members whom it asks."""
+    """The base class of `Ballot` that tracks who may vote, as members join and leave while the ballot runs."""
 
     instances: list[CloseAttempt]
 
@@ -83,7 +83,9 @@ class BallotRoll(BallotTerms):
         return self._proof[1]
 
     def terms(self, instance: CloseAttempt, value: bytes) -> BallotTerms:
-        """Return the ballot's terms with which to count, with the members whom it asks according to the tellers.
+        """Return the question and the final list of voters with which to count a ballot.
+
+        The list includes the admissions and departures that the tellers reported.
 
         instance: the attempt to close the ballot.
         value: the hash of the agreed closes (tellers' lists of votes).
@@ -110,7 +112,7 @@ class BallotRoll(BallotTerms):
         return sorted(first.values())[self.profile.f] if len(first) > self.profile.f else None
 
     def person(self, who: Membership) -> bytes | None:
-        """Return the person key of a member whom the ballot asks or may ask, otherwise None."""
+        """Return the personal public key of a member who is or may become a voter in the ballot, otherwise None."""
         if self.comings is not None:
             return self.comings.key(who)
         return self._opening_roll[who].person if who in self._opening_roll else None
@@ -131,7 +133,10 @@ class BallotRoll(BallotTerms):
         return None if barred else members.get(who)
 
     def place(self, who: Membership) -> Membership:
-        """Return the membership under which the ballot asks the person with this membership."""
+        """Return the membership under which the ballot lists a voter, given any membership of hers.
+
+        The two differ if she left the council and joined again after the ballot was opened.
+        """
         return who if self.electorate is None else self.electorate.place(who)
 
     def now(self, who: Membership) -> Membership:

@@ -25,7 +25,7 @@ __all__ = [
 class Withdrawal:
     """A member's request to end a ballot without a result.
 
-    first: whether she opened it and knew of no other member's vote.
+    first: True if she opened the ballot herself and knew of no other member's vote. Her request alone is then enough.
     time: when she signed the request, by her device's clock, ms.
     """
 
