@@ -7,7 +7,6 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 import pytest
-from msgspec.structs import force_setattr
 
 from node.api.messages.audience_language import without_petnames
 from node.api.messages.reader_context import Reader
@@ -144,7 +143,7 @@ async def test_seven_is_seven_on_the_day_on_which_clocks_change(tmp_path: Path) 
     zone = ZoneInfo("Europe/Berlin")
     world.clock = round(datetime(2027, 3, 20, 12, tzinfo=zone).timestamp() * 1000)
     async with opened(tmp_path, world) as hall:
-        force_setattr(hall.hall.local.config.settings, "hall_zone", "Europe/Berlin")
+        hall.hall.save_time_zone("Europe/Berlin")
         page = await hall.page(ADA, "/meet")
         for day in (27, 28, 29):
             noon = re.search(rf'<option value="(\d+)"[^>]*>\w+ {day} March<', page)
