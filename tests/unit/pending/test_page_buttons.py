@@ -127,10 +127,14 @@ async def test_buttons_match_the_declared_actions(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("each_step", [False, pytest.param(True, marks=pytest.mark.exhaustive)], ids=["once", "always"])
 @pytest.mark.parametrize("story", USUAL)
-async def test_so_they_are_after_each_step_of_each_story(tmp_path: Path, story: str) -> None:
-    """The buttons on the pages match the declared actions at every moment of these stories of simulated members."""
-    c = Start(4, above=True).begin()
-    for number, step in enumerate(read(story)):
+async def test_buttons_match_the_declared_actions_during_each_story(
+    tmp_path: Path, story: str, each_step: bool
+) -> None:
+    """Compare the buttons after each step of a story of simulated members, or only once, before its last step."""
+    c, steps = Start(4, above=True).begin(), read(story)
+    for number, step in enumerate(steps):
         _do(c, step)
-        await _check(tmp_path / str(number), c, *c.here()[:2])
+        if each_step or number == max(len(steps) - 2, 0):
+            await _check(tmp_path / str(number), c, *c.here()[:2])

@@ -13,6 +13,7 @@ from protocol.tellers.ballot_close import compute_close_value
 from tests.assembly_certificates import find
 from tests.assembly_evenings import Evening, count_in_another_order
 from tests.operation_delivery import portrait
+from tests.repetitions import repetitions
 
 PEOPLE = ("Ana", "Ben", "Cleo", "Dov", "Eve", "Finn", "Gil", "Olga")
 ITEMS = {"accounts": -2 * 1440, "statutes": 19 * 60, "house": 20 * 60 + 5}
@@ -67,10 +68,10 @@ def count_every_value(ballot: ItemBallot) -> list[dict[str, Any]]:
     return found
 
 
-@pytest.mark.parametrize("seeds", [range(3), pytest.param(range(3, 103), marks=pytest.mark.long)], ids=["few", "many"])
-def test_a_liar_and_a_sleeper_change_no_result(seeds: range) -> None:
+@pytest.mark.parametrize("first", repetitions(range(0, 102, 3), quick=1, long=2))
+def test_a_liar_and_a_sleeper_change_no_result(first: int) -> None:
     counted = 0
-    for seed in seeds:
+    for seed in range(first, first + 3):
         order = random.Random(seed)
         lines = invent(order)
         evening = Evening(lines, "4", seed, proxies=order.randint(0, 3), quorum=["at_least", 1, 4])
