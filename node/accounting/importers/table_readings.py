@@ -189,17 +189,21 @@ def measure_balance_fit(grid: PaymentGrid, way: AmountLayout) -> float:
 
     way: the columns that have the amounts.
     """
-    values, best = compute_amounts(grid, way), 0.0
-    for balance in grid.figures:
+    return min(max(_measure_columns(grid, way).values(), default=0.0), 1.0)
+
+
+def _measure_columns(grid: PaymentGrid, way: AmountLayout) -> dict[int, float]:
+    """Return, for each column that could hold balances, the fraction of payments that lead from one to the next."""
+    values, fits = compute_amounts(grid, way), {}
+    for balance, sums in grid.figures.items():
         rows = _list_balance_rows(grid, balance)
         if balance not in (way.amount, way.outgoing, way.fee) and len(rows) > 2:
-            sums = grid.figures[balance]
             after = {sums[place] for place in rows}
             matches = sum(
                 not after.isdisjoint((sums[one] - values[one], sums[one] + values[one])) for one in rows if values[one]
             )
-            best = max(best, matches / (len(rows) - 1))
-    return min(best, 1.0)
+            fits[balance] = matches / (len(rows) - 1)
+    return fits
 
 
 def find_closing_balance(grid: PaymentGrid, way: AmountLayout, rows: Sequence[int]) -> tuple[int, int] | None:
@@ -210,14 +214,11 @@ def find_closing_balance(grid: PaymentGrid, way: AmountLayout, rows: Sequence[in
     way: the columns that have the amounts.
     rows: the indexes of the payments.
     """
-    values = compute_amounts(grid, way)
-    for balance, sums in grid.figures.items():
-        told = [place for place in _list_balance_rows(grid, balance) if place in rows]
-        if (
-            balance in (way.amount, way.outgoing, way.fee)
-            or len(told) < 4
-            or measure_balance_fit(grid, way) < _MIN_BALANCE_FIT
-        ):
+    values, payments = compute_amounts(grid, way), set(rows)
+    for balance, fit in sorted(_measure_columns(grid, way).items(), key=lambda column: -column[1]):
+        sums = grid.figures[balance]
+        told = [place for place in _list_balance_rows(grid, balance) if place in payments]
+        if len(told) < 4 or fit < _MIN_BALANCE_FIT:
             continue
         if any(_group_by_account(grid, told)):
             return None  # the last balance is only that of one account

@@ -408,3 +408,14 @@ def test_a_card_purchase_by_phone_is_no_incoming_transfer() -> None:
 )
 def test_bank_tables_saved_by_spreadsheets_are_read(text: str) -> None:
     assert (moved(found(text)), found(text).choices) == ([RENT, POWER], [])
+
+
+def test_closing_balance_is_read_from_the_column_that_fits_the_payments() -> None:
+    amounts = [275.5, -88.9, 31.25, -412.1, 59.99, -17.3, 120.45, -63.7, 14.15, -9.8, 71.05, -25.6]
+    rows = [
+        f"2027-04-{day + 13},Shop {day},{amount:.2f},{500 + 37 * day:.2f},{1000 + sum(amounts[: day + 1]):.2f}"
+        for day, amount in enumerate(amounts)
+        if day != 5
+    ]
+    statement = found("\n".join(["Date,Payee,Amount,Limit,Balance", *rows]))
+    assert (statement.balance, statement.missing) == (Balance("2027-04-24", "EUR", 95499), -1730)
