@@ -177,9 +177,9 @@ class Standpoints:
         """Return, for each member council whose position was reported to the ballot, whether its delegate voted as
         instructed.
 
-        The verdict is `free` if there is no instruction, `silent` if the delegate did not vote, `as told` if she
-        followed the instruction, and `differs` if her vote has no effect as she meant it. If there is an instruction,
-        it is the vote in every case.
+        The verdict is the first of these that applies: `silent` if the delegate did not vote, `differs` if her vote
+        does not count as she cast it, `free` if there is no instruction, and otherwise `as told`. An instruction counts
+        as the council's vote, whatever the delegate does.
 
         casts: the votes.
         listed: the ids of the votes and reports that were on time, once that is known.
