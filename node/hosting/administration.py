@@ -11,9 +11,11 @@ import trio
 from node.api.context import HostedCouncilStatus
 from node.errors import Refused
 from node.hosting.health import find_backup_problem, find_certificate_problem, find_disk_problem
+from node.hosting.room_registry import RoomRegistry
 from node.hosting.rooms import Rooms
 from node.hosting.start_link import StartLink
 from node.run import Node
+from node.tellers.clock import Clock
 
 CERTIFICATE_FOLDER: Final = "gate/wildcard"
 """The folder, in the host's data folder, with the TLS certificate for its domain and all names below it."""
@@ -34,6 +36,19 @@ _RESTORED: Final = (
 
 _CLOCK_ERROR_MS: Final = 60_000
 """How far the clock may be ahead of the latest time that is known to have passed, in ms, and still count as right."""
+
+
+def list_expired_rooms(registry: RoomRegistry, clock: Clock) -> list[str]:
+    """Return the labels of the blocked or moved councils whose files no longer have to be kept.
+
+    Only time that has certainly passed counts, so that a wrong clock deletes nothing.
+    """
+    now = clock.get_certain_time() / 1000
+    return [
+        label
+        for label, room in registry.by_label.items()
+        if (room.blocked or room.moved) and (room.moved + _MOVED_SECONDS if room.moved else room.closed_until) < now
+    ]
 
 
 class HostAdministration:
@@ -59,10 +74,8 @@ class HostAdministration:
         """
         while True:
             self._node.clock.save_time()
-            for label, room in list(self._rooms.registry.by_label.items()):
-                until = room.moved + _MOVED_SECONDS if room.moved else room.closed_until
-                if (room.blocked or room.moved) and until < self._node.clock() / 1000:
-                    await self._rooms.remove_room(label)
+            for label in list_expired_rooms(self._rooms.registry, self._node.clock):
+                await self._rooms.remove_room(label)
             await trio.sleep(_CHECK_SECONDS)
 
     @property

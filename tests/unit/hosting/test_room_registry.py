@@ -9,8 +9,10 @@ from pathlib import Path
 import pytest
 
 from node.errors import Refused
+from node.hosting.administration import list_expired_rooms
 from node.hosting.room_registry import RoomRegistry, is_room_label
 from node.storage.store import Store
+from node.tellers.clock import Clock
 
 DAY = 86_400
 
@@ -77,3 +79,24 @@ def test_damaged_registry_opens_no_room(home: Home) -> None:
     assert "moot restore" in rooms.error
     with pytest.raises(Refused, match="damaged"):
         rooms.add_room("abcdefghjm", 0)
+
+
+@pytest.mark.parametrize("restarts", [False, True], ids=["while it runs", "at a start"])
+def test_clock_that_jumps_ahead_deletes_no_room_until_it_is_confirmed(home: Home, restarts: bool) -> None:
+    def start_clock() -> Clock:
+        return Clock(home.store, lambda: round(1000 * home.now), lambda: 0, lambda: False)
+
+    rooms, clock = home.rooms(), start_clock()
+    blocked, moved, used = "abcdefghjk", "mnpqrstuvw", "kjhgfedcba"
+    for label in (blocked, moved, used):
+        rooms.add_room(label, 0)
+    rooms.block_room(blocked, "A court asked for it.", round(home.now) + 180 * DAY)
+    rooms.record_move(moved)
+    before = clock()
+    home.now += 365 * DAY
+    if restarts:
+        clock = start_clock()
+    assert clock.get_certain_time() == before
+    assert list_expired_rooms(rooms, clock) == []
+    clock.accept_time()
+    assert sorted(list_expired_rooms(rooms, clock)) == [blocked, moved]
