@@ -63,9 +63,9 @@ def reference() -> str:
         "stderr), 2 wrong usage.\nWith `--json`, a command prints one JSON object on stdout. Its keys are at the end of the command's help, and "
         "[explained here](json.md).\n"
     ]
-    for path, command, context in _commands("moot", cli.moot, None):
+    for path, _, context in _commands("moot", cli.moot, None):
         mark = "#" * min(1 + len(path.split()), 4)
-        parts.append(f"{mark} {path}\n\n```text\n{command.get_help(context)}\n```\n")
+        parts.append(f"{mark} {path}\n\n```text\n{context.get_help()}\n```\n")
     return "\n".join(parts)
 
 

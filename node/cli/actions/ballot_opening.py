@@ -241,9 +241,9 @@ def _list_voters(signer: Signer, committee: CommitteeAnswer | None) -> list[Memb
 
 
 def _list_members_as_options(roll: list[MemberAnswer]) -> list[str]:
-    """Return the names of all members who are asked, to be the ballot's options.
+    """Return the names of the members in `roll`, to use as a ballot's options for `--everybody`.
 
-    roll: these members.
+    Raise `Refused` if two members have the same name, or if there are too many.
     """
     names = [member.name for member in roll]
     if len({name.casefold() for name in names}) != len(names):
@@ -334,12 +334,12 @@ def _check_opener(signer: Signer, charter: CharterAnswer) -> None:
 def _check_terms(
     signer: Signer, charter: CharterAnswer, body: "OpenBallot", asked_members: list[MemberAnswer] | None
 ) -> None:
-    """Raise `Refused` before a ballot is signed if the protocol would reject its terms, so that it had no effect.
+    """Raise `Refused` if the protocol would reject a new ballot, so that the user learns this before signing it.
 
     Examples are a ballot in which no one could vote, and a weight for someone who is not a member.
 
-    body: the body of the operation that opens the ballot.
-    asked_members: None if the ballot asks all members.
+    body: the body of the operation that would open the ballot.
+    asked_members: the members of the committee that is asked, or None if the ballot asks all members.
     """
     from protocol.council.charter import parse_charter
     from protocol.council.voting.ballot_terms import check_opening
@@ -358,9 +358,9 @@ def _check_terms(
 
 
 def _build_member(answer: MemberAnswer) -> "Member":
-    """Convert an API answer about a member into the type with which a ballot's terms are checked.
+    """Convert a member from the API into the protocol's `Member`, which `check_opening` needs to check a new ballot.
 
-    Keys and everything else on which these terms do not depend are left empty.
+    Fields that this check does not use, such as keys, are left empty.
     """
     from protocol.council.membership.roll import Member, SeatStatus
     from protocol.ids import Membership

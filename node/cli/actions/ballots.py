@@ -237,7 +237,7 @@ def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:
 
 
 def show_ballot_texts(answer: BallotAnswer) -> None:
-    """Print the full texts that are voted on. A delegate, or a member who instructs one, may not have read them yet."""
+    """Print the full text of each proposal that a ballot is about, since voters may not have read it yet."""
     for one in answer.texts:
         print_lines(f"  on “{one_line(one.title, 200)}”{':' if one.text else ''}")
         if one.text:
@@ -260,7 +260,7 @@ def format_options(answer: BallotAnswer) -> list[str]:
 
 
 def describe_classes(answer: BallotAnswer) -> list[str]:
-    """Describe how the members are divided into classes, if they are."""
+    """Return a line that lists the classes of voters in a ballot, such as workers and users. Empty if it has none."""
     if answer.by_class is None:
         return []
     shares = answer.by_class == "shares"
@@ -362,7 +362,7 @@ def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:
 
 
 def describe_no_effect(result: ResultAnswer) -> str:
-    """Explain in one sentence why an adopted proposal changes nothing."""
+    """Return a sentence that explains why a ballot that passed changes nothing."""
     return f"It has no effect: {result.vain}."
 
 

@@ -24,8 +24,10 @@ _MAX_LINES = 12
 
 @dataclass(frozen=True, slots=True)
 class BundledOperation:
-    """One operation of a bundle (a file with operations). `name`: its author's name, if known here.
+    """One operation in a bundle (a file with operations), as `moot bundle show` prints it.
 
+    operation: its id.
+    name: its author's name, or None if this node does not know it.
     signed: whether the signature of `device` is valid.
     attachments: the size, in bytes, of each attachment that is not text or not in the file.
     """
@@ -42,9 +44,10 @@ class BundledOperation:
 
 @dataclass(frozen=True, slots=True)
 class BundleContents:
-    """The operations of a file, in its order.
+    """The operations in a bundle file, in the file's order.
 
-    `name`: the council's name, if the node on this computer knows it.
+    council: the id of their council.
+    name: the council's name, or None if the node on this computer does not know it.
     """
 
     council: str
@@ -142,10 +145,10 @@ def _describe_operation(
 
 
 def show_bundle(read: BundleContents, details: bool) -> None:
-    """Print the contents of a bundle (a file with operations).
+    """Print the author, time and texts of each operation in a bundle (a file with operations).
 
-    details: whether to show each operation's kind and the device that signed it.
-    read: these contents.
+    read: the contents of the bundle.
+    details: whether to also print each operation's kind, and the device that signed it.
     """
 
     print_lines(

@@ -19,49 +19,49 @@ _BOUND: Final = re.compile(r"Expected `(?:int|(str))`(?: of length)? (<=|>=) (\d
 _UNUSUAL: Final = re.compile(r"councils have (\d+) to (\d+) members; for (\d+) to (\d+) give a reason")
 _FIELDS: Final = {"size.min": "smallest size", "size.max": "largest size", "size.reason": "reason for its size"}
 _SPANS: Final = {
-    "notice": "The minimum length of a vote, such as 1d or 2h. 0 means no minimum.",
-    "discussion": "How long a proposal has to be discussed before a vote on it, such as 3d. 0 means no minimum.",
-    "extension": "How long an extension of a vote lasts, such as 1d. See --extensions.",
-    "grace": "How long the counting computers wait after the end of a vote for data that is still on its way, such as 1m. At least 1s.",
+    "notice": "The minimum length of a vote, such as 1d. For no minimum, enter 0.",
+    "discussion": "How long a proposal has to be discussed before a vote on it can start, such as 3d. For no minimum, enter 0.",
+    "extension": "How much time each extension adds to a vote, such as 1d. A vote is extended if the counting computer is off at the deadline.",
+    "grace": "How long the counting computers wait for delayed data after a vote has ended, such as 1m. The minimum is 1s.",
 }
 
 _MANDATES: Final = (
     (
         "mandate-term",
         "SPAN",
-        "For how long someone can be chosen to represent the council in a common council, such as 180d. With 0, there is no limit.",
+        "The longest term of the council's delegate in a common council, such as 180d. For no limit, enter 0.",
     ),
-    ("mandate-terms", "N", "How many times in a row the same person can be chosen to represent the council."),
+    ("mandate-terms", "N", "How many terms in a row the same person can be the council's delegate."),
     (
         "petition",
-        "SORT:A/B",
-        "How many members have to ask for a vote on recalling a delegate, such as at_least:1/5 for a fifth of them.",
+        "SHARE",
+        "The share of members who have to ask for a vote on dismissing the delegate, such as at_least:1/5 for a fifth.",
     ),
-    ("recall-notice", "SPAN", "The minimum length of a vote on recalling a delegate, such as 1h."),
+    ("recall-notice", "SPAN", "The minimum length of a vote on dismissing the delegate, such as 1h."),
 )
 _ENDORSEMENT: Final = (
     (
         "endorsement",
-        "SORT:A/B",
-        "In a common council: how many member councils have to agree before a text comes into force, such as at_least:2/3. With 'none', the member councils are not asked.",
+        "SHARE",
+        "The share of member councils that have to approve a common council's text before it comes into force, such as at_least:2/3. If the member councils should not be asked, enter 'none'.",
     ),
     (
         "endorsement-notice",
         "SPAN",
-        "With --endorsement: the shortest time that the member councils get for their answer, such as 14d.",
+        "The minimum time that member councils get to approve or refuse a text, such as 14d.",
     ),
 )
 _REVIEW: Final = (
     (
         "reviewer",
         "COUNCIL",
-        "Another council that can ask questions about texts before they come into force, by name or id. With 'none', there is no such council.",
+        "The name or id of a council that may review this council's texts. The reviewer can ask questions about a text before it comes into force. For no reviewer, enter 'none'.",
     ),
-    ("review-questions", "N", "How many questions the reviewing council can ask about one text, 0 to 16."),
+    ("review-questions", "N", "How many questions the reviewer can ask about one text, from 0 to 16."),
     (
         "review-time",
         "SPAN",
-        "The reviewing council can ask the member councils to reconsider a text. They then get at least this long to answer, such as 14d.",
+        "The minimum time that member councils get to reconsider a text if the reviewer asks them to, such as 14d.",
     ),
 )
 _DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {
@@ -77,11 +77,11 @@ _UNREVIEWED: Final = "Texts can only be reviewed while they wait for the member 
 
 
 def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
-    """Add `--min`, `--max`, `--visibility` and `--threshold`.
+    """Return a decorator that adds `--min`, `--max`, `--visibility` and `--threshold` to a command.
 
-    reason: the option that explains an unusual size.
+    reason: the name of a further option, such as `--size-reason`, with which the user explains an unusual size.
     """
-    unless = " With --people, you do not need a reason." if reason == "--reason" else ""
+    unless = " If you use --people, you do not need to give one." if reason == "--reason" else ""
     options = (
         click.option(
             "--min",
@@ -95,19 +95,19 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
         ),
         click.option(
             reason,
-            help=f"A few words on why you chose a --min below 25 or a --max above 50. Required with such values.{unless}",
+            help=f"A few words that explain the size of the council. You have to give this reason if you set --min below 25, or --max above 50.{unless}",
         ),
         click.option(
             "--visibility",
             type=click.Choice(("members", "public", "seats"), case_sensitive=False),
-            help="Who can read what the council writes and decides. members: only its members. public: everyone. seats: for a common council, everyone in the councils that belong to it.",
+            help="Who can read the council's discussions and decisions. Choose 'members' for its members only, or 'public' for everyone. For a common council, you can also choose 'seats', which means all the people in its member councils.",
         ),
         click.option(
             "--threshold",
             "thresholds",
             multiple=True,
-            metavar="MATTER=SORT:A/B",
-            help="How many members have to agree to one kind of decision. For example, with adoption=at_least:2/3, adopting a text takes at least two thirds. For more than half, write more_than:1/2. The kinds of decision are admission, adoption, charter, erasure, rekey (a new key for a member), removal, and tellers (other counting computers). Can be repeated.",
+            metavar="KIND=SHARE",
+            help="The share of members who have to agree to one kind of decision. For example, adoption=at_least:2/3 means that adopting a text needs at least two thirds. For more than half, write more_than:1/2. KIND is admission (of a member), adoption (of a text), charter (a change of rules), erasure (of someone's text), rekey (a new key for a member), removal (of a member) or tellers (new counting computers). Can be repeated.",
         ),
     )
     return lambda function: reduce(lambda made, option: option(made), reversed(options), function)
@@ -125,45 +125,43 @@ def ballot_terms_options(function: _F) -> _F:
         "--extensions",
         type=click.IntRange(0, 10),
         metavar="N",
-        help="If the counting computer is off at a vote's deadline, the vote is extended. This can happen up to N times.",
+        help="How many times a vote can be extended because the counting computer is off at the deadline.",
     )(function)
     function = click.option(
         "--supporters",
         type=click.IntRange(1, 41),
         metavar="N",
-        help="How many members have to ask for a vote before it can start, including the member who starts it. If N is 2 or more, a vote always needs a written proposal.",
+        help="How many members have to ask for a vote before it can start. The member who starts the vote counts as one of them. If N is 2 or more, every vote has to be about a written proposal.",
     )(function)
     function = click.option(
         "--openers",
         metavar="OFFICE",
-        help='The role, such as Chair, that someone needs to start votes. With "", everyone can start votes.',
+        help='Allow only members with this role, such as Chair, to start votes. To allow everyone, enter an empty text ("").',
     )(function)
     for name, metavar, said in reversed((*_MANDATES, *_ENDORSEMENT, *_REVIEW)):
         function = click.option(f"--{name}", metavar=metavar, help=said)(function)
     return click.option(
         "--quorum",
-        metavar="SORT:A/B",
-        help="How many members have to take part in a vote, such as at_least:1/2 for at least half of them.",
+        metavar="SHARE",
+        help="The share of members who have to take part in a vote, such as at_least:1/2 for at least half.",
     )(function)
 
 
 def class_options(function: _F) -> _F:
-    """Add `--class` and `--share`: classes of members that also have to approve each question, and the share of the
-    result that each class decides.
-    """
+    """Add `--class` and `--share`, which divide the voters into classes, such as workers and users."""
     function = click.option(
         "--share",
         "shares",
         multiple=True,
-        metavar="CLASS=A/B",
-        help="With --class: this class's share of all votes, such as workers=1/3. Repeat this for each class.",
+        metavar="CLASS=FRACTION",
+        help="The share of the total vote that one class gets, such as workers=1/3. Repeat this option for each class that you define with --class.",
     )(function)
     return click.option(
         "--class",
         "classes",
         multiple=True,
-        metavar="CLASS=WHO,WHO",
-        help="A class of members, such as workers=ana,ben. Repeat this for each class. For the last one, enter only a name, such as users: this class contains all other members.",
+        metavar="CLASS=MEMBERS",
+        help="Define a class of members, such as workers=ana,ben. Repeat this option for each class. For the last class, enter only its name, such as users. That class then contains all the remaining members.",
     )(function)
 
 
@@ -277,9 +275,9 @@ def merge_optional_parts(old: Mapping[str, Any], terms: Mapping[str, Mapping[str
 
 @contextmanager
 def explain_charter_errors(option: str = "--reason") -> Iterator[None]:
-    """Explain which value of a charter is not allowed, in plain words.
+    """Turn a `Malformed` error about a charter into a `Refused` that tells the user which value to change.
 
-    option: the option that gives the reason for the council's size.
+    option: the option with which the user can give a reason for an unusual size of the council.
     """
     from protocol.errors import Malformed
 

@@ -83,9 +83,11 @@ def describe_stray_teller(signer: Signer) -> Sequence[str]:
 
 
 def describe_node_access(signer: Signer, peer: str) -> list[str]:
-    """Explain what one of the signer's nodes still receives from the council after she has removed it there.
+    """Return sentences that explain why a node still gets a council's data after the signer has removed it.
 
-    This includes the reason, and how to stop it if possible. Empty if the node receives nothing.
+    For example, another member may list the same node. The list is empty if the node gets nothing more.
+
+    peer: the node's id.
     """
     council = signer.client.get(signer.path, CouncilAnswer, digest="false")
     name = clean_text(council.name)

@@ -4,13 +4,16 @@ from node.api.schemas.news import DecidedAnswer
 
 
 def is_in_force(decision: DecidedAnswer) -> bool:
-    """Return whether something was decided that no later decision has replaced."""
+    """Return whether a decision still applies: it passed or elected someone, and no later decision has ended it."""
     came = decision.brief
     return decision.ended is None and (came is None or came.adopted or bool(came.elected))
 
 
 def is_open_task(decision: DecidedAnswer) -> bool:
-    """Return whether something still has to be done: someone took it on, or it was proposed as something to do."""
+    """Return whether a decision still has to be carried out.
+
+    That is so if someone has taken it on and not finished, or if it is in force and marked as a task.
+    """
     if decision.deed is not None:
         return decision.rule is not True and decision.deed.stands != "done"
     return decision.rule is False and is_in_force(decision)

@@ -80,9 +80,11 @@ def _explain_ended_mandate(name: str, parent: str, mandate: VoiceAnswer) -> str:
 
 
 def describe_ignored_vote(answer: BallotAnswer, seat: str) -> str | None:
-    """Explain why a delegate's vote does not count, or return None if it does.
+    """Return a warning if a delegate voted against their council's instruction, so that the vote has no effect.
 
-    seat: the id of the council's membership, for which she voted.
+    Return None otherwise.
+
+    seat: the id of the membership of the council that the delegate represents.
     """
 
     stands = next((vote.seat for vote in answer.votes if vote.voter.membership == seat), None)

@@ -34,11 +34,9 @@ def show_endorsements(found: EndorsementsAnswer) -> None:
 
 
 def select_actionable(found: EndorsementsAnswer) -> EndorsementsAnswer:
-    """Keep only the texts about which members can do something.
+    """Return only those texts awaiting approval by member councils for which a member can do something now.
 
-    These are the texts on which no council is being asked, and those that this council has not answered.
-
-    found: all texts that wait for endorsement by member councils.
+    For these texts, either the member councils still have to be asked, or this council still has to answer.
     """
 
     waits = [text for text in found.waits if text.state in ("waits", "returned", "lapsed")]

@@ -43,8 +43,9 @@ _ASKABLE = ("waits", "returned", "lapsed")
 
 
 def list_endorsements(client: Client, council: str | None) -> EndorsementsAnswer:
-    """Return the texts that wait for endorsement, and the questions of parent councils, in one council, or in all
-    councils here.
+    """Return the texts that wait for the approval of member councils, and the texts that parent councils ask about.
+
+    council: the name or id of a council, or None for all councils on this node.
     """
 
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
@@ -142,9 +143,10 @@ def pick_text_to_ask(client: Client, council: str | None, given: str) -> Endorse
 
 
 def pick_text_to_answer(client: Client, caller: CommandContext, council: str | None, given: str) -> AskedAnswer:
-    """Return the question that the member's own council is asked.
+    """Return a parent council's request that the user's own council approve a text. Raise `Refused` if there is none.
 
-    given: words of the title of the text that it is about, or the beginning of its id.
+    council: the name or id of the user's council, or None to find it automatically.
+    given: words from the text's title, or the start of its id.
     """
 
     found = _match_questions(list_endorsements(client, find_own_council(client, caller, council)).asked, given)

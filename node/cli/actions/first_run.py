@@ -16,12 +16,13 @@ from node.home.config import Config
 
 
 def prepare_first_run(caller: CommandContext, *, sure: bool = False, passphrase: bytes | None = None) -> CommandContext:
-    """Return the context of the signer, with an unlocked key.
+    """Unlock the user's key, creating it first if they have none, and return a context that names this user.
 
-    passphrase: the signer's, if it was read already.
+    A mistyped name must not create a key. So if other people already have keys here, a new name is accepted only at a
+    terminal, or with `sure`.
 
-    A mistyped name must not create a key. If others already have keys in the node's data folder, a new name needs
-    `sure` or a person at a terminal.
+    sure: whether the name is known to be intended.
+    passphrase: the user's passphrase, if it was already read.
     """
     keystore = caller.keystore()
     names = keystore.names()
@@ -42,7 +43,10 @@ def prepare_first_run(caller: CommandContext, *, sure: bool = False, passphrase:
 
 
 def prepare_founders(caller: CommandContext, people: Sequence[str]) -> list[CommandContext]:
-    """Prepare all people who found a council at one computer, each with their own passphrase; the founder first."""
+    """Create or unlock the key of each person who founds a council at this computer. Return their contexts.
+
+    The founder comes first: the person whom `--as` names, or otherwise the first of `people`.
+    """
     keystore = caller.keystore()
     names = list(people)
     if caller.name is not None:

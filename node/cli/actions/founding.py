@@ -97,8 +97,9 @@ def found_council(
 ) -> "FoundedCouncil":
     """Found a council on this computer's node, with the options of `moot council found`.
 
-    people: the founding members at this computer, if there are others. The other arguments are the values of these
-    options.
+    Each keyword argument is the value of the matching option.
+
+    people: the names of the founding members at this computer, or empty if there is only the founder.
     """
 
     def charter(profile: str) -> "Charter":

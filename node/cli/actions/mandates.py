@@ -39,10 +39,10 @@ if TYPE_CHECKING:
 
 
 def find_own_council(client: Client, caller: CommandContext, given: str | None) -> str | None:
-    """Return the council for a command about a parent council: `given` if it is set.
+    """Return the user's own council, for a command that concerns the parent council to which it belongs.
 
-    Otherwise it is the only council here of which the signer is a member and that belongs to another. None if there is
-    no such council, or several.
+    That is `given` if it is set. Otherwise it is the only council on this node that has both the user as a member and a
+    parent council. Return None if there is no such council, or several.
     """
 
     if given is not None:
@@ -101,7 +101,7 @@ def pick_delegate(mandate: MandateAnswer, given: str) -> DelegateAnswer:
 
 
 def create_delegate_offer(signer: Signer, mandate: MandateAnswer) -> "DelegateOffer":
-    """Create the signer's consent to represent her council, with a device that is used only for that."""
+    """Return the signer's signed offer to be their council's delegate, with a device key that serves only this role."""
     from node.serialization.key_offers import DelegateOffer
     from protocol.ids import format_did_key, parse_operation_id
     from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
@@ -267,13 +267,12 @@ def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], asked: dic
 
 
 def describe_petition(signer: Signer, mandate: MandateAnswer, who: str, effect: dict[str, Any]) -> str | None:
-    """Return a sentence on whether a proposed recall of a delegate has enough supporters to force a ballot (a
-    petition).
+    """Return a sentence that says whether enough members support a delegate's recall to force a ballot on it.
 
-    Returns None if the charter allows no petitions, or if the recall is decided.
+    Return None if the charter does not provide for this, or if the recall is already decided.
 
-    who: the delegate, for the suggested command.
-    effect: the recall.
+    who: the delegate's name, for the suggested command.
+    effect: the recall, as plain data.
     """
     import msgspec
 

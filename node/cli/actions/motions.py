@@ -233,7 +233,10 @@ def withdraw_duplicate_assents(signer: Signer, answer: MotionAnswer) -> None:
 
 
 def withdraw_assents(signer: Signer, motions: Sequence[str]) -> str:
-    """Withdraw the signer's support for those of these motions that are not decided yet, and return the id of one."""
+    """Withdraw the signer's agreement to each of these motions that is still undecided.
+
+    Return the id of the first such motion. Raise `Refused` if there is nothing to withdraw.
+    """
     answers = [signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer) for motion in motions]
     still = [answer for answer in answers if answer.epoch is None and not answer.final]
     if not still:

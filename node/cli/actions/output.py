@@ -102,9 +102,7 @@ def show_motion(answer: MotionAnswer, reader: Reader, details: bool = False) -> 
 
 
 def describe_motion_details(motion: MotionAnswer) -> str:
-    """Describe the state of a motion in one sentence, such as since when it is in effect and how many members signed
-    it.
-    """
+    """Return a technical sentence about a motion's state, such as `In effect since epoch 4, by 3 assents.`"""
     if motion.state == "effective":
         assents = pluralize(motion.yes, "assent")
         if motion.ended is not None:
@@ -200,9 +198,9 @@ def show_proposal(
 
 
 def show_changes(answer: ProposalAnswer, named: str) -> None:
-    """Print the changes of a version against the previous one, word by word.
+    """Print word by word how a version of a proposal differs from the version that it replaces.
 
-    named: the version, or else the latest.
+    named: the id of the version, or the proposal's own id for its latest version.
     """
     by_id = {version.version: version for version in answer.versions}
     latest = [version for version in answer.versions if version.latest][-1]

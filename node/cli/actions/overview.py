@@ -202,11 +202,11 @@ def _suggest_news_command(client: Client, council: str, news: NewsAnswer) -> str
 
 
 class _LastSeen(msgspec.Struct):
-    """The record of the user's last look at the overview.
+    """The time of the user's last look at the overview that `moot` prints without a command.
 
-    at: when it was opened, in ms.
-    since: the time from which it showed items as new, in ms.
-    before: whether it had been opened before that.
+    at: when the overview was shown, in ms since 1970.
+    since: the time from which it listed items as new, in ms since 1970.
+    before: whether there had been an earlier visit.
     """
 
     at: int

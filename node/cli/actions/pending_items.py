@@ -55,9 +55,9 @@ _PendingItems = list[tuple[TurnAnswer, str]]
 
 
 def list_pending_items(client: Client, caller: CommandContext) -> Iterator[Finding]:
-    """Yield what waits in the councils on this computer for the people who have a key here.
+    """Yield a finding of `moot doctor` for each vote, motion or request that waits for someone with a key here.
 
-    If no one has one, yield what waits for any member.
+    If no one has a key on this computer, yield those that wait for any member.
     """
     for line, here, where in list_relevant_councils(client, caller.keystore().people()):
         yield from _list_council_findings(client, line, here, where)
@@ -175,9 +175,9 @@ def _limit_findings(findings: Iterator[Finding], command: str) -> Iterator[Findi
 
 
 def _get_subject_id(motion: MotionAnswer) -> str:
-    """Return the id under which pending items list a motion (a proposal that members decide by signing it).
+    """Return the id under which a motion appears among the items that wait for members.
 
-    For the adoption of a text, it is the proposal's.
+    That is the proposal's id if the motion adopts a text, and otherwise the motion's own id.
     """
     from protocol.ids import format_operation_id
 
@@ -372,7 +372,7 @@ def _endorsements(items: _PendingItems) -> Iterator[Finding]:
 
 
 def list_unanswered_reviews(client: Client, council: str) -> list[ReviewAnswer]:
-    """Return the texts of a council about which it still has to answer a question."""
+    """Return the reviews of a council's texts in which the reviewing council has asked a question that is still open."""
 
     every = client.get(f"/v1/councils/{council}/reviews", list[ReviewAnswer])
     return [
@@ -395,8 +395,8 @@ def _questions(reviews: list[ReviewAnswer], where: str) -> Iterator[Finding]:
 
 
 def suggest_command(turn: TurnAnswer, called: str | None = None) -> str:
-    """Return the command for the pending item `turn`.
+    """Return the `moot` command with which a member deals with a pending item, such as `moot ballot cast ...`.
 
-    called: the name of its subject, to use instead of a short id.
+    called: the title to use for the item in that command, instead of its short id.
     """
     return turn.command.replace(turn.id, called or short_id(turn.id))

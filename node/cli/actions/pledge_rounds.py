@@ -18,9 +18,11 @@ _OTHERS: Final = ("rule", "options", "settings", "everybody", "elect", "motion",
 
 
 def check_options(asked: Mapping[str, Any]) -> None:
-    """Raise `UsageError` for options that exclude each other, before anyone has to type a passphrase.
+    """Raise `UsageError` if the options for pledges (`--need`, `--openly`, `--parts`) conflict with other options.
 
-    asked: the options of a command that asks members what they can give.
+    This runs before the user has to type a passphrase.
+
+    asked: the options of `moot ballot open`.
     """
     if asked["need"] and (wrong := [name for name in _OTHERS if asked[name]]):
         named = ", ".join(f"--{name.removesuffix('s')}" for name in wrong)

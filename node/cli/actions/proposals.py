@@ -57,7 +57,7 @@ def build_adoption(proposal: ProposalAnswer, version: str, matter: str | None = 
     """Return the change (effect) that adopts a version of a text in place of the current one.
 
     matter: the subject on which member councils let this council decide, if the text is about one. None keeps the
-    subject with which the text was proposed or adopted.
+        subject with which the text was proposed or adopted.
     """
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id
@@ -76,9 +76,10 @@ def file_name(path: str) -> str:
 
 
 def sign_file_names(signer: Signer, on: str, paths: Sequence[str]) -> None:
-    """Sign the names of the files that were just attached to the operation `on`.
+    """Record the names of the files that were just attached to an operation, in a further signed operation.
 
-    paths: those of the files.
+    on: the id of the operation with the attachments.
+    paths: the paths of the attached files, in order.
     """
     names = [file_name(path) for path in paths]
     if any(names):

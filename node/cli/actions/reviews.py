@@ -99,9 +99,10 @@ def resolve_reviewer(
 
 
 def find_reviewing_council(client: Client, caller: CommandContext, given: str | None) -> str | None:
-    """Return the council for a command about reviews: `given` if it is set.
+    """Return the user's own council, for a command with which it reviews another council's texts.
 
-    Otherwise it is the signer's only council that reviews another. None if there is no such council, or several.
+    That is `given` if it is set. Otherwise it is the user's only council that reviews another one. Return None if there
+    is no such council, or several.
     """
 
     if given is not None:

@@ -39,7 +39,7 @@ def secret_votes_option(function: _F) -> _F:
     return click.option(
         "--secret-votes/--no-secret-votes",
         default=None,
-        help="Allow secret votes, in which the members cannot see who gave which answer, or stop allowing them. To start a secret vote: 'moot ballot open --secret'.",
+        help="Allow or forbid secret votes, in which members cannot see who gave which answer. To start such a vote, use `moot ballot open --secret`.",
     )(function)
 
 
@@ -63,9 +63,11 @@ def count_newer_versions(charter: Mapping[str, Any]) -> int:
 
 
 def check_rules_support(signer: Signer, rules: Sequence[str]) -> str | None:
-    """Return who has to install a newer program before the council can have certain rules, in words, or None.
+    """Return a warning about nodes whose Folkmoot may be too old for new rules, or None if there are none.
 
-    Raise `Refused` if the new rules would stop the council: a teller that does not know them can no longer sign.
+    Raise `Refused` if the rules could stop the council, because a teller that does not know them can no longer sign.
+
+    rules: the names of the proposed rules, such as `folkmoot/5`.
     """
     nodes = signer.client.get(f"{signer.path}/nodes", list[ListedNode])
     tellers = [node for node in nodes if node.teller]

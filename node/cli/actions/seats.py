@@ -62,9 +62,11 @@ def pick_application(answer: SeatsAnswer, given: str) -> ApplicationAnswer:
 
 
 def pick_child(answer: SeatsAnswer, given: str) -> tuple[str, SeatAnswer | ApplicationAnswer]:
-    """Return the council that `given` names, with its seat, or with its application if it asks for one.
+    """Return the member council or applicant whose name or id is `given`, as `(id, details)`.
 
-    A seat is a council's place in another council.
+    The id is that of its seat (its membership in this council), or of its application if it has no seat yet.
+
+    answer: all member councils and applications of one council.
     """
     if _named(answer.seats, given) or not _named(answer.applications, given):
         seat = pick_seat(answer, given)

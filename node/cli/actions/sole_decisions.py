@@ -37,7 +37,7 @@ def alone_option(function: _F) -> _F:
         is_flag=True,
         expose_value=False,
         callback=_note_alone,
-        help="Only for councils with the old rules folkmoot/1. If the others are away or have no say, you could be the only one who decides. The command then stops, unless you add this option.",
+        help="Confirm that you want to decide this alone, because the other members are away or have no say. You need this option only if the command asks for it. That can happen only in councils that use the old rules folkmoot/1.",
     )(function)
 
 

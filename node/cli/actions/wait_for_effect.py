@@ -65,12 +65,14 @@ def wait_until(
     tell: Callable[[], None] | None = None,
     counted: bool = False,
 ) -> _T:
-    """Wait until `look` returns something other than None, and return that. Raise `Refused` after `seconds`.
+    """Call `look` after each event until it returns something other than None, and return that value.
 
-    council: the council whose news trigger another look, or None for any.
-    lacking: what is missing, for the refusal.
-    tell: prints what the command waits for; by default, a person at a terminal sees what is missing.
-    counted: whether tellers are needed, so that the refusal names those that are offline.
+    Raise `Refused` if `seconds` pass first.
+
+    council: the id of the council whose events trigger another call, or None for all councils.
+    lacking: a clause for the error message, such as `the motion is still open`.
+    tell: prints what the command is waiting for. By default, `lacking` is printed at a terminal.
+    counted: whether the wait depends on the tellers, so that the error names those that are offline.
     """
     if (at_once := look()) is not None:
         return at_once

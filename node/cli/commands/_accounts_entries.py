@@ -16,15 +16,18 @@ from node.cli.terminal.reader_language import terminal_reader
 from node.errors import Refused
 
 _OF = click.option(
-    "--of", metavar="MEMBER", help="Instead of one ENTRY, answer all of MEMBER's entries that are waiting for you."
+    "--of",
+    metavar="MEMBER",
+    help="Give the same answer for all of MEMBER's entries that are waiting for you. With this option, leave out ENTRY.",
 )
 
 
 def parse_typed_amount(signer: Signer, typed: str, unit: str | None, *, nought: bool = False) -> tuple[int, str]:
-    """Parse an amount, and return it in the smallest unit of its currency, with that currency.
+    """Parse an amount such as `12.50EUR`, and return it in the currency's smallest unit, with the currency.
 
-    unit: the currency that is used here, unless the text names another. nought: whether zero is allowed. typed: the
-    amount as the user typed it.
+    typed: the amount as the user typed it.
+    unit: the currency to assume if the text names none.
+    nought: whether zero is allowed.
     """
     from node.accounting.amounts import UnclearAmount, parse_amount
 
@@ -45,10 +48,14 @@ def sign_entries(signer: Signer, entries: Sequence[str], no: bool) -> str:
 
 @dataclass(frozen=True, slots=True)
 class AnswerCommands:
-    """The commands with which members confirm or dispute entries in one part of the accounts.
+    """The parts in which the subcommands `yes` and `no` differ between `moot hours`, `moot money` and `moot till`.
 
-    yes, no: their help texts. pick_entries: returns the entries that ENTRY or --of names. show_status: prints the state
-    of entries.
+    With these subcommands, members confirm or dispute accounting entries.
+
+    yes, no: the help texts of the two subcommands.
+    pick_entries: returns the ids of the entries that ENTRY or `--of` names.
+    show_status: prints the state of these entries after the answer.
+    sign_answer: signs the answer, and returns the id of its operation.
     """
 
     yes: str
@@ -68,9 +75,9 @@ class AnswerCommands:
 
 
 def add_answer_commands(group: click.Group, answers: AnswerCommands) -> None:
-    """Add the subcommands `yes` and `no` to a part of the accounts.
+    """Add the subcommands `yes` and `no`, which confirm and dispute entries, to a group such as `moot hours`.
 
-    answers: their help texts and functions.
+    answers: the help texts and functions of the two subcommands.
     """
     group.add_command(_answering("yes", answers.yes, answers, no=False))
     group.add_command(_answering("no", answers.no, answers, no=True))

@@ -15,32 +15,35 @@ from node.cli.terminal.output_files import check_new_file, force_option, write_f
 from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import pick_council
 
-_HELP = """Save all entries that count to FILE.
+_HELP = """Save the entries about {sort} in a spreadsheet or an accounting file.
 
-The end of FILE's name decides the format: .xlsx is a spreadsheet, .csv a plain table, .journal a file for hledger, and
-.beancount one for Beancount.
+The file contains only the entries that count, and not those that still have to be confirmed.
 
-JSON: council, file, bytes.
+Arguments:
+    FILE: The file to create. The end of its name selects the format: .xlsx for a spreadsheet, .csv for a plain table,
+        .journal for the program hledger, or .beancount for the program Beancount.
+
+JSON:
+    council: The council's id.
+    file: The path of the file.
+    bytes: The size of the file.
 """
 
 
 def add_file_commands(group: click.Group, sort: Literal["hours", "money"]) -> None:
-    """Add the subcommands for files, `bring` and `export`, to a part of the accounts.
+    """Add the subcommands `bring` (import) and `export` to `moot hours` or `moot money`.
 
-    sort: that part.
+    sort: whether the group deals with hours or with money.
     """
     group.add_command(build_import_command(sort))
     group.add_command(build_export_command(sort))
 
 
 def build_export_command(sort: Literal["hours", "money"]) -> click.Command:
-    """Build the subcommand `export` for a part of the accounts.
-
-    sort: that part.
-    """
+    """Build `moot hours export` or `moot money export`, depending on `sort`."""
 
     @click.command(
-        "export", help=_HELP.format(sort=sort), short_help="Save all entries that count to a file for other programs."
+        "export", help=_HELP.format(sort=sort), short_help="Save the entries in a spreadsheet or an accounting file."
     )
     @click.argument("file", type=click.Path(dir_okay=False))
     @force_option

@@ -26,22 +26,27 @@ from node.errors import Refused
 from node.parsing.dates import today
 from protocol.council.accounting.units import MINUTES
 
-_HELP = """Import debts of {sort} from a spreadsheet or another app.
+_HELP = """Import existing debts from a spreadsheet or another app.
 
-FILE is a spreadsheet or table that says who {did}, or a file from Splitwise, Tricount, Cospend, ihatemoney or Settle
-Up. Without --write, you only see who owes how much. With --write, the debts are recorded, and everyone who owes
-something is asked to confirm this.
+Use this command if you have so far kept track of {sort} somewhere else.
 
-JSON: owed, everybody, entries.
+At first, the command only shows who owes how much. To record these debts, add --write. Everyone who owes something is
+then asked to confirm their debt.
+
+Arguments:
+    FILE: A spreadsheet or table that says who {did}. You can also enter a file from Splitwise, Tricount, Cospend,
+        ihatemoney or Settle Up.
+
+JSON:
+    owed: The debts, each with the keys who, whom, amount and unit.
+    everybody: The names of the people who share the rows that are for the whole group.
+    entries: The ids of the new entries. The list is empty without --write.
 """
 
 
 def build_import_command(sort: Literal["hours", "money"]) -> click.Command:
-    """Build the subcommand `bring`, which imports earlier debts into a part of the accounts.
-
-    sort: that part.
-    """
-    did = "helped whom for how long" if sort == "hours" else "paid how much, and perhaps for whom"
+    """Build `moot hours bring` or `moot money bring`, depending on `sort`. Both import existing debts from a file."""
+    did = "helped whom, and for how long" if sort == "hours" else "paid how much, and optionally for whom"
 
     @click.command(
         "bring", help=_HELP.format(sort=sort, did=did), short_help="Import debts from a spreadsheet or another app."
@@ -49,8 +54,8 @@ def build_import_command(sort: Literal["hours", "money"]) -> click.Command:
     @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
     @click.option(
         "--unit",
-        metavar="EUR",
-        help="The currency, in three letters. You need this only if the file does not name it.",
+        metavar="CURRENCY",
+        help="The currency, as a three-letter code such as EUR. You need this option only if the file does not name the currency.",
         hidden=sort == "hours",
     )
     @click.option(
@@ -58,19 +63,22 @@ def build_import_command(sort: Literal["hours", "money"]) -> click.Command:
         "who",
         metavar="NAME=MEMBER",
         multiple=True,
-        help="Match a NAME in the file to a MEMBER, such as Annie=ana. Can be repeated.",
+        help="Say which member a name in the file refers to, as in Annie=ana. Can be repeated.",
     )
     @click.option(
-        "--gone", metavar="NAME", multiple=True, help="Someone in the file who is not a member. Can be repeated."
+        "--gone",
+        metavar="NAME",
+        multiple=True,
+        help="Say that a person in the file is not a member of the council. Can be repeated.",
     )
     @click.option(
         "--with",
         "others",
         metavar="NAME",
         multiple=True,
-        help="A member of the group whom the file does not mention. NAME then gets a share of the entries that are for everyone. Can be repeated.",
+        help="Add a person whom the file does not mention. If a row in the file is for the whole group, this person then gets a share too. Can be repeated.",
     )
-    @click.option("--write", is_flag=True, help="Record who owes how much.")
+    @click.option("--write", is_flag=True, help="Record the debts, instead of only showing them.")
     @signs_in_council
     def bring(
         caller: CommandContext,
@@ -107,8 +115,12 @@ def _people(
 ) -> dict[str, str]:
     """Map the names in an imported file to membership ids, for the people who are members.
 
-    known: the members' names and memberships. names: all names in the file. who: the values of `--who`, which assign a
-    name to a member. gone: the values of `--gone`, the names of people who are not members.
+    Raise `Refused` if a name matches no member and is not in `gone`.
+
+    known: each member's name -> the id of their membership.
+    names: all names in the file.
+    who: the values of `--who`, such as `Annie=ana`.
+    gone: the values of `--gone`, the names of people who are not members.
     """
     said = dict(one.partition("=")[::2] for one in who)
     away = {name.casefold() for name in gone}

@@ -33,7 +33,7 @@ from node.errors import Refused
 _YOURS: Final = "Your vote"
 
 
-@click.command("cast", short_help="Vote, or change your vote.")
+@click.command("cast", short_help="Vote, or change your answer.")
 @click.argument("ballot")
 @click.argument("choice", required=False)
 @reason_option
@@ -45,15 +45,29 @@ _YOURS: Final = "Your vote"
 def cast(
     caller: CommandContext, ballot: str, choice: str | None, reason: str | None, wait: bool, seconds: float | None
 ) -> None:
-    """Vote, or change your vote. Your last answer before the deadline counts.
+    """Vote, or change your answer.
 
-    CHOICE is your answer. How to write it depends on the question, and `moot ballot show` gives an example, such as
-    yes, a ranking ("B > A = C"), several options ("A, B") or grades ("A=5, B=3").
+    For example:
 
-    If you leave out CHOICE, you are asked for it. Do that in a secret vote, so that your answer does not stay in the
-    list of commands that your shell keeps.
+    \b
+      moot ballot cast "Buy a stove?" yes
 
-    JSON: ballot, cast, revision, choice (null in a secret ballot), stands.
+    Your last answer before the deadline is the one that counts.
+
+    In a secret vote, leave out CHOICE. The command then asks for your answer, so the answer does not end up in your
+    shell's history.
+
+    Arguments:
+        BALLOT: The title of the vote, or the start of its id.
+        CHOICE: Your answer. Depending on the question, this can be yes or no, a ranking such as "B > A = C", a list
+            such as "A, B", or grades such as "A=5, B=3". `moot ballot show` gives an example that fits the question.
+
+    JSON:
+        ballot: The id of the vote.
+        cast: The id of your answer.
+        revision: How many times you have changed your answer.
+        choice: Your answer, or null in a secret vote.
+        stands: The state of your answer, such as whether it has been received.
     """
     from node.parsing.choice import format_choice, parse_choice
     from node.parsing.pledges import restore_question
@@ -139,7 +153,9 @@ def _wait_for_vote_state(
 ) -> tuple[str, BallotAnswer]:
     """Wait until enough tellers have received a vote, or the ballot is over. Return the vote's state and the ballot.
 
-    place: the ballot's path in the API. cast: the id of the vote. tellers: the number that is enough.
+    place: the ballot's path in the API.
+    cast: the id of the vote.
+    tellers: how many tellers (the nodes that count votes) have to receive it. With 0, do not wait.
     """
 
     def look() -> tuple[str, BallotAnswer] | None:

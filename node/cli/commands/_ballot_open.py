@@ -27,10 +27,7 @@ from node.errors import Refused
 @click.command("open")
 @click.argument("title")
 @click.option(
-    "--in",
-    "within",
-    metavar="SPAN",
-    help="How long the vote lasts, such as 3d for three days, or 2h if the charter allows such short votes.",
+    "--in", "within", metavar="SPAN", help="How long the vote lasts, such as 3d. The charter may set a minimum."
 )
 @click.option(
     "--deadline",
@@ -40,14 +37,14 @@ from node.errors import Refused
 @click.option(
     "--rule",
     metavar="RULE",
-    help="The counting rule, such as approval. docs/reference/counting.md lists all of them.  [default: more yes than no; with --option, approval]",
+    help="The method by which the votes are counted. docs/reference/counting.md lists the methods. By default, a question passes with more yes than no answers. If you use --option, the default is 'approval': members name all the options that they accept.",
 )
 @click.option(
     "--option",
     "options",
     multiple=True,
     metavar="TEXT",
-    help="An option to choose from. Repeat this for each one. To share out money between projects, add the cost of each, such as Bench=300.",
+    help="An answer that members can choose. Repeat this option for each answer. If the vote shares out a budget between projects, add each project's cost, as in Bench=300.",
 )
 @click.option(
     "--seats",
@@ -55,54 +52,62 @@ from node.errors import Refused
     metavar="N",
     default=1,
     show_default=True,
-    help="How many options are chosen.",
+    help="How many of the options win, such as 3 to elect three people.",
 )
 @click.option(
     "--setting",
     "settings",
     multiple=True,
     metavar="NAME=VALUE",
-    help="A setting of the counting rule, such as threshold=at_least:2/3, best=5 or budget=1000. Can be repeated.",
+    help="A setting for the counting method, such as threshold=at_least:2/3, best=5 or budget=1000. docs/reference/counting.md explains the settings. Can be repeated.",
 )
 @click.option(
     "--need",
     multiple=True,
-    metavar="N",
-    help="Ask what each member can give, in money or hours, so that you reach N together. Everyone enters three amounts: what is easy, what they would give if that is not enough, and the most that they can give. To ask for several things, repeat this with names, such as Hours=40.",
+    metavar="AMOUNT",
+    help="Collect pledges of money or hours towards a total of AMOUNT. Each member enters three amounts: an easy one, a higher one in case more is needed, and their maximum. To collect several things at once, repeat this option with a name for each, as in Hours=40.",
 )
 @click.option(
     "--parts",
     type=click.IntRange(1, 100_000),
     metavar="N",
-    help="With --need: also show the average price of one item. For 55 vegetable boxes that cost 3500 in all, write --need 3500 --parts 55. A member who takes several boxes enters the amounts for all of them together.",
+    help="If you use --need, say how many items the total pays for. Members then also see the average price of one item. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. A member who takes several boxes pledges for all of them together.",
 )
-@click.option("--openly", is_flag=True, help="With --need: everyone can see each amount as soon as it is entered.")
-@click.option("--text", metavar="TEXT", help="What members should know before they vote.")
+@click.option("--openly", is_flag=True, help="With --need, show each pledge to everyone as soon as it is entered.")
+@click.option("--text", metavar="TEXT", help="An explanation that members see before they vote.")
 @click.option(
-    "--proposal",
-    metavar="PROPOSAL",
-    help="The proposal to vote on, by its title. The vote is about the latest version of the text.",
+    "--proposal", metavar="PROPOSAL", help="Vote on the latest version of a proposal. PROPOSAL is the proposal's title."
 )
 @click.option(
-    "--adopt", is_flag=True, help="With --proposal: if the vote passes, the text is adopted, and applies from then on."
+    "--adopt",
+    is_flag=True,
+    help="If the vote passes, adopt the text that you named with --proposal. The text then applies.",
 )
-@click.option("--admit", metavar="WHO", help="Let in WHO, who has asked to join, if the vote passes.")
-@click.option("--remove", metavar="MEMBER", help="Remove MEMBER if the vote passes.")
+@click.option(
+    "--admit",
+    metavar="WHO",
+    help="If the vote passes, let a person join the council. WHO is the name of someone who has asked to join.",
+)
+@click.option("--remove", metavar="MEMBER", help="If the vote passes, remove MEMBER from the council.")
 @click.option(
     "--motion",
     metavar="MOTION",
-    help="Put this motion into effect if the vote passes. MOTION is the first characters of its id.",
+    help="If the vote passes, put a motion into effect. MOTION is the start of the motion's id.",
 )
 @click.option(
     "--elect", metavar="OFFICE", help="Elect someone to a role, such as Treasurer. Add each candidate with --option."
 )
-@click.option("--everybody", is_flag=True, help="Make every member an option, for example to draw lots.")
-@click.option("--committee", metavar="NAME", help="Ask only the members of the committee NAME.")
-@click.option("--hidden", is_flag=True, help="Hide the answers from the members until the end.")
+@click.option(
+    "--everybody",
+    is_flag=True,
+    help="Add every member's name as an option, for example to draw lots among all members.",
+)
+@click.option("--committee", metavar="NAME", help="Let only the members of the committee NAME vote.")
+@click.option("--hidden", is_flag=True, help="Hide the answers from the members until the vote has ended.")
 @click.option(
     "--early",
     is_flag=True,
-    help="Let the vote end ten minutes after everyone has voted, if that is before its deadline.",
+    help="If everyone has voted before the deadline, end the vote ten minutes after the last answer.",
 )
 @click.option(
     "--secret", is_flag=True, help="Hold a secret vote: everyone can see who voted, but not what they answered."
@@ -112,7 +117,7 @@ from node.errors import Refused
     "weights",
     multiple=True,
     metavar="MEMBER=WEIGHT",
-    help="How much MEMBER's answer counts, such as ana=2 for twice as much as the others' answers. Can be repeated.",
+    help="Give one member's answer another weight. For example, with ana=2, Ana's answer counts twice. Can be repeated.",
 )
 @class_options
 @council_option
@@ -123,21 +128,29 @@ from node.errors import Refused
 def open_(
     caller: CommandContext, /, title: str, text: str | None, wait: bool, seconds: float | None, **asked: Any
 ) -> None:
-    """Start a vote on the question TITLE.
+    """Start a vote.
+
+    To let members answer yes, no or abstain within three days:
 
     \b
-    moot ballot open "Buy a stove?" --in 3d
-    moot ballot open "Which colour?" --option Red --option Green --option Blue
+      moot ballot open "Buy a stove?" --in 3d
 
-    In the first vote, members answer yes, no or abstain within three days. In the second, each member names all the
-    colours that suit them. Without --in or --deadline, a vote ends on a Sunday evening.
+    To let each member name all the colours that suit them:
 
-    For other kinds of vote, such as a ranking, use --rule. docs/guides/ballots.md has a table of them. With --rule
-    sortition, no one votes: lots are drawn at the end.
+    \b
+      moot ballot open "Which colour?" --option Red --option Green --option Blue
 
-    With --class, you divide the members into classes, such as workers and users. The question then has to pass within
-    each class too. With --class and --share, each class instead has a fixed share of all votes. If the charter already
-    defines classes, leave out --class and --share.
+    Without --in or --deadline, the vote ends on a Sunday evening.
+
+    For other kinds of vote, such as a ranking, use --rule. For example, `--rule sortition` draws lots at the deadline,
+    and no one votes. docs/guides/ballots.md has a table of the kinds.
+
+    You can divide the members into classes, such as workers and users, with --class. A vote then has to pass within
+    each class, as well as overall. If you also use --share, each class gets a fixed share of the total vote instead. If
+    the charter already defines classes, leave out --class and --share.
+
+    Arguments:
+        TITLE: The question to vote on.
 
     JSON: the BallotAnswer.
     """
@@ -192,7 +205,10 @@ def open_(
 
 
 def _describe_voting_start(answer: BallotAnswer, called: str) -> str:
-    """Describe whether voting has started, or when it does."""
+    """Return a sentence that says whether members can already vote in a new ballot, or what they are waiting for.
+
+    called: the title or short id that names the ballot in the suggested command.
+    """
     if answer.state == "waiting":
         several = answer.counting > 1
         who = (

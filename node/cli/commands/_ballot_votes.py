@@ -13,17 +13,24 @@ from node.cli.terminal.selection import pick_council
 from node.errors import Refused
 
 
-@click.command("votes", short_help="Save the answers in a vote that has ended to FILE, without names.")
+@click.command("votes", short_help="Save the answers of a finished vote to a file, without names.")
 @click.argument("ballot")
 @click.argument("file", type=click.Path(dir_okay=False))
 @force_option
 @in_council
 def votes(caller: CommandContext, ballot: str, file: str) -> None:
-    """Save the answers in a vote that has ended to FILE, without names.
+    """Save the answers of a finished vote to a file, without the voters' names.
 
-    The name of FILE has to end in .blt (for rankings), .abif or .csv. `moot count` reads all three.
+    You can count the saved answers again with `moot count`.
 
-    JSON: ballot, file, votes (how many).
+    Arguments:
+        BALLOT: The title of the vote, or the start of its id.
+        FILE: The file to create. Its name has to end in .csv, .abif or .blt. The .blt format is only for rankings.
+
+    JSON:
+        ballot: The id of the vote.
+        file: The path of the file.
+        votes: How many answers were saved.
     """
     from pathlib import Path
 

@@ -15,33 +15,42 @@ from node.client import Client
 from node.errors import Refused
 
 
-@click.command("branch", short_help="Show the versions of a council that has split, and choose one.")
+@click.command("branch", short_help="Repair a council that has split into conflicting versions.")
 @click.option(
     "--choose",
-    metavar="DIGEST",
-    help="Switch to this branch. DIGEST is the first characters of the branch's id, which this command shows.",
+    metavar="BRANCH",
+    help="Switch to another branch. BRANCH is the start of that branch's id, as shown in the list.",
 )
-@click.option("--stay", is_flag=True, help="Stay on this branch, and stop the warnings about the others.")
+@click.option("--stay", is_flag=True, help="Stay on the current branch, and stop the warnings about other branches.")
 @click.option(
-    "--rejoin", is_flag=True, help="On the counting computer: switch to the branch that most other computers follow."
+    "--rejoin",
+    is_flag=True,
+    help="Switch to the branch that most other computers follow. Use this on the counting computer.",
 )
 @in_council
 def branch(caller: CommandContext, choose: str | None, stay: bool, rejoin: bool) -> None:
-    """Show the versions (branches) of a council that has split, and choose one.
+    """Repair a council that has split into conflicting versions.
 
-    A council has split if its computers disagree about what it has decided. Usually, the counting computer was restored
-    from a backup, or two copies of it were running. To repair this, type on the counting computer:
+    A council has split if its computers disagree about what it has decided. Each version is called a branch. Without
+    options, this command lists the branches.
+
+    The usual cause is that the counting computer was restored from a backup, or that two copies of it were running. In
+    that case, type this on the counting computer:
 
     \b
-    moot council branch --rejoin
+      moot council branch --rejoin
 
-    The computer switches at once to the branch that most other computers follow. You see which decisions no longer
-    apply, and how to switch back. Nothing is deleted, and the other members do not have to do anything.
+    The counting computer then switches at once to the branch that most other computers follow. The command shows which
+    decisions no longer apply, and how to switch back. Nothing is deleted, and the other members do not have to do
+    anything.
 
-    If the council has split for another reason, talk to each other first. Each member who wants to switch to another
-    branch then uses --choose, and restarts the node.
+    If the split has another cause, first agree with the other members which branch to keep. Each member who has to
+    switch then uses --choose, and restarts their node.
 
-    JSON: epoch, digest, rivals (list of RivalAnswer).
+    JSON:
+        epoch: The number of the latest step in the current branch.
+        digest: The id of the current branch.
+        rivals: The other branches, as a list of RivalAnswer objects.
     """
 
     client = connect_to_node(caller)
@@ -84,9 +93,10 @@ def _choose(client: Client, path: str, digest: str) -> None:
 
 
 def _rejoin(client: Client, path: str, *, quiet: bool) -> None:
-    """Change to the branch (one of several conflicting histories of the council) that most others follow.
+    """Switch this node to the branch (one of a council's conflicting histories) that most other nodes follow.
 
-    Unless `quiet` is set, print what will no longer apply.
+    path: the council's path in the API.
+    quiet: whether to skip printing the decisions that no longer apply.
     """
     split = client.get(f"{path}/sides", SidesAnswer)
     if not split.sides:

@@ -32,7 +32,7 @@ _TEMPLATES = ("commune", "working-group", "federation")
 @click.option(
     "--template",
     type=click.Choice(_TEMPLATES, case_sensitive=False),
-    help="What kind of council to start. federation: a common council, whose members are councils. working-group: for 3 to 24 people; it can decide as soon as three have joined. commune: for all others.  [default: commune]",
+    help="The kind of council to start. Choose 'federation' for a common council. Choose 'working-group' for a group of 3 to 24 people, which can decide as soon as three have joined. Choose 'commune' for any other group.  [default: commune]",
 )
 @click.option("--name", help="The council's name.")
 @click.option("--purpose", help="The council's purpose, in one sentence.")
@@ -40,37 +40,49 @@ _TEMPLATES = ("commune", "working-group", "federation")
     "--from",
     "old",
     metavar="COUNCIL",
-    help="Replace COUNCIL, because too few people joined it, or because it has split beyond repair. The new council has the same charter, but none of the old discussions. Each member gets an invitation to it.",
+    help="Start the new council as a replacement for an old one. COUNCIL is the old council's name or id. Use this if too few people joined the old council, or if it has split into versions that cannot be repaired. The new council has the same charter, but none of the old discussions. The command prints an invitation for each old member.",
 )
 @click.option(
     "--tickets",
     "folder",
     type=click.Path(file_okay=False),
     metavar="FOLDER",
-    help="With --from: save each invitation as FOLDER/NAME.ticket, instead of printing the invitations.",
+    help="With --from, save each invitation as a file FOLDER/NAME.ticket, instead of printing it.",
 )
 @click.option(
     "--people",
     type=click.IntRange(min=1),
     metavar="NUMBER",
-    help="Roughly how many people will join. If you leave this out, you are asked.",
+    help="Roughly how many people you expect to join. If you leave out this option, the command asks you.",
 )
 @size_and_threshold_options("--reason")
 @ballot_terms_options
 @rules_option(
-    "Use older rules for counting, because some members have an old version of Folkmoot.  [default: folkmoot/5]"
+    "The version of Folkmoot's rules that the council uses. Choose an older version only if some members have an old release of Folkmoot.  [default: folkmoot/5]"
 )
-@click.option("--nonce", metavar="HEX", help="With --teller: the text that 'moot council nonce' printed.")
+@click.option(
+    "--nonce",
+    metavar="NONCE",
+    help="The code that `moot council nonce` printed. You need this option if you use --teller.",
+)
 @click.option(
     "--teller",
     "tellers",
     multiple=True,
     metavar="OFFER",
-    help="The text that 'moot node teller' printed on the computer that will count the votes. Can be repeated. Without this option, this computer counts.",
+    help="Let another computer count the votes. OFFER is the text that `moot node teller` printed on that computer. Can be repeated.",
 )
 @may_be_off_option
-@click.option("--as-name", metavar="NAME", help="Your name in the council, if it differs from the name of your key.")
-@click.option("--no-node", is_flag=True, help="With --teller: do not keep a copy of the council on this computer.")
+@click.option(
+    "--as-name",
+    metavar="NAME",
+    help="The name under which the other members see you. The default is the name of your key.",
+)
+@click.option(
+    "--no-node",
+    is_flag=True,
+    help="Do not keep a copy of the council's data on this computer. Use this only together with --teller.",
+)
 @passphrase_option
 @json_option
 @pass_command_context
@@ -83,28 +95,44 @@ def found(
     people: int | None,
     **asked: Any,
 ) -> None:
-    """Start a council. You are its first member, and this computer counts its votes.
+    """Start a new council.
+
+    You become its first member, and this computer counts its votes. To let another computer count them, see `moot
+    council nonce --help`.
+
+    To start a council for about 12 people:
 
     \b
-    moot council found --name "Mill Street" --people 12
-    moot council found --name "Mill Street" ana ben
+      moot council found --name "Mill Street" --people 12
 
-    The first example starts a council for about 12 people. Invite them afterwards with `moot invite`. The council can
-    start to decide once 6 of them have joined. This number depends on --people, unless you set it with --min:
+    Then invite the others with `moot invite`. The council can make decisions once enough people have joined:
 
     \b
-    --people     members needed to start
-    2            both
-    3 to 6       3
-    7 to 12      half of them
-    13 or more   7
+      Value of --people   Members needed
+      2                   2
+      3 to 6              3
+      7 to 12             half of the people, rounded up
+      13 or more          7
 
-    In the second example, Ana and Ben start a council together at this computer. Put your own name first. Each person
-    types their own passphrase, and gets a key if they have none.
+    If the first members are all at this computer, you can name them instead:
 
-    To let another computer count the votes, see `moot council nonce --help`.
+    \b
+      moot council found --name "Mill Street" ana ben
 
-    JSON: council, name, forming, smallest, members, tickets (with --from; list of name, person, ticket).
+    Most of the options set rules in the council's charter. The council can change these rules later, with `moot motion
+    charter`.
+
+    Arguments:
+        WHO: The names of the first members, if they are all at this computer. Put your own name first. Each person
+            types their own passphrase. A person who has no key yet gets one.
+
+    JSON:
+        council: The council's id.
+        name: The council's name.
+        forming: Whether the council still has too few members to decide.
+        smallest: How many members the council needs before it can decide.
+        members: How many members the council has now.
+        tickets: The invitations, each with the keys name, person and ticket. Present only with --from.
     """
 
     if old is None and asked["name"] is None:
@@ -170,18 +198,22 @@ def found(
     return None
 
 
-@click.command("nonce", short_help="Print a nonce, to let another computer count for a new council.")
+@click.command("nonce", short_help="Print a code (a nonce) that lets another computer count for a new council.")
 @json_option
 @pass_command_context
 def nonce(caller: CommandContext) -> None:
-    """Print a nonce: a random code that you need if another computer is to count the votes of a new council.
+    """Print a random code (a nonce) that lets another computer count the votes of a new council.
+
+    You need the code before you start the council. Follow these steps:
 
     \b
-    1. On this computer:   moot council nonce
-    2. On the other one:   moot node teller NONCE     (prints an OFFER)
-    3. On this computer:   moot council found --name NAME --nonce NONCE --teller OFFER
+    1. On this computer, type `moot council nonce`. It prints the NONCE.
+    2. On the other computer, type `moot node teller NONCE`. It prints an OFFER.
+    3. On this computer, start the council:
+         moot council found --name NAME --nonce NONCE --teller OFFER
 
-    JSON: nonce (64 hex digits).
+    JSON:
+        nonce: The code, as 64 hex digits.
     """
     import secrets
 

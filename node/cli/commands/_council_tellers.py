@@ -16,22 +16,29 @@ from node.errors import Refused
 
 
 @click.group(
-    "tellers", invoke_without_command=True, short_help="Show the counting computers, and offers to replace them."
+    "tellers",
+    invoke_without_command=True,
+    short_help="Show or replace the computers that count the council's votes (tellers).",
 )
-@wait_for_options("offers are open")
+@wait_for_options("proposals to replace the counting computers are open")
 @details_option
 @in_council
 @click.pass_context
 def tellers(
     ctx: click.Context, caller: CommandContext, wait_for: int | None, seconds: float | None, details: bool
 ) -> None:
-    """Show the counting computers (tellers), and any offers to replace them.
+    """Show the council's counting computers (tellers), and any proposals to replace them.
 
-    A counting computer counts votes, and puts decisions into effect. To choose others while the present ones work, use
-    `moot motion tellers`. If the present ones are gone for good, two thirds of all members can replace them with `moot
-    council tellers replace`.
+    There are two ways to replace the counting computers:
 
-    JSON: tellers (list of TellerAnswer), replacements (of ReplacementAnswer).
+    \b
+    - If they still work, use `moot motion tellers`.
+    - If they are gone for good, use `moot council tellers replace`.
+      Two thirds of all members then have to agree.
+
+    JSON:
+        tellers: A list of TellerAnswer objects.
+        replacements: A list of ReplacementAnswer objects.
     """
     if ctx.invoked_subcommand is not None:
         return
@@ -68,20 +75,21 @@ def tellers(
             print_lines(f"{offer.state.capitalize()}: {who}")
 
 
-@tellers.command("replace", short_help="Propose new counting computers, if the old ones are gone.")
+@tellers.command("replace", short_help="Propose new counting computers when the old ones are gone for good.")
 @click.argument("offers", nargs=-1, required=True, metavar="OFFER...")
 @may_be_off_option
 @signs_in_council
 def replace(caller: CommandContext, offers: tuple[str, ...], may_be_off: int | None) -> None:
-    """Propose new counting computers, because the present ones are gone for good.
+    """Propose new counting computers when the old ones are gone for good.
 
-    Make sure with the other members that the old computers are really gone. If they come back, the council may split.
+    If the old computers ever come back, the council may split into conflicting versions. So first check with the other
+    members that the old computers are really gone. Then follow these steps:
 
     \b
     1. On each new counting computer, type `moot node teller COUNCIL-ID`.
        It prints a text, the OFFER.
-    2. Type this command with all the offers. This counts as your agreement.
-    3. The other members agree with `moot council tellers sign`.
+    2. Type this command with all the offers. This also records your agreement.
+    3. Ask the other members to agree with `moot council tellers sign`.
 
     JSON: the ReplacementAnswer.
     """
@@ -112,18 +120,20 @@ def replace(caller: CommandContext, offers: tuple[str, ...], may_be_off: int | N
     _signed(signer, offer, False, None, caller.as_json)
 
 
-@tellers.command("sign", short_help="Agree to new counting computers, if the old ones are gone.")
-@click.argument("offer")
+@tellers.command("sign", short_help="Agree to a proposal to replace lost counting computers.")
+@click.argument("offer", metavar="ID")
 @council_option
 @wait_options("the new counting computers have taken over")
 @signing_options
 @json_option
 @pass_command_context
 def sign(caller: CommandContext, offer: str, wait: bool, seconds: float | None) -> None:
-    """Agree to new counting computers, because the present ones are gone for good.
+    """Agree to a proposal to replace lost counting computers.
 
-    Type `moot council tellers` to see what has been proposed. Enter the id after the word "Offered" as OFFER. The new
-    counting computers take over once two thirds of all members have agreed.
+    The new counting computers take over once two thirds of all members have agreed.
+
+    Arguments:
+        ID: The id of the proposal. `moot council tellers` shows this id after the word "Offered".
 
     JSON: the ReplacementAnswer.
     """
@@ -183,7 +193,11 @@ def _look(signer: Signer, offer: str) -> ReplacementAnswer:
 
 
 def _carry(signer: Signer, answer: ReplacementAnswer) -> None:
-    """Submit the members' decision to replace the tellers to the log, with all signatures that were collected."""
+    """Put a replacement of lost tellers into effect, once enough members have signed it.
+
+    This submits a new epoch (a numbered state of the council) that has the members' signatures in place of the
+    tellers'.
+    """
     from protocol.codec import decode
     from protocol.council.epoch.signatures import pack_signatures
     from protocol.council.operations.kinds import EpochBody

@@ -10,20 +10,30 @@ from node.cli.terminal.formatting import clean_text, print_json, print_lines
 from node.errors import Refused
 
 
-@click.command("add", short_help="Let a phone act in your name, without typing your recovery words there.")
+@click.command("add", short_help="Let a phone act in your name.")
 @click.argument("address")
 @click.argument("digits", nargs=-1, required=True)
 @passphrase_option
 @json_option
 @pass_command_context
 def add(caller: CommandContext, address: str, digits: tuple[str, ...]) -> None:
-    """Let a phone act in your name, without typing your recovery words there.
+    """Let a phone act in your name, without typing your 24 recovery words on the phone.
 
-    On the phone, open the council's pages, and press "Set up this phone", "My key is on a computer" and "Show what to
-    type". The phone then shows the ADDRESS and the DIGITS to type here. If you lose the phone later, type `moot device
-    revoke`.
+    \b
+    1. On the phone, open the council's web pages.
+    2. Press "Set up this phone", then "My key is on a computer",
+       then "Show what to type".
+    3. On this computer, type the command that the phone shows.
 
-    JSON: device, councils.
+    If you lose the phone later, use `moot device revoke`.
+
+    Arguments:
+        ADDRESS: The web address that the phone shows.
+        DIGITS: The digits that the phone shows.
+
+    JSON:
+        device: The phone's public key.
+        councils: The names of the councils to which the phone was added.
     """
     import msgspec
 

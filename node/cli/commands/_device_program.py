@@ -23,34 +23,43 @@ WORK: Final = {
 EVERYTHING: Final = "everything"
 
 
-@click.command("program", short_help="Give a program a key, with which it can do only what you choose.")
+@click.command("program", short_help="Let a program, such as a bot, do certain things in your name.")
 @click.argument("name")
 @click.option(
     "--may",
     "work",
     multiple=True,
     required=True,
-    metavar="WORK",
-    help="What the program may do: comment, propose, minutes, ask, or everything, which includes voting and deciding for you. Can be repeated. Programmers can also enter a kind of entry from docs/protocol.md, such as app.say.",
+    metavar="ACTION",
+    help="What the program may do: 'comment', 'propose', 'minutes' (write notes and agenda points for meetings), 'ask' (ask quick questions) or 'everything'. With 'everything', the program can also vote and decide for you. Programmers can also enter a kind of operation from docs/protocol.md, such as app.say. Can be repeated.",
 )
 @click.option(
-    "--key", "path", type=click.Path(path_type=Path), help="The file in which to save the key. [default: NAME.key]"
+    "--key", "path", type=click.Path(path_type=Path), help="The file in which to save the key.  [default: NAME.key]"
 )
 @council_option
-@wait_options("the program can write")
+@wait_options("the program can use its key")
 @signing_options
 @json_option
 @pass_command_context
 def program(
     caller: CommandContext, name: str, work: tuple[str, ...], path: Path | None, wait: bool, seconds: float | None
 ) -> None:
-    """Give a program a key, with which it can do only what you choose.
+    """Let a program, such as a bot, do certain things in your name.
 
-    NAME says which program it is, such as "Reminder bot". What the program writes counts as written by you. The key is
-    saved in a file. Keep that file private: anyone who has it can do what the program can. To stop the program, type
-    `moot device revoke` with the name of that file, or with the first characters of its key.
+    The command creates a key for the program, and saves the key in a file. Everything that the program writes counts as
+    written by you. Keep the file private, because anyone who has it can do what the program can do.
 
-    JSON: device, file, kinds (null if it may do everything), operation.
+    To stop the program, type `moot device revoke FILE`. Instead of the file, you can enter the start of the program's
+    public key.
+
+    Arguments:
+        NAME: A name for the program, such as "Reminder bot".
+
+    JSON:
+        device: The program's public key.
+        file: The path of the key file.
+        kinds: The kinds of operation that the program may sign, or null if it may do everything.
+        operation: The id of the signed record of this action.
     """
     import json
     import secrets
@@ -99,9 +108,9 @@ def program(
 
 
 def _list_kinds(work: str) -> tuple[str, ...]:
-    """Return the kinds of operations behind one word of the command line. Raise `Refused` if there are none.
+    """Return the kinds of operation that a value of `--may` allows. Raise `Refused` if the value is not allowed.
 
-    work: that word, such as `comment`.
+    work: that value, such as `comment`, which allows `comment.write`.
     """
     from protocol.council.operations.kinds import OPERATION_KINDS
     from protocol.council.operations.members import are_program_kinds
@@ -119,8 +128,11 @@ def _list_kinds(work: str) -> tuple[str, ...]:
 def _enrol(signer: Signer, seed: bytes, key: bytes, kinds: list[str] | None) -> tuple[str, bool]:
     """Add a program's key to the signer's membership.
 
-    seed, key: the program's secret and public key. kinds: the operations that it may write, or None for all. Return the
-    id of the operation, and whether every node of the council knows this limit.
+    Return the id of the operation, and whether every node of the council enforces the limit in `kinds`. Under older
+    rules, only this node does.
+
+    seed, key: the program's secret key and public key.
+    kinds: the kinds of operation that the program may sign, or None for all.
     """
     from protocol.council.charter import LASTING_RULES
     from protocol.council.operations.kinds import enrolment_message

@@ -15,25 +15,28 @@ from node.errors import Refused
 from node.parsing.durations import parse_deadline
 
 
-@click.command("absent", short_help="Tell your council that you are away, or have returned.")
-@click.option("--back", is_flag=True, help="Say that you have returned.")
-@click.option(
-    "--until", metavar="DAY", help='The day of your return, such as "10 January". You then do not need --back.'
-)
+@click.command("absent", short_help="Tell your council that you are away, or that you are back.")
+@click.option("--back", is_flag=True, help="Say that you are back.")
+@click.option("--until", metavar="DAY", help='End your absence automatically on DAY, such as "10 January".')
 @council_option
-@wait_options("it has taken effect")
+@wait_options("the change has taken effect")
 @signing_options
 @json_option
 @pass_command_context
 def command(caller: CommandContext, back: bool, until: str | None, wait: bool, seconds: float | None) -> None:
-    """Tell your council that you are away, or have returned.
+    """Tell your council that you are away, or that you are back.
 
-    While you are away, the others can decide without you, because fewer members have to agree. You can still vote and
-    agree. After your return, type `moot absent --back`. Or name the day of your return now, with --until.
+    While you are away, decisions need the agreement of fewer members, so the others do not have to wait for you. You
+    can still vote and agree if you want to.
 
-    This command does not change the rota. To be left out of new rotas while you are away, type `moot rota away`.
+    After your return, type `moot absent --back`. If you know the day of your return in advance, you can announce your
+    absence with `moot absent --until DAY`. It then ends automatically on that day.
 
-    JSON: operation, effective.
+    This command does not free you from tasks in the rota. For that, use `moot rota away`.
+
+    JSON:
+        operation: The id of the signed record of this action.
+        effective: True if you used --wait, and the change has taken effect.
     """
     if back and until is not None:
         raise click.UsageError("Leave out --until: it cannot be used with --back.")
@@ -77,9 +80,10 @@ def command(caller: CommandContext, back: bool, until: str | None, wait: bool, s
 
 
 def _schedule_return(signer: Signer, absence: str, day: int) -> None:
-    """Sign the end of the absence now, and leave it with the node until that day.
+    """Sign the end of the signer's absence in advance, and give it to the node, which submits it on `day`.
 
-    absence: the id of the operation that began it. day: in ms.
+    absence: the id of the operation that began the absence.
+    day: the time of the return, in ms since 1970.
     """
     from protocol.council.operations.kinds import Return
     from protocol.ids import parse_operation_id

@@ -20,11 +20,11 @@ from node.name_matching import is_copied_id, match_whole_names
 
 @click.command("admit", short_help="List requests to join, and let people in.")
 @click.argument("who", nargs=-1)
-@click.option("--all", "everybody", is_flag=True, help="Let in everyone who has asked.")
+@click.option("--all", "everybody", is_flag=True, help="Agree to all requests to join.")
 @click.option("--wait-for", type=click.IntRange(min=1), metavar="N", help="Wait until N people have asked to join.")
 @details_option
 @council_option
-@wait_options("they are members")
+@wait_options("the people have become members")
 @alone_option
 @signing_options
 @json_option
@@ -38,15 +38,23 @@ def command(
     wait: bool,
     seconds: float | None,
 ) -> None:
-    """List the requests to join, and let people in.
+    """List the requests to join your council, and let people in.
 
-    Without WHO, this lists the requests. To agree to one, enter the person's name as WHO, or the first characters of
-    the request's id or the person's id. People become members once enough members have agreed.
+    To see the requests, type `moot admit`. To agree to Ben's request, type `moot admit ben`. A person becomes a member
+    once enough members have agreed.
 
-    While you are the only member, your agreement is enough. So wait until all the founding members have asked, and let
-    them in together with `--all`.
+    In a new council, you are the only member, so your agreement is enough. Wait until all the founding members have
+    asked to join. Then let them in together, with `moot admit --all`.
 
-    JSON: requests (list of RequestAnswer) when listing, otherwise motions (list of MotionAnswer).
+    Arguments:
+        WHO: The name of a person who has asked to join. You can also enter the start of the request's id, or of the
+            person's id.
+
+    JSON:
+    When the command lists requests, one object with this key:
+        requests: A list of RequestAnswer objects.
+    When you agree to requests, one object with this key:
+        motions: A list of MotionAnswer objects.
     """
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
@@ -88,8 +96,8 @@ def command(
 def _show(requests: Sequence[RequestAnswer], aside: bool, details: bool) -> None:
     """Print the requests to join.
 
-    aside: whether to print to stderr, because stdout is for the command's own answer. details: whether to print the
-    keys to compare.
+    aside: whether to print to stderr, because stdout is for the command's own answer.
+    details: whether to print the keys to compare.
     """
     if not requests:
         click.echo("No one is asking to join.", err=aside)
@@ -108,9 +116,11 @@ def _show(requests: Sequence[RequestAnswer], aside: bool, details: bool) -> None
 
 
 def _find_request(client: Client, council: str, given: str, as_json: bool) -> RequestAnswer | None:
-    """Return the request to join by the applicant whom `given` names, by name or id.
+    """Return the request to join from the applicant whose name or id is `given`.
 
-    If she is already a member, print that and return None.
+    If that person is already a member, print this and return None.
+
+    as_json: whether stdout is reserved for JSON, so that the message goes to stderr.
     """
 
     try:

@@ -20,13 +20,17 @@ from node.errors import Refused
 @click.argument("proposal")
 @text_options
 @click.option("--title", metavar="TITLE", help="A new title for the proposal.")
-@click.option("--note", metavar="TEXT", help="What you changed, and why.")
+@click.option("--note", metavar="TEXT", help="A note that says what you changed, and why.")
 @click.option(
     "--attach", "files", multiple=True, metavar="FILE", type=click.Path(), help="Attach a file. Can be repeated."
 )
 @click.option("--without-files", is_flag=True, help="Do not keep the files that were attached to the previous version.")
-@click.option("--withdraw", is_flag=True, help="Withdraw the proposal instead. Only its author can do this.")
-@yes_option("With --withdraw: do not ask for confirmation, even if this cancels a vote on the proposal.")
+@click.option(
+    "--withdraw",
+    is_flag=True,
+    help="Withdraw the proposal, instead of changing it. Only the proposal's author can do this.",
+)
+@yes_option("Do not ask for confirmation, even if --withdraw cancels a vote on the proposal.")
 @signs_in_council
 def command(
     caller: CommandContext,
@@ -42,12 +46,22 @@ def command(
 ) -> None:
     """Suggest a new version of a proposal.
 
-    PROPOSAL is its title, or the first characters of its id. Your version replaces the latest one. Attached files are
-    kept; a new file replaces one with the same name.
+    Enter the whole new text with --text or --file. Your version replaces the latest one. Members who agreed to an
+    earlier version have to agree again.
 
-    Those who have agreed to an earlier version have to agree to yours again.
+    The proposal keeps its attached files. If you attach a file with the same name as an old one, the new file replaces
+    the old one.
 
-    JSON: proposal, version, number; or, with --withdraw, proposal and operation.
+    Arguments:
+        PROPOSAL: The title of the proposal, or the start of its id.
+
+    JSON:
+        proposal: The id of the proposal.
+        version: The id of the new version.
+        number: The number of the new version.
+    With --withdraw, the keys are:
+        proposal: The id of the proposal.
+        operation: The id of the signed record of this action.
     """
     written = None if withdraw else read_text_option(text, file)
     attachments = [read_attachment(path) for path in files]

@@ -15,8 +15,12 @@ from node.errors import Refused
 
 
 @click.command("assent", short_help="Agree to a proposal, a motion or a request to join.")
-@click.argument("what")
-@click.option("--withdraw", is_flag=True, help="Withdraw your agreement. This works until the decision has been made.")
+@click.argument("what", metavar="ITEM")
+@click.option(
+    "--withdraw",
+    is_flag=True,
+    help="Withdraw your agreement instead. You can do this until the decision has been made.",
+)
 @council_option
 @wait_options("the motion is decided, or ends without a decision")
 @alone_option
@@ -26,8 +30,11 @@ from node.errors import Refused
 def command(caller: CommandContext, what: str, withdraw: bool, wait: bool, seconds: float | None) -> None:
     """Agree to a proposal, a motion or a request to join.
 
-    WHAT is a proposal's title, or the first characters of the id that `moot show` or `moot admit` prints. `last` is the
-    latest motion. The decision takes effect once enough members have agreed.
+    The decision takes effect once enough members have agreed.
+
+    Arguments:
+        ITEM: The title of a proposal, or the start of an id that `moot show` or `moot admit` prints. To agree to the
+            latest motion, enter the word `last`.
 
     JSON: the MotionAnswer.
     """
@@ -71,7 +78,11 @@ def _check_not_lapsed(motion: MotionAnswer) -> None:
 
 
 def _sign_assent(signer: Signer, means: AgreeingAnswer) -> str:
-    """Sign the member's agreement as the plan `means` describes it. Return the id of the best-supported motion."""
+    """Sign the member's agreement, and return the id of the motion that has the most support.
+
+    means: the node's plan for this agreement. It lists earlier assents to withdraw, and either the motions to sign or
+        the change to propose.
+    """
     from protocol.council.operations.kinds import Admit, Adopt
 
     for one in means.back:

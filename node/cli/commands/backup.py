@@ -11,16 +11,29 @@ from node.cli.terminal.formatting import clean_text, now_ms, print_json, print_l
 @json_option
 @pass_command_context
 def command(caller: CommandContext, file: str) -> None:
-    """Back up this computer's councils and keys to FILE.
+    """Back up this computer's councils and keys to one file.
 
-    The node can keep running. Keep FILE in a safe place: anyone who has it can read everything in your councils. To
-    restore the backup, type `moot restore FILE`. A hall's invitations, and the email and calendar addresses of its
-    members, are not in the backup.
+    Folkmoot can keep running during the backup. Keep the file in a safe place, because anyone who has it can read
+    everything in your councils. To restore the backup, type `moot restore FILE`.
 
-    You can use the same FILE each time: the new backup replaces the old one. There is one exception. A backup from
-    before a `moot repair` may contain data that has since been lost, so it is renamed and kept.
+    If this computer serves a council's web pages, the backup leaves out the invitations to these pages, and the
+    members' email and calendar addresses.
 
-    JSON: file, bytes, made (ms), people, councils, operations, earlier (the file with that older backup, or null).
+    You can use the same file each time, and the new backup replaces the old one. The exception is an old backup from
+    before a `moot repair`. That backup may contain data that has since been lost, so the command keeps it under another
+    name.
+
+    Arguments:
+        FILE: The file in which to save the backup.
+
+    JSON:
+        file: The path of the file.
+        bytes: The size of the file.
+        made: When the backup was made, in milliseconds since 1970.
+        people: The people whose keys are in the backup.
+        councils: How many councils the backup contains.
+        operations: How many signed records the backup contains.
+        earlier: The new path of an old backup that was kept, or null.
     """
     import shlex
     from pathlib import Path

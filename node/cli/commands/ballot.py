@@ -37,8 +37,7 @@ from node.cli.terminal.selection import PROPOSAL_KINDS, council_option, pick_cou
 def command() -> None:
     """Start a vote, take part in it, and see its result.
 
-    A vote asks the members a question, and ends at a set time. In commands, a vote is called a ballot: BALLOT is the
-    title of a vote, or the first characters of its id.
+    A vote (or ballot) asks the members a question, and ends at a set time.
     """
 
 
@@ -54,11 +53,13 @@ command.add_command(_hidden_remind, "remind")
 @click.option("--all", "everything", is_flag=True, help="Also show votes that have ended.")
 @in_council
 def list_(caller: CommandContext, everything: bool) -> None:
-    """List the open votes, the next deadline first.
+    """List the open votes, starting with the one that ends first.
 
-    The list ends with the open votes of common councils in which your council has a vote.
+    If your council belongs to a common council, the common council's open votes follow at the end.
 
-    JSON: ballots (list of BallotLine), above (list of StandAnswer).
+    JSON:
+        ballots: Your council's votes, as a list of BallotLine objects.
+        above: The votes of common councils, as a list of StandAnswer objects.
     """
 
     client = connect_to_node(caller)
@@ -86,27 +87,30 @@ def list_(caller: CommandContext, everything: bool) -> None:
         show_ballots([one.ballot for one in there])
 
 
-@command.command("show", short_help="Show a vote, the answers and the result.")
+@command.command("show", short_help="Show a vote, with its answers and its result.")
 @click.argument("ballot", required=False)
 @click.option(
     "--wait",
     "until",
     type=click.Choice(("here", "accepted", "certified", "final"), case_sensitive=False),
-    help="What to wait for. here: the question has arrived on this computer. accepted: people can vote. certified: the answers have been counted. final: the result has taken effect, and can no longer change.",
+    help="Wait until the vote reaches a stage. 'here' means that the question has arrived on this computer. 'accepted' means that members can vote. 'certified' means that the answers have been counted. 'final' means that the result has taken effect, and can no longer change.",
 )
 @click.option(
     "--seconds",
     type=click.FloatRange(min=0, min_open=True),
     metavar="N",
-    help="With --wait: stop waiting after N seconds. The exit code is then 1.",
+    help="Limit --wait to N seconds. If the time runs out, the exit code is 1.",
 )
 @details_option
 @in_council
 def show(caller: CommandContext, ballot: str | None, until: str | None, seconds: float | None, details: bool) -> None:
-    """Show a vote: the question, who has answered, and the result. Without BALLOT, this shows the vote that is open.
+    """Show a vote, with its answers and its result.
 
-    Beside each answer, you see whether the counting computer has received it, and after the end, whether the answer has
-    been counted.
+    While the vote is open, you see which answers the counting computer has received. After the vote has ended, you see
+    which answers were counted.
+
+    Arguments:
+        BALLOT: The title of the vote, or the start of its id. If only one vote is open, you can leave this out.
 
     JSON: the BallotAnswer.
     """
@@ -129,7 +133,7 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
 
 
 def _wait_for_arrival(client: Any, council: str, ballot: str, seconds: float | None) -> None:
-    """Wait until a ballot has arrived at this node. ballot: its title or id."""
+    """Wait until the ballot whose title or id is `ballot` has arrived at this node. Raise `Refused` after `seconds`."""
 
     def look() -> bool | None:
         found = client.get("/v1/resolve", list[Resolved], what=ballot, council=council, kind="ballot")
@@ -148,8 +152,11 @@ def _wait_for_arrival(client: Any, council: str, ballot: str, seconds: float | N
 def withdraw_(caller: CommandContext, ballot: str, wait: bool, seconds: float | None) -> None:
     """Withdraw a vote that was started by mistake, so that it ends without a result.
 
-    The member who started the vote can do this alone as long as no one else has voted. After that, more than half of
-    those who can vote have to type this command.
+    If you started the vote and no one else has voted yet, you can withdraw it alone. Otherwise, more than half of the
+    members who can vote have to type this command.
+
+    Arguments:
+        BALLOT: The title of the vote, or the start of its id.
 
     JSON: the BallotAnswer.
     """
@@ -168,12 +175,18 @@ def withdraw_(caller: CommandContext, ballot: str, wait: bool, seconds: float | 
 @click.argument("proposal")
 @signs_in_council
 def support(caller: CommandContext, proposal: str) -> None:
-    """Ask for a vote on PROPOSAL.
+    """Ask for a vote on a proposal.
 
-    In some councils, a vote can start only when several members ask for it. Once enough members have done so, one of
-    them can start the vote.
+    In some councils, a vote can start only after several members have asked for it. Once enough members have asked, any
+    of them can start the vote with `moot ballot open`.
 
-    JSON: proposal, supports (list of SupportAnswer), needed.
+    Arguments:
+        PROPOSAL: The title of the proposal, or the start of its id.
+
+    JSON:
+        proposal: The id of the proposal.
+        supports: The requests so far, as a list of SupportAnswer objects.
+        needed: How many members have to ask.
     """
     signer = unlock_signer(caller, about=proposal)
     picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)

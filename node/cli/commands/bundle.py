@@ -17,26 +17,31 @@ from node.cli.terminal.selection import pick_council
 from node.errors import Refused
 
 
-@click.group("bundle", short_help="Take a council's data to another computer, in a file.")
+@click.group("bundle", short_help="Carry a council's data to another computer in a file.")
 def command() -> None:
-    """Take a council's data to another computer in a file, for example because one of the two has no connection.
+    """Carry a council's data to another computer in a file (a bundle).
 
+    Use a bundle if the two computers cannot connect to each other:
+
+    \b
     1. On the computer that has the data, type `moot bundle write FILE`.
+    2. Take the file to the other computer.
+    3. On the other computer, type `moot bundle read FILE`.
 
-    2. Take FILE to the other computer. Give it only to members, because anyone who has FILE can read everything in it.
+    The other computer must already have an older copy of the council's data, or its user must have asked to join the
+    council.
 
-    3. On the other computer, type `moot bundle read FILE`. This works only if the other computer already has a copy of
-    the council, or if someone there has asked to join.
+    Anyone who has the file can read everything in it, so give it only to members.
     """
 
 
-@command.command("have", short_help="Print a text that says which data this computer already has.")
+@command.command("have", short_help="Print a text that sums up which data this computer already has.")
 @in_council
 def have(caller: CommandContext) -> None:
-    """Print a short text that says which of a council's data this computer already has.
+    """Print a short text that sums up which of a council's data this computer already has.
 
-    Send the text to the person who saves a file for you. They enter the text after `moot bundle write --for`, and the
-    file then contains only what you lack.
+    Use this when another member is going to bring you the council's data in a file. Send them the text, and ask them to
+    type `moot bundle write FILE --for TEXT`. Their file then contains only the data that you lack.
 
     JSON: the HeadsAnswer.
     """
@@ -52,18 +57,25 @@ def have(caller: CommandContext) -> None:
 @click.option(
     "--for",
     "have",
-    metavar="HAVE",
-    help="Save only what the other computer lacks. HAVE is the text that 'moot bundle have' prints there.",
+    metavar="TEXT",
+    help="Save only the data that the other computer lacks. TEXT is what `moot bundle have` printed on that computer.",
 )
 @force_option
 @in_council
 def write(caller: CommandContext, file: str, have: str | None) -> None:
-    """Save a council's data to FILE, for another member's computer.
+    """Save a council's data in a file, for another member's computer.
 
-    To import FILE on the other computer, type `moot bundle read FILE` there. Anyone who has FILE can read everything in
-    it, so give it only to members.
+    The other member imports the file with `moot bundle read FILE`. Anyone who has the file can read everything in it,
+    so give it only to members.
 
-    JSON: council, file, bytes, operations.
+    Arguments:
+        FILE: The file to create.
+
+    JSON:
+        council: The council's id.
+        file: The path of the file.
+        bytes: The size of the file.
+        operations: How many signed records the file contains.
     """
     from node.serialization.bundles import HeldHeads
     from protocol.ids import format_operation_id, parse_operation_id
@@ -100,11 +112,22 @@ def write(caller: CommandContext, file: str, have: str | None) -> None:
 @json_option
 @pass_command_context
 def read(caller: CommandContext, file: str) -> None:
-    """Import FILE, which `moot bundle write` saved on another computer.
+    """Import a council's data from a file.
 
-    This computer must already have a copy of the council, or someone here must have asked to join.
+    This computer must already have an older copy of the council's data, or you must have asked to join the council.
 
-    JSON: council, operations, accepted, known, waiting, attachments, refused, in_vain (lists of Outcome).
+    Arguments:
+        FILE: A file that `moot bundle write` created on another computer.
+
+    JSON:
+        council: The council's id.
+        operations: How many signed records the file contains.
+        accepted: How many records were new.
+        known: How many records this computer already had.
+        waiting: How many records depend on others that are still missing.
+        attachments: How many large attachments were imported.
+        refused: The rejected records, as a list of Outcome objects.
+        in_vain: The records that had no effect, as a list of Outcome objects.
     """
 
     submit_and_report(caller, file)
@@ -116,14 +139,25 @@ def read(caller: CommandContext, file: str) -> None:
 @json_option
 @pass_command_context
 def show(caller: CommandContext, file: str, details: bool) -> None:
-    """Show what is in FILE, without importing it.
+    """Show what a file of council data contains, without importing it.
 
-    FILE was saved with `moot bundle write` or `--offline`, or is one of the files that `moot doctor` mentions. Instead
-    of a file, you can enter the text of a QR code (mootslip1...). Authors are shown by name only while the node is
-    running.
+    The command can show the names of the authors only while the node is running.
 
-    JSON: council, name (or null), operations (list of operation, time, device, name (or null), kind, signed (by that
-    device), texts, attachments (the size in bytes of each one that is not text)).
+    Arguments:
+        FILE: A file that `moot bundle write` or the option --offline created, or that `moot doctor` mentions. You can
+            also enter the text of a QR code, which starts with mootslip1.
+
+    JSON:
+        council: The council's id.
+        name: The council's name, or null if it is not known here.
+        operations: The signed records in the file, as a list of objects with the keys below.
+    Each object in operations has these keys:
+        operation, kind, time: The record's id, its kind, and when it was signed.
+        device: The public key of the device that signed the record.
+        name: The author's name, or null if it is not known here.
+        signed: Whether the signature is valid.
+        texts: The attached texts.
+        attachments: The size in bytes of each attachment that is not text.
     """
     from dataclasses import asdict
 

@@ -23,28 +23,39 @@ if TYPE_CHECKING:
 def command() -> None:
     """Save or verify the proof of a vote's result.
 
-    The proof is a file, the certificate. Anyone can verify the file, even without a connection.
+    The proof is a file, called a certificate. Anyone can verify a certificate, even without a connection.
     """
 
 
-@command.command("get", short_help="Save or print the certificate of a vote.")
+@command.command("get", short_help="Save or print the certificate that proves a vote's result.")
 @click.argument("ballot")
-@click.option("--with-casts", is_flag=True, help="Also save everyone's answers, so that anyone can count again.")
+@click.option("--with-casts", is_flag=True, help="Include everyone's answers, so that anyone can count them again.")
 @click.option(
     "-o",
     "--output",
     metavar="FILE",
     type=click.Path(dir_okay=False),
-    help="Save the certificate to FILE. If the name ends in .json, you can read it in a text editor.",
+    help="Save the certificate in FILE. If the file name ends in .json, you can read the file in a text editor.",
 )
 @force_option
 @in_council
 def get(caller: CommandContext, ballot: str, with_casts: bool, output: str | None) -> None:
-    """Save the certificate of a vote to a file with -o, or print it as readable JSON.
+    """Save or print the certificate that proves a vote's result.
 
-    BALLOT is the vote's title, or the first characters of its id.
+    To save the certificate in a file, add `-o FILE`. Otherwise, the command prints it as readable JSON.
 
-    JSON: ballot, file, bytes and casts (true or false) with -o; otherwise format, reads, cbor (base64).
+    Arguments:
+        BALLOT: The title of the vote, or the start of its id.
+
+    JSON:
+        format: The name of the certificate's format.
+        reads: The content of the certificate, in readable form.
+        cbor: The certificate itself, as base64.
+    With -o, the keys are:
+        ballot: The id of the vote.
+        file: The path of the file.
+        bytes: The size of the file.
+        casts: Whether the file includes the answers.
     """
     import json
 
@@ -81,20 +92,34 @@ def get(caller: CommandContext, ballot: str, with_casts: bool, output: str | Non
     "--tellers",
     multiple=True,
     metavar="KEY",
-    help="The keys of the council's counting computers. A member whom you trust can see them with 'moot council tellers --details'. Put commas between several keys.",
+    help="The public keys of the council's counting computers, separated by commas. Get the keys from a member whom you trust, who can look them up with `moot council tellers --details`.",
 )
 @json_option
 @pass_command_context
 def verify(caller: CommandContext, file: str, tellers: tuple[str, ...]) -> None:
-    """Verify the certificate in FILE, or from stdin if FILE is -.
+    """Check a certificate that proves a vote's result.
 
-    You can also verify the file with all votes of a general assembly (docs/guides/assembly.md).
+    The command shows what the certificate proves, and what it does not prove. If anything is wrong, the exit code is 1.
+    You do not need a connection, and Folkmoot does not have to be running.
 
-    You do not need a connection, or a running node. The command shows what the certificate proves, and what not. The
-    exit code is 1 if anything is wrong.
+    You can also check a file that contains all the votes of a formal members' meeting (an assembly). See
+    docs/guides/assembly.md.
 
-    JSON: ok, refusal (null, or rule and message), proved, unproved, reads (as in the JSON form). For an assembly: ok,
-    problems, votes (each with item, lapsed and the same keys as a certificate).
+    Arguments:
+        FILE: The certificate, as saved by `moot certificate get`. To read it from standard input, enter a hyphen (-).
+
+    JSON:
+        ok: Whether the certificate is valid.
+        refusal: Why the certificate is not valid, as an object with the keys rule and message. For a valid certificate,
+            the value is null.
+        proved: What the certificate proves.
+        unproved: What the certificate does not prove.
+        reads: The content of the certificate, in readable form.
+    For an assembly, the keys are:
+        ok: Whether the file has no problems.
+        problems: The problems that were found.
+        votes: One object for each vote. It has the keys of a single certificate, and also item (its place on the
+            agenda) and lapsed (why the vote has no effect, if it has none).
     """
     from node.documents.certificate_file import describe_certificate, read_certificate_file
     from protocol.council.assembly.assembly_file import is_assembly_file
@@ -152,9 +177,12 @@ def _report_unknown_rules(caller: CommandContext, findings: "CertificateFindings
 
 
 def _verify_assembly(caller: CommandContext, data: bytes, known: frozenset[bytes] | None) -> None:
-    """Verify all votes of an assembly. known: the tellers' keys, if the reader knows them.
+    """Verify a file with all the votes of an assembly (a formal members' meeting), and print the findings.
 
-    Raises `Malformed` if the file breaks a format.
+    Raise `Malformed` if the file cannot be parsed, and `Refused` if the check finds problems.
+
+    data: the contents of the file.
+    known: the tellers' public keys from `--tellers`, or None.
     """
     from node.documents.certificate_file import describe_certificate
     from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
@@ -209,7 +237,11 @@ def _print_findings(findings: "CertificateFindings") -> None:
 
 
 def _print_tellers(reads: dict[str, Any], *, known: bool) -> None:
-    """Print the tellers' keys. known: whether the reader entered them."""
+    """Print the public keys of the tellers in a certificate, and mark those that signed it.
+
+    reads: the certificate, as `describe_certificate` returns it.
+    known: whether the user entered these keys with `--tellers`.
+    """
     print_lines(
         "The counting computers, by their keys:"
         if not known

@@ -14,16 +14,24 @@ _TITLED = ("proposal.open", "proposal.amend", "motion.move", "comment.write")
 
 
 @click.command("comment", short_help="Comment on a proposal.")
-@click.argument("on")
+@click.argument("on", metavar="ITEM")
 @text_options
 @signs_in_council
 def command(caller: CommandContext, on: str, text: str | None, file: str | None) -> None:
-    """Comment on a proposal, or reply to a comment.
+    """Comment on a proposal, a motion or a vote, or reply to a comment.
 
-    ON is the title of a proposal. To reply to a comment, or to comment on a motion or a vote, enter the first
-    characters of its id, which `moot show` prints.
+    For example:
 
-    JSON: comment, on.
+    \b
+      moot comment "Quiet hours" --text "Could we say 11pm on Saturdays?"
+
+    Arguments:
+        ITEM: What you are commenting on. For a proposal, enter its title. For a motion, a vote or a comment, enter the
+            start of its id, which `moot show` prints.
+
+    JSON:
+        comment: The id of your comment.
+        on: The id of the item that you commented on.
     """
     written = read_text_option(text, file)
     signer = unlock_signer(caller, about=on)

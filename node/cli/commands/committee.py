@@ -27,25 +27,33 @@ from node.cli.terminal.selection import pick_council, pick_member
 from node.errors import Refused
 
 
-@click.group("committee", short_help="Let some members decide on a subject.")
+@click.group("committee", short_help="Let a few members (a committee) decide on a subject for the council.")
 def command() -> None:
-    """Let some members decide on a subject, and see what they decide.
+    """Let a few members (a committee) decide on a subject for the council.
 
-    A committee has a remit: a sentence that says what the committee may decide. Its members vote among themselves, with
-    `moot ballot open --committee NAME`. The council can overrule their decisions, and dissolve the committee.
+    Each committee has a remit: a sentence that says what the committee may decide. The committee's members vote among
+    themselves, with `moot ballot open --committee NAME`. The council can overrule a committee's decisions, or dissolve
+    the committee.
     """
 
 
-@command.command("form")
+@command.command("form", short_help="Propose a new committee.")
 @click.argument("name")
 @click.argument("members", nargs=-1, required=True, metavar="MEMBER...")
-@click.option(
-    "--remit", required=True, metavar="TEXT", help='What the committee may decide, such as "Repairs up to 500 a month".'
-)
+@click.option("--remit", required=True, metavar="TEXT", help="A sentence that says what the committee may decide.")
 @reason_option
 @moves_in_council
 def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked: Any) -> None:
-    """Propose a committee called NAME, with each MEMBER whom you name.
+    """Propose a new committee: a few members who decide on a subject for the council.
+
+    For example:
+
+    \b
+      moot committee form Repairs ana ben --remit "Repairs up to 500 a month"
+
+    Arguments:
+        NAME: A name for the committee.
+        MEMBER: The name of a member who should be in the committee.
 
     JSON: the MotionAnswer.
     """
@@ -62,7 +70,7 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked
     propose_or_assent(signer, Form(fresh, _remit(asked["remit"]), _chosen(signer, members)), (), asked)
 
 
-@command.command("change")
+@command.command("change", short_help="Propose to change a committee's members, or what it may decide.")
 @click.argument("name")
 @click.option("--add", "added", multiple=True, metavar="MEMBER", help="Add MEMBER to the committee. Can be repeated.")
 @click.option(
@@ -74,9 +82,12 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked
 def change(
     caller: CommandContext, /, name: str, added: tuple[str, ...], left: tuple[str, ...], remit: str | None, **asked: Any
 ) -> None:
-    """Propose to change a committee's members or remit.
+    """Propose to change a committee's members, or what it may decide (its remit).
 
     If the remit changes, the committee's open votes end without a result.
+
+    Arguments:
+        NAME: The name of the committee.
 
     JSON: the MotionAnswer.
     """
@@ -110,8 +121,11 @@ def change(
 def dissolve(caller: CommandContext, /, name: str, **asked: Any) -> None:
     """Propose to dissolve a committee.
 
-    What the committee has decided still applies, unless the council overrules it. The committee's open votes end
-    without a result.
+    The committee's open votes then end without a result. Its earlier decisions still apply, unless the council
+    overrules them.
+
+    Arguments:
+        NAME: The name of the committee.
 
     JSON: the MotionAnswer.
     """
@@ -130,7 +144,8 @@ def dissolve(caller: CommandContext, /, name: str, **asked: Any) -> None:
 def overrule(caller: CommandContext, /, ballot: str, **asked: Any) -> None:
     """Propose to overrule a committee's decision.
 
-    BALLOT is the title of the vote in which the committee decided, or the first characters of its id.
+    Arguments:
+        BALLOT: The title of the vote in which the committee decided, or the start of that vote's id.
 
     JSON: the MotionAnswer.
     """
@@ -156,9 +171,13 @@ def overrule(caller: CommandContext, /, ballot: str, **asked: Any) -> None:
 @click.argument("name", required=False)
 @in_council
 def show(caller: CommandContext, name: str | None) -> None:
-    """Show the committees: their members, remits, open votes and decisions.
+    """Show the committees, with their members, powers, open votes and decisions.
 
-    JSON: committees (list of CommitteeAnswer).
+    Arguments:
+        NAME: The name of a committee, if you want to see only that one.
+
+    JSON:
+        committees: A list of CommitteeAnswer objects.
     """
 
     client = connect_to_node(caller)

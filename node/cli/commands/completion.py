@@ -3,16 +3,20 @@
 import click
 
 
-@click.command("completion", short_help="Let your shell complete the commands that you type.")
+@click.command("completion", short_help="Set up tab completion for moot in your shell.")
 @click.argument("shell", type=click.Choice(["bash", "zsh", "fish"], case_sensitive=False))
 @click.pass_context
 def command(ctx: click.Context, shell: str) -> None:
-    """Print a script that lets your shell complete the commands that you type. To install it:
+    """Print a script that sets up tab completion for `moot` in your shell.
+
+    To install the script, type the line for your shell:
 
     \b
     bash:  moot completion bash > ~/.local/share/bash-completion/completions/moot
-    zsh:   moot completion zsh > ~/.zfunc/_moot    (a folder of your $fpath)
+    zsh:   moot completion zsh > ~/.zfunc/_moot
     fish:  moot completion fish > ~/.config/fish/completions/moot.fish
+
+    For zsh, the folder ~/.zfunc has to be in your $fpath.
     """
     from click.shell_completion import get_completion_class
 

@@ -49,12 +49,14 @@ _JOINING = {
 }
 
 
-@click.group("council", short_help="Start a council, and list or show yours.")
+@click.group("council", short_help="Start a council, or look at the councils that you are in.")
 def command() -> None:
-    """Start a council, and list or show yours.
+    """Start a council, or look at the councils that you are in.
 
-    COUNCIL is a council's name, or the first characters of its id. You can leave out COUNCIL if there is only one on
-    this computer.
+    A council is a group that discusses and decides together, such as a co-op, a village or a club.
+
+    If this computer has several councils, add `-c COUNCIL` to a command to say which one you mean. COUNCIL is the
+    council's name, or the start of its id.
     """
 
 
@@ -65,15 +67,22 @@ command.add_command(branch)
 
 
 @command.command("list", short_help="List the councils on this computer.")
-@click.option("--all", "everything", is_flag=True, help="Also show councils that you have hidden.")
+@click.option(
+    "--all",
+    "everything",
+    is_flag=True,
+    help="Also list the councils that you have hidden with `moot council put-away`.",
+)
 @wait_options("all your requests to join have been answered")
 @details_option
 @json_option
 @pass_command_context
 def list_(caller: CommandContext, everything: bool, wait: bool, seconds: float | None, details: bool) -> None:
-    """List the councils on this computer, and those that you have asked to join.
+    """List the councils on this computer, and the councils that you have asked to join.
 
-    JSON: councils (list of CouncilLine), joining (of JoinAnswer).
+    JSON:
+        councils: A list of CouncilLine objects.
+        joining: The requests to join, as a list of JoinAnswer objects.
     """
 
     client = connect_to_node(caller)
@@ -141,15 +150,19 @@ def _explain_presence(line: CouncilLine, asked: bool) -> str:
     return "read-only: your council has a seat there" if line.reads else ""
 
 
-@command.command("put-away", short_help="Hide a COUNCIL that has ended, or was started by mistake.")
+@command.command("put-away", short_help="Hide a council that has ended, or that was started by mistake.")
 @click.argument("council")
-@click.option("--back", is_flag=True, help="Show the council again.")
+@click.option("--back", is_flag=True, help="Stop hiding the council.")
 @pass_command_context
 def put_away(caller: CommandContext, council: str, back: bool) -> None:
-    """Hide COUNCIL on this computer, because it has ended or was started by mistake.
+    """Hide a council that has ended, or that was started by mistake.
 
-    The council itself does not change, and you stay a member. (To leave the council, type `moot leave`.) After this,
-    commands use COUNCIL only if you name it with -c.
+    The council is hidden only on this computer. Other commands then ignore it, unless you name it with `-c COUNCIL`.
+
+    The council itself does not change, and you stay a member. To leave it, use `moot leave`.
+
+    Arguments:
+        COUNCIL: The council's name, or the start of its id.
     """
     client = connect_to_node(caller)
     line = pick_council(client, council)
@@ -170,8 +183,13 @@ def put_away(caller: CommandContext, council: str, back: bool) -> None:
 def show(caller: CommandContext, details: bool) -> None:
     """Show a council, with its open votes, proposals, motions and requests to join.
 
-    JSON: the CouncilAnswer, with proposals (list of ProposalLine), motions (of MotionAnswer), requests (of
-    RequestAnswer), ballots (of BallotLine) and committees (of CommitteeAnswer).
+    JSON:
+    One CouncilAnswer object, with these extra keys:
+        proposals: A list of ProposalLine objects.
+        motions: A list of MotionAnswer objects.
+        requests: A list of RequestAnswer objects.
+        ballots: A list of BallotLine objects.
+        committees: A list of CommitteeAnswer objects.
     """
     import msgspec
 
@@ -245,9 +263,10 @@ def show(caller: CommandContext, details: bool) -> None:
 @command.command("roll")
 @in_council
 def roll(caller: CommandContext) -> None:
-    """List the members.
+    """List the members of a council.
 
-    JSON: members (list of MemberAnswer).
+    JSON:
+        members: A list of MemberAnswer objects.
     """
 
     client, path = _connect_to_council(caller, caller.council)
@@ -270,16 +289,23 @@ def roll(caller: CommandContext) -> None:
 
 @command.command("petname")
 @click.argument("member")
-@click.argument("name", required=False)
+@click.argument("name", required=False, metavar="[NICKNAME]")
 @council_option
 @pass_command_context
 def petname(caller: CommandContext, member: str, name: str | None) -> None:
-    """Give MEMBER a nickname, which appears only on this computer.
+    """Give a member a nickname that appears only on this computer.
 
-    For example, after `moot council petname ana Mum`, you see Ana as "Mum". If another member calls themselves "Mum",
-    part of their key appears beside their name, so you can tell the two apart.
+    For example, to see Ana as "Mum":
 
-    To remove the nickname, leave out NAME.
+    \b
+      moot council petname ana Mum
+
+    Another member might use "Mum" as their own name. You then see part of that member's key beside their name, so that
+    you do not mistake them for Ana.
+
+    Arguments:
+        MEMBER: The member's name, or the start of their id.
+        NICKNAME: The name to show. To remove a nickname, leave out NICKNAME.
     """
 
     client = connect_to_node(caller)
@@ -295,7 +321,7 @@ def petname(caller: CommandContext, member: str, name: str | None) -> None:
 @command.command("charter")
 @in_council
 def charter(caller: CommandContext) -> None:
-    """Show the council's charter, which contains its voting rules.
+    """Show the council's rules (its charter).
 
     JSON: the CharterAnswer.
     """
@@ -328,15 +354,16 @@ def charter(caller: CommandContext) -> None:
     print_lines(f"Digest: {answer.digest}")
 
 
-@command.command("epochs", short_help="List everything that has taken effect in the council.")
+@command.command("epochs", short_help="Show the council's history: everything that has taken effect.")
 @details_option
 @in_council
 def epochs(caller: CommandContext, details: bool) -> None:
-    """List everything that has taken effect in the council, step by step.
+    """Show the council's history: everything that has taken effect.
 
-    Each step is called an epoch, and is signed by the council's counting computers.
+    The history is divided into steps, called epochs. The council's counting computers sign each epoch.
 
-    JSON: epochs (list of EpochAnswer).
+    JSON:
+        epochs: A list of EpochAnswer objects.
     """
 
     client, path = _connect_to_council(caller, caller.council)

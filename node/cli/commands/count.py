@@ -19,36 +19,38 @@ _SHOWN = 12
 """The number of ties and outcomes that are printed for people; --json has them all."""
 
 
-@click.command("count", short_help="Count an election or a vote from a file.")
+@click.command("count", short_help="Count votes that are stored in a file, such as a spreadsheet.")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option(
     "--rule",
     "name",
     required=True,
     metavar="RULE",
-    help="The counting rule, such as stv-scottish. docs/reference/counting.md lists all of them.",
+    help="The method by which the votes are counted, such as stv-scottish. docs/reference/counting.md lists the methods.",
 )
 @click.option(
     "--seats",
     type=click.IntRange(min=1),
     metavar="N",
-    help="How many people are elected. You need this only if the file does not say it.",
+    help="How many candidates to elect. You need this option only if the file does not contain the number.",
 )
 @click.option(
-    "--question", metavar="TEXT", help="The question to count, if a spreadsheet has several: a part of its heading."
+    "--question",
+    metavar="TEXT",
+    help="If a spreadsheet has several questions, count the one whose heading contains TEXT.",
 )
 @click.option(
     "--ballots",
     type=click.Choice(["rankings", "grades", "approvals"], case_sensitive=False),
-    help="What people entered in the spreadsheet. You need this option only if the command asks for it.",
+    help="The kind of answers that the spreadsheet contains. You need this option only if the command asks for it.",
 )
-@click.option("--all-ties", is_flag=True, help="If there are ties, list all possible results.")
-@click.option("--plot", is_flag=True, help="Draw the count in the terminal.")
+@click.option("--all-ties", is_flag=True, help="If there are ties, list every possible result.")
+@click.option("--plot", is_flag=True, help="Draw a chart of the count in the terminal.")
 @click.option(
     "--svg",
     type=click.Path(dir_okay=False, path_type=Path),
-    metavar="PICTURE",
-    help="Save a picture of the count to this file, in the SVG format.",
+    metavar="FILE",
+    help="Save a chart of the count as an SVG file.",
 )
 @force_option
 @json_option
@@ -64,18 +66,37 @@ def command(
     plot: bool,
     svg: Path | None,
 ) -> None:
-    """Count the votes in FILE with a counting rule.
+    """Count votes that are stored in a file, such as a spreadsheet.
 
-    FILE can be a spreadsheet, or the results of an online form: .csv, .tsv, .txt, .xlsx or .ods. It can also be a file
-    from a program for elections: .blt (BLT), .soc, .soi, .toc, .toi or .cat (PrefLib), .cvotes (Condorcet Election
-    Format), .abif (ABIF) or .pb (Pabulib).
+    For example:
 
-    If two candidates are tied and the rule does not say who wins, the candidate who comes first in the file wins, and
-    the output says so.
+    \b
+      moot count election.blt --rule stv-scottish
 
-    JSON: rule, elected (candidate numbers from 0 in order of election, or project ids), ranking (lists of names, ties
-    together), rounds (by stv-scottish/1 every candidate's votes at each stage), ties (null, or outcomes, complete,
-    decided).
+    The command reads these formats:
+
+    \b
+      Spreadsheets and online forms   .csv .tsv .txt .xlsx .ods
+      BLT                             .blt
+      PrefLib                         .soc .soi .toc .toi .cat
+      Condorcet Election Format       .cvotes
+      ABIF                            .abif
+      Pabulib                         .pb
+
+    If the counting method cannot break a tie, the candidate who comes first in the file wins. The output tells you when
+    this has happened.
+
+    Arguments:
+        FILE: The file that contains the votes.
+
+    JSON:
+        rule: The counting method.
+        elected: The winners, in the order of their election. Candidates are numbered from 0. Projects appear with their
+            ids.
+        ranking: One list of names for each place. Tied candidates share a list.
+        rounds: The rounds of the count. With stv-scottish/1, each round lists the votes of every candidate.
+        ties: An object with the keys outcomes (the possible results), complete (whether all results are listed) and
+            decided (how each tie was broken). If there were no ties and you did not use --all-ties, the value is null.
     """
     if plot and caller.as_json:
         raise click.UsageError("Use either --plot or --json, not both.")

@@ -23,33 +23,35 @@ from node.parsing.dates import parse_future_day
 _NONE = "none"
 
 
-@click.command("deed", short_help="Record who carries out a decision, and by when.")
+@click.command("deed", short_help="Record who will carry out a decision, and by when.")
 @click.argument("decision", required=False)
 @click.option(
     "--mine/--not-mine",
     "does",
     default=None,
-    help="Say that you will carry out the decision, or that you will not after all.",
+    help="Promise to carry out the decision (--mine), or withdraw your promise (--not-mine).",
 )
 @click.option(
     "--by",
     metavar="DAY",
-    help="By when the decision should be carried out, such as '1 March', Friday or 14d. To remove the date, write 'none'.",
+    help="The day by which the work should be done, such as '1 March', Friday, or 14d for 14 days from now. To remove the day, enter 'none'.",
 )
 @click.option(
     "--again",
     metavar="DAY",
-    help="When to look at the decision again, such as 30d. On that day, everyone is asked whether the decision is still right. To remove the date, write 'none'.",
+    help="The day on which everyone is asked whether the decision is still right, such as 30d for 30 days from now. To remove the day, enter 'none'.",
 )
 @click.option(
-    "--stands", type=click.Choice(("going", "stuck", "done"), case_sensitive=False), help="How the work is going."
+    "--stands",
+    type=click.Choice(("going", "stuck", "done"), case_sensitive=False),
+    help="Record whether the work is in progress ('going'), stuck or done.",
 )
 @click.option("--text", metavar="TEXT", help="A note about how the work is going.")
 @click.option(
     "--rule/--to-do",
     "rule",
     default=None,
-    help="Say whether the decision is a rule that everyone follows, or a task for someone.",
+    help="Mark the decision as a rule that everyone follows (--rule), or as a task for someone to do (--to-do).",
 )
 @signs_in_council
 def command(
@@ -62,12 +64,24 @@ def command(
     text: str | None,
     rule: bool | None,
 ) -> None:
-    """Record who carries out a decision, by when, and how it is going.
+    """Record who will carry out a decision, by when, and how the work is going.
 
-    DECISION is the title of a proposal or a vote. Without DECISION, you see what is still to be done. With --mine, you
-    say that you will carry out the decision. You cannot say this for others.
+    For example, to promise that you will paint the fence by 1 March:
 
-    JSON: deed (the operation), on; or, without DECISION, decided (list of DecidedAnswer).
+    \b
+      moot deed "Paint the fence" --mine --by "1 March"
+
+    You can make such a promise only for yourself.
+
+    Arguments:
+        DECISION: The title of the proposal or vote. Without DECISION, the command lists everything that still has to be
+            done.
+
+    JSON:
+        deed: The id of the signed record of this action.
+        on: The id of the decision.
+    Without DECISION, the only key is:
+        decided: A list of DecidedAnswer objects.
     """
     told = (by, again, stands, text) != (None,) * 4
     if decision is None:
@@ -121,11 +135,11 @@ def _day(given: str | None) -> str | None:
 
 
 def _find_decision(client: Client, path: str, id_text: str, kind: str) -> tuple[str, ProposalAnswer | BallotAnswer]:
-    """Return the id of a decision, and the API's answer about its ballot or proposal.
+    """Return the id under which a decision is recorded, and the ballot or proposal that made the decision.
 
-    The id is the one that `talk.deed` refers to, the operation that records who carries out a decision. Raise `Refused`
-    if nothing is decided yet.
+    The id is that of the ballot, or of the proposal's adopted version. Raise `Refused` if nothing is decided yet.
 
+    path: the council's path in the API.
     id_text, kind: the id and the kind of the operation that the user named.
     """
     if kind == "ballot.open":

@@ -18,18 +18,18 @@ if TYPE_CHECKING:
 @click.option(
     "--street",
     is_flag=True,
-    help="Show something else: how a council survives when its five computers lose their connections, and are switched off without warning.",
+    help="Run the demo about failures. A council keeps working while its five computers lose their connections, or are switched off without warning.",
 )
 @click.option(
     "--hall",
     "hall",
     is_flag=True,
-    help="Show the pages for members instead, with a street of 24 neighbours. The demo runs until you press Ctrl+C.",
+    help="Run the demo of the members' web pages, with a street of 24 neighbours. Open the printed address in a browser on this computer, and press the button on the page. You are then Nina, one of the neighbours. Press Ctrl+C to stop.",
 )
 @click.option(
     "--host",
     is_flag=True,
-    help="Show a server that hosts groups instead: you can join a group of eight simulated people, or start your own. The demo runs until you press Ctrl+C.",
+    help="Run the demo of a server that hosts councils. The demo prints two addresses. Open the first to join a group of eight simulated people, or the second to start your own group. Press Ctrl+C to stop.",
 )
 @click.option(
     "--keep",
@@ -42,18 +42,26 @@ if TYPE_CHECKING:
 def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: Path | None) -> None:
     """Watch three simulated councils decide something together.
 
-    The demo runs entirely on this computer, and does not touch your own data. Three councils form a common council. One
-    of them makes a proposal there. The delegates vote as their councils told them to, and the proposal comes into force
-    once two of the three councils agree to it.
+    The demo runs entirely on this computer, and does not touch your own data.
 
-    With --hall, the demo prints an address. Open it in a browser on this computer, and press the button there: you are
-    then Nina, a neighbour in Mill Street.
+    In the demo, three councils form a common council, and one of them proposes a text there. Each council tells its
+    delegate how to vote. The text comes into force once two of the three councils have agreed to it.
 
-    With --host, the demo prints two addresses. At one you join a group of simulated people, and at the other you start
-    your own.
+    There are three other demos. To run one of them, add --street, --hall or --host.
 
-    JSON: nodes (name, council, operations, state_digest), decided, seconds, and more. With --hall: url, council,
-    seconds. With --host: join, start, seconds.
+    JSON:
+    One object, whose main keys are:
+        nodes: The simulated computers, each with the keys name, council, operations and state_digest.
+        decided: Whether all computers reached the same decision.
+        seconds: How long the demo took.
+    With --hall, the keys are:
+        url: The address to open.
+        council: The id of the demo's council.
+        seconds: How long the demo took to start.
+    With --host, the keys are:
+        join: The address for joining the simulated group.
+        start: The address for starting your own group.
+        seconds: How long the demo took to start.
     """
     if street + hall + host > 1:
         raise click.UsageError("Use only one of --street, --hall and --host.")
@@ -91,7 +99,8 @@ def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: 
 def _hall(village: "Village", tell: Callable[[str], None], *, as_json: bool) -> None:
     """Run the demo of one street until Ctrl+C, and sign in everyone who opens its address as an example member.
 
-    village: the nodes of the demo. tell: prints each line of its story.
+    village: the nodes of the demo.
+    tell: prints each line of its story.
     """
     import time
 
@@ -122,7 +131,8 @@ def _hall(village: "Village", tell: Callable[[str], None], *, as_json: bool) -> 
 def _host(village: "Village", tell: Callable[[str], None], *, as_json: bool) -> None:
     """Run the demo of a server that hosts groups until Ctrl+C, and admit everyone who joins the example group.
 
-    village: the nodes of the demo. tell: prints each line of its story.
+    village: the nodes of the demo.
+    tell: prints each line of its story.
     """
     import time
 

@@ -32,17 +32,21 @@ from node.errors import Refused
 def command() -> None:
     """Choose which computers and phones can act in your name.
 
-    Each computer, phone and browser that you use has a key of its own, and `moot` calls it a device. You have one vote
-    in a council, however many devices you use.
+    Each computer, phone or browser that you use is called a device, and has a key of its own. However many devices you
+    use, you have one vote in a council.
 
-    To use another computer in a council in which you are a member:
+    To add a phone, use `moot device add`. To add a second computer:
 
     \b
-    1. On the new computer, type `moot key import NAME` and your 24 words.
-       Then type `moot device offer MEMBERSHIP`, which prints an OFFER.
-    2. On a computer that you already use, type `moot device enrol OFFER --wait`.
-       It prints a PASS.
-    3. On the new computer, type `moot join PASS`.
+    1. On your first computer, type `moot device list`.
+       It shows the id of your MEMBERSHIP.
+    2. On the new computer, type `moot key import NAME`.
+       It asks for your 24 recovery words.
+    3. On the new computer, type `moot device offer MEMBERSHIP`.
+       It prints a text, the OFFER.
+    4. On your first computer, type `moot device enrol OFFER --wait`.
+       It prints another text, the PASS.
+    5. On the new computer, type `moot join PASS`.
     """
 
 
@@ -50,13 +54,21 @@ command.add_command(add)
 command.add_command(program)
 
 
-@command.command("list")
+@command.command("list", short_help="List the computers and phones that can act in your name.")
 @click.argument("member", required=False)
 @in_council
 def list_(caller: CommandContext, member: str | None) -> None:
-    """List your devices in a council, or those of MEMBER.
+    """List the computers and phones that can act in your name in a council.
 
-    JSON: membership, name, devices (each with device and here), nodes, programs (each key with what it may write).
+    Arguments:
+        MEMBER: A member whose devices you want to see instead of your own.
+
+    JSON:
+        membership: The id of the membership.
+        name: The member's name.
+        devices: A list of objects with the keys device (a public key) and here (whether the key is on this computer).
+        nodes: The ids of the member's nodes.
+        programs: An object that maps each program's public key to what the program may write.
     """
 
     client = connect_to_node(caller)
@@ -82,27 +94,31 @@ def list_(caller: CommandContext, member: str | None) -> None:
         print_lines(f"  node {node}")
 
 
-@command.command("offer", short_help="Print an offer, with which you can add this computer to a council.")
+@command.command("offer", short_help="Print a text (an offer) with which this computer can be added to a council.")
 @click.argument("membership")
-@click.option("--no-node", is_flag=True, help="Do not keep a copy of the council on this computer.")
+@click.option("--no-node", is_flag=True, help="Do not keep a copy of the council's data on this computer.")
 @passphrase_option
 @json_option
 @pass_command_context
 def offer(caller: CommandContext, membership: str, no_node: bool) -> None:
-    """Print an offer, with which you can add this computer to a council in which you are already a member.
+    """Print a text (an offer) with which this computer can be added to a council.
 
-    MEMBERSHIP is the id of your membership in the council. To see the id, type `moot device list` on your other
-    computer, or let a member type `moot device list YOUR-NAME`.
+    Type this command on your new computer. You have to be a member of the council already.
 
-    The offer is a text, which is not secret. The next step depends on your key:
+    The offer is not secret. What you do with it depends on the key that you have here:
 
     \b
-    - You restored your key from its 24 words: type `moot device enrol OFFER`
-      on your other computer, or ask a member to type it on theirs.
-    - You lost your key, and made a new one: ask a member to type
+    - If you restored your key from its 24 recovery words, type
+      `moot device enrol OFFER` on your other computer, or ask a member to do so.
+    - If you lost your key and made a new one, ask a member to type
       `moot motion rekey OFFER`.
 
-    JSON: offer.
+    Arguments:
+        MEMBERSHIP: The id of your membership in the council. To see this id, type `moot device list` on your other
+            computer, or ask a member to type `moot device list YOUR-NAME`.
+
+    JSON:
+        offer: The text of the offer.
     """
     from node.serialization.key_offers import DeviceOffer
     from protocol.council.operations.kinds import enrolment_message
@@ -128,16 +144,25 @@ def offer(caller: CommandContext, membership: str, no_node: bool) -> None:
     return caller.print_answer({"offer": made}, made)
 
 
-@command.command("pass", short_help="Print a pass that lets a new computer copy the council.")
+@command.command("pass", short_help="Print a text (a pass) with which a new computer can copy a council's data.")
 @click.argument("offer")
 @in_council
 def pass_(caller: CommandContext, offer: str) -> None:
-    """Print a pass, with which the computer that made OFFER can get a copy of the council.
+    """Print a text (a pass) with which a new computer can copy a council's data.
 
-    First add the new computer with `moot device enrol`, or with `moot motion rekey` if its owner has lost their key.
-    Then type `moot join PASS` on the new computer. The pass is not secret, because only the new computer can use it.
+    \b
+    1. Add the new computer to the council, with `moot device enrol OFFER`.
+       If its owner has lost their key, use `moot motion rekey OFFER` instead.
+    2. Type `moot device pass OFFER`. It prints the PASS.
+    3. On the new computer, type `moot join PASS`.
 
-    JSON: pass.
+    The pass is not secret, because only the new computer can use it.
+
+    Arguments:
+        OFFER: The text that `moot device offer` printed on the new computer.
+
+    JSON:
+        pass: The text of the pass.
     """
     from node.serialization.key_offers import DeviceOffer
 
@@ -147,7 +172,7 @@ def pass_(caller: CommandContext, offer: str) -> None:
     return caller.print_answer({"pass": made}, made)
 
 
-@command.command("enrol", short_help="Add another computer to a council, with the OFFER that it printed.")
+@command.command("enrol", short_help="Add another computer to a council.")
 @click.argument("offer")
 @council_option
 @wait_options("the device has been added")
@@ -155,13 +180,21 @@ def pass_(caller: CommandContext, offer: str) -> None:
 @json_option
 @pass_command_context
 def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None) -> None:
-    """Add another computer to a council, with the OFFER that `moot device offer` printed there.
+    """Add another computer to a council, so that it can act in its owner's name.
 
-    You can add another computer of your own, or that of a member who asks you to. To get a copy of the council, the new
-    computer then needs a pass. With --wait, `moot device enrol` prints the pass itself. Otherwise, type `moot device
-    pass OFFER`.
+    The new computer can be your own, or belong to a member who has asked you for help. Type this command on a computer
+    that is already in the council.
 
-    JSON: device, node, operations.
+    Afterwards, the new computer needs a pass, a text with which it can copy the council's data. If you add --wait, this
+    command prints the pass. Otherwise, get the pass later with `moot device pass OFFER`.
+
+    Arguments:
+        OFFER: The text that `moot device offer` printed on the new computer.
+
+    JSON:
+        device: The new computer's public key.
+        node: The id of the new computer's node, or null if no node was added.
+        operations: The ids of the signed records of this action.
     """
     from node.serialization.key_offers import DeviceOffer
     from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_did_key
@@ -226,7 +259,7 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
     "--again/--drop",
     "again",
     default=None,
-    help="Sign the cancelled answers and agreements again on this computer, or drop them. Without this option, you are asked.",
+    help="Repeat the cancelled answers from this computer (--again), or leave them cancelled (--drop). If you use neither option, the command asks you.",
 )
 @council_option
 @wait_options("the device can no longer sign for you")
@@ -234,15 +267,22 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
 @json_option
 @pass_command_context
 def revoke(caller: CommandContext, device: str, again: bool | None, wait: bool, seconds: float | None) -> None:
-    """Stop a lost or sold DEVICE from acting in your name.
+    """Stop a lost or sold device from acting in your name.
 
-    DEVICE is the first characters of its key, which `moot device list` shows. Its answers in open votes, and its
-    agreements to open motions, are cancelled too. You see a list of them, and can sign them again on this computer.
-    Read the list first, because someone else may have voted with the lost device.
+    If the device was used in votes or motions that are still open, those answers are cancelled too. The command lists
+    these answers, and offers to repeat them from this computer. Read the list first, because someone else may have used
+    the lost device.
 
-    To stop a program, DEVICE can also be the file with its key.
+    Arguments:
+        DEVICE: The start of the device's key, which `moot device list` shows. To stop a program, you can also enter the
+            path of its key file.
 
-    JSON: device, operation, effective, again and lost (ids of ballots and motions).
+    JSON:
+        device: The device's public key.
+        operation: The id of the signed record of this action.
+        effective: True if you used --wait, and the change has taken effect.
+        again: The ids of the votes and motions in which your answer was repeated.
+        lost: The ids of the votes and motions in which your answer no longer counts.
     """
     from protocol.council.epoch.transition import revocation_message
     from protocol.ids import format_did_key as person_text
@@ -320,10 +360,10 @@ def _print_revoked_votes(said: Sequence[RevokedVote]) -> None:
 
 
 def _print_lost_votes(lost: Sequence[tuple[RevokedVote, str | None]], *, here: bool) -> None:
-    """Print the votes and agreements that no longer count, and the commands for signing them again.
+    """Print the votes and agreements that a revoked device had signed, each with the command that repeats it.
 
-    lost: each of them, with the reason why it could not be signed again, if any. here: whether the revoked device is
-    this computer.
+    lost: each vote or agreement, with the reason why it could not be repeated automatically, if any.
+    here: whether the revoked device is this computer.
     """
     if lost:
         where = " on another computer of yours" if here else ""

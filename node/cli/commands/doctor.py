@@ -24,11 +24,14 @@ _MARKS = {"ok": "  ", "note": "- ", "bad": "! "}
 def command(caller: CommandContext) -> None:
     """Find problems, and explain how to fix them.
 
-    This checks everything that Folkmoot needs on this computer, such as the settings, the keys, the disk, the clock,
-    the connections, and the hall's web address. The command does not change anything. The exit code is 1 if there is a
-    problem to fix.
+    The command checks everything that Folkmoot needs on this computer. This includes the settings, the keys, the disk,
+    the clock, the connections, and the address of the council's web pages.
 
-    JSON: ok, findings (list of Finding).
+    The command does not change anything. If there is a problem to fix, the exit code is 1.
+
+    JSON:
+        ok: True if there is no problem to fix.
+        findings: A list of Finding objects.
     """
 
     from node.maintenance.shared_home import use_shared_home

@@ -35,42 +35,51 @@ class _Endorse(click.Group):
         return super().parse_args(ctx, args)
 
 
-@click.group("endorse", cls=_Endorse, short_help="Decide whether a text of a common council comes into force.")
+@click.group("endorse", cls=_Endorse, short_help="Approve or refuse a text that your common council has adopted.")
 def command() -> None:
-    """Approve (endorse) or refuse a text that a common council has adopted.
+    """Approve (endorse) or refuse a text that your common council has adopted.
 
-    In some common councils, the member councils have the last word. A text that the delegates adopt comes into force
-    only when enough member councils endorse it.
+    In some common councils, the member councils have the last word. The delegates first adopt a text. The text then
+    comes into force only if enough member councils endorse it.
+
+    For example, if the text is called "A ferry":
 
     \b
-    moot endorse                 list the texts that are waiting
-    moot endorse "A ferry"       show how the councils have answered
-    moot endorse "A ferry" yes   propose that your council endorse the text
-    moot endorse "A ferry" no    propose that your council refuse it
-
-    In the commands below, TEXT is the text's title, or the first characters of its id.
+      moot endorse                 List the texts that are waiting.
+      moot endorse "A ferry"       Show how the councils have answered.
+      moot endorse "A ferry" yes   Propose that your council endorse the text.
+      moot endorse "A ferry" no    Propose that your council refuse the text.
     """
 
 
-@command.command("list", short_help="List what is waiting for endorsement.")
+@command.command("list", short_help="List the texts that are waiting for approval.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the texts that are waiting to be endorsed in all councils on this computer, with the next step for each.
+    """List the texts that are waiting for the approval (endorsement) of member councils.
 
-    JSON: waits (list of EndorsementAnswer), asked (list of AskedAnswer).
+    You see the next step for each text. Without --council, the list covers all councils on this computer.
+
+    JSON:
+        waits: The texts that are waiting, as a list of EndorsementAnswer objects.
+        asked: The questions from common councils, as a list of AskedAnswer objects.
     """
 
     found = list_endorsements(connect_to_node(caller), caller.council)
     return print_json(found) if caller.as_json else show_endorsements(found)
 
 
-@command.command("show", short_help="Show which councils endorse TEXT, and which refuse.")
-@click.argument("text")
+@command.command("show", short_help="Show which councils have approved or refused a text.")
+@click.argument("text", metavar="TITLE")
 @in_council
 def show(caller: CommandContext, text: str) -> None:
-    """Show which councils endorse TEXT, which refuse and why, and which are still deciding.
+    """Show which councils have approved (endorsed) or refused a text.
 
-    `moot endorse TEXT` does the same.
+    You also see the reasons for refusals, and which councils are still deciding.
+
+    You can leave out the word `show`, and type `moot endorse TITLE`.
+
+    Arguments:
+        TITLE: The title of the text, or the start of its id.
 
     JSON: the EndorsementAnswer.
     """
@@ -79,29 +88,38 @@ def show(caller: CommandContext, text: str) -> None:
     return print_json(answer) if caller.as_json else show_endorsement(answer)
 
 
-@command.command("ask")
-@click.argument("text")
-@click.option("--in", "within", metavar="SPAN", help="For how long the member councils can answer, such as 14d.")
+@command.command("ask", short_help="Ask the member councils to approve a text of your common council.")
+@click.argument("text", metavar="TITLE")
+@click.option("--in", "within", metavar="SPAN", help="How long the member councils have to answer, such as 14d.")
 @click.option(
-    "--deadline", metavar="TIME", help='Until when they can answer, in your local time, such as "Friday 8pm".'
+    "--deadline",
+    metavar="TIME",
+    help='The local time by which the member councils have to answer, such as "Friday 8pm".',
 )
-@click.option("--reason", metavar="TEXT", help="What the member councils should know.")
+@click.option("--reason", metavar="TEXT", help="A message that the member councils see with the question.")
 @deciding_options
 @pass_command_context
 def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
-    """In a common council, ask the member councils to endorse TEXT.
+    """Ask the member councils to approve (endorse) a text that your common council has adopted.
 
-    Usually you do not need this command: the counting computer asks them as soon as a text is adopted. You cannot
-    change the deadline that it sets. Any member of the common council can use the command in these cases:
+    Usually, you do not need this command. As soon as a text is adopted, the member councils are asked automatically,
+    with a deadline that you cannot change.
+
+    Any member of the common council can use this command in these cases:
 
     \b
-    - The charter does not say how long the councils have to answer, so they
-      are not asked automatically. Set the time with --in or --deadline.
+    - The councils were not asked automatically, because the charter does not say
+      how long they have to answer. Set the time with --in or --deadline.
     - The councils did not endorse the text, and you want to ask them again.
+    - Your common council belongs to a larger one, which has asked it to endorse a
+      text. You want to pass this question on to your member councils.
 
-    TEXT can also come from a larger common council that yours belongs to. Your council then has a deadline of its own,
-    and needs its members' answers before that. So by default, they get two thirds of the time that is left, such as six
-    days out of nine. They never get less time than your charter requires.
+    In the last case, your member councils have to answer before the larger council's deadline. By default, they get two
+    thirds of the remaining time, such as six days out of nine. They always get at least the time that your charter
+    requires.
+
+    Arguments:
+        TITLE: The title of the text, or the start of its id.
 
     JSON: the BallotAnswer.
     """
@@ -110,21 +128,29 @@ def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
     open_endorsement_ballot(caller, pick_text_to_ask(connect_to_node(caller), caller.council, text), asked)
 
 
-@command.command("answer", short_help="Propose your council's answer: yes, no or abstain.")
-@click.argument("text")
+@command.command("answer", short_help="Propose that your council approve or refuse a text.")
+@click.argument("text", metavar="TITLE")
 @click.argument("answer", type=click.Choice(_ANSWERS, case_sensitive=False))
-@click.option("--why", metavar="TEXT", help="The reason for your council's answer, which the common council can read.")
+@click.option("--why", metavar="TEXT", help="The reason for your council's answer. The common council can read it.")
 @ballot_deadline_options
 @deciding_options
 @pass_command_context
 def answer(caller: CommandContext, /, text: str, answer: str, **asked: Any) -> None:
-    """Propose that your council answer yes, no or abstain, or agree if someone has proposed the same.
+    """Propose that your council approve (endorse) or refuse a text that its common council has adopted.
 
-    `moot endorse TEXT yes` does the same. With --in or --deadline, all members vote on the answer instead. Your
-    council's answer is sent to the common council automatically. If your council is itself a common council, its own
-    member councils are asked first.
+    If another member has already proposed this, the command adds your agreement to their proposal. Once enough members
+    have agreed, the answer is sent to the common council automatically. To let all members vote on the answer instead,
+    add --in or --deadline.
 
-    JSON: the MotionAnswer, or the BallotAnswer if there is a ballot.
+    If your council has member councils of its own, they are asked first.
+
+    You can leave out the word `answer`, and type `moot endorse TITLE yes`.
+
+    Arguments:
+        TITLE: The title of the text, or the start of its id.
+
+    JSON:
+    One MotionAnswer object. If the command starts a vote, one BallotAnswer object.
     """
 
     is_ballot_requested(asked)

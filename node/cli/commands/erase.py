@@ -18,28 +18,33 @@ from protocol.ids import parse_operation_id
 
 
 @click.command("erase", short_help="Delete something that you wrote.")
-@click.argument("operation")
+@click.argument("operation", metavar="ITEM")
 @click.option(
     "--attachment",
     "attachments",
     type=click.IntRange(min=0),
     multiple=True,
     metavar="NUMBER",
-    help="Delete only this attached file. 'moot show OPERATION --raw' shows the numbers. Can be repeated.",
+    help="Delete only the attached file with this number. To see the numbers, type `moot show ITEM --raw`. Can be repeated.",
 )
 @yes_option("Do not ask for confirmation, even if this cancels a vote on the text.")
 @signs_in_council
 def command(caller: CommandContext, operation: str, attachments: tuple[int, ...], yes: bool) -> None:
-    """Delete something that you wrote, such as a proposal's text, a comment or a file.
+    """Delete something that you wrote, such as a comment, an attached file or a proposal's text.
 
-    OPERATION is a proposal's title, or the first characters of the id that `moot show` prints beside a comment, a
-    version or anything else. All computers of the council delete the text, but everyone can still see that you wrote
-    something. If you delete the receipt for a purchase, the treasurers' computers keep their copy.
+    All of the council's computers delete the content, but everyone can still see that you wrote something. Receipts for
+    purchases are an exception: the treasurers' computers keep a copy.
 
-    Only the council can delete a text that it has adopted, or the question of a vote that has a result: `moot motion
-    erase`.
+    You cannot delete a text that the council has adopted, or the question of a vote that has a result. Only the council
+    can delete these. To propose that, use `moot motion erase`.
 
-    JSON: operation, erased.
+    Arguments:
+        ITEM: What to delete. For a proposal, enter its title. For anything else, such as a comment, enter the start of
+            the id that `moot show` prints beside it.
+
+    JSON:
+        operation: The id of the signed record of this action.
+        erased: The numbers of the attachments that were deleted.
     """
     signer = unlock_signer(caller, about=operation)
     picked = pick_operation(signer.client, operation, signer.council.council)

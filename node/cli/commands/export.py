@@ -12,16 +12,22 @@ from node.cli.terminal.output_files import check_new_file, force_option, write_f
 from node.cli.terminal.selection import pick_council
 
 
-@click.command("export", short_help="Save everything that a council has discussed and decided to a file.")
+@click.command("export", short_help="Save all of a council's discussions and decisions in a file.")
 @click.argument("file", type=click.Path(dir_okay=False, allow_dash=True))
 @force_option
 @in_council
 def command(caller: CommandContext, file: str) -> None:
-    """Save everything that a council has discussed and decided to FILE, or print it to stdout if FILE is -.
+    """Save all of a council's discussions and decisions in a file.
 
-    The file also contains all signatures. On any computer where Folkmoot is installed, `moot verify FILE` checks it.
+    The file includes all signatures. Anyone who has Folkmoot can check the file with `moot verify FILE`.
 
-    JSON: council, file, bytes.
+    Arguments:
+        FILE: The file to create. To write to standard output, enter a hyphen (-).
+
+    JSON:
+        council: The council's id.
+        file: The path of the file.
+        bytes: The size of the file.
     """
     import sys
 

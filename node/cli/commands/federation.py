@@ -10,18 +10,23 @@ from node.cli.terminal.formatting import clean_text, pluralize, print_json, prin
 
 @click.group("federation", short_help="Show which councils belong to which common council.")
 def command() -> None:
-    """Show which councils belong to which common council."""
+    """Show which councils belong to which common council.
+
+    Together, a common council and its member councils are called a federation.
+    """
 
 
 @command.command("show", short_help="Show which councils belong to which common council.")
 @json_option
 @pass_command_context
 def show(caller: CommandContext) -> None:
-    """Show all councils that this computer knows, each below the common council to which it belongs.
+    """Show a tree of all the councils that this computer knows.
 
-    If this computer has no copy of a council, you see what that council last reported about itself.
+    Each member council appears below its common council. If this computer does not have a council's data, you see what
+    that council last reported about itself.
 
-    JSON: councils (list of BranchLine).
+    JSON:
+        councils: A list of BranchLine objects.
     """
 
     tops = connect_to_node(caller).get("/v1/federation", list[BranchLine])

@@ -26,15 +26,17 @@ from node.client import Client
 from node.errors import Refused
 
 
-@click.group("gate", short_help="Let members open the council's pages from anywhere.")
+@click.group("gate", short_help="Let members open the council's web pages from anywhere.")
 def command() -> None:
-    """Let members open the council's pages from anywhere.
+    """Let members open the council's web pages from anywhere.
 
-    Your council's pages are its hall, and are stored on one computer, the hall's computer. A gate is a server on the
-    internet that connects phones to the hall's computer.
+    A council's web pages are called its hall. One computer serves these pages, but phones often cannot reach that
+    computer from the internet. A gate is a public server that connects the phones to that computer.
 
-    On the hall's computer, use `moot gate use` and `moot gate leave`. All the other commands are for the gate's
-    administrator.
+    If you look after the hall's computer, you need only `moot gate use` and `moot gate leave`.
+
+    All the other commands are for the administrator of a gate. Some of them concern hosted councils, which run on the
+    gate's server because they have no computer of their own.
     """
 
 
@@ -44,18 +46,24 @@ def command() -> None:
 @json_option
 @pass_command_context
 def use(caller: CommandContext, invitation: tuple[str, ...], instead: bool) -> None:
-    """Let phones open this hall's pages through a gate.
+    """Connect your hall to a gate, so that phones can open it from anywhere.
 
-    INVITATION is the text that the gate's administrator sent you. With it, the hall gets a web address, and a
-    certificate from Let's Encrypt, whose terms you accept by using this command. You can safely repeat the command.
+    The hall gets a web address, and an HTTPS certificate from Let's Encrypt. By using this command, you accept the
+    terms of Let's Encrypt. You can safely repeat the command.
 
-    To replace an address that the hall already has, add --instead. At first, both addresses work: phones that open the
-    old address are taken to the new one, and keep their keys. Once all phones have moved, type `moot gate leave`.
+    If the invitation is for your own domain name, the command shows the DNS records that you have to set.
 
-    If the invitation is for a domain name of your own, the command shows which DNS records you have to set for this
-    name.
+    If the hall already has an address that you want to replace, add --instead. At first, both addresses work. A phone
+    that opens the old address is taken to the new one, and keeps its key. Once all phones have moved, type `moot gate
+    leave`.
 
-    JSON: url, here, record.
+    Arguments:
+        INVITATION: The text that the gate's administrator sent you.
+
+    JSON:
+        url: The address at which phones open the hall.
+        here: The address at which this computer's browser opens the hall.
+        record: The DNS record to set. It is empty unless you use your own domain name.
     """
     from node.gateway.invitation import parse_invitation
     from node.maintenance.shared_home import use_shared_home
@@ -82,21 +90,25 @@ def use(caller: CommandContext, invitation: tuple[str, ...], instead: bool) -> N
     return None
 
 
-@command.command("leave", short_help="Give up the hall's old web address or gate.")
+@command.command("leave", short_help="Give up your hall's old web address or its old gate.")
 @click.option(
     "--last",
     is_flag=True,
-    help="Do this even if the hall has no other web address. Phones then cannot open its pages any more.",
+    help="Give up the address even if the hall has no other one. Phones can then no longer open the hall.",
 )
 @json_option
 @pass_command_context
 def leave(caller: CommandContext, last: bool) -> None:
-    """Give up the hall's old web address, once the hall has a new one.
+    """Give up your hall's old web address, after the hall has got a new one.
 
-    Phones that still use the old address then have to be set up again, with their owners' 24 recovery words. If the
-    hall has moved to another gate but kept its address, this command only disconnects from the old gate.
+    Any phone that still uses the old address then has to be set up again. For that, its owner needs their 24 recovery
+    words.
 
-    JSON: name.
+    If the hall has moved to another gate and kept its address, this command only disconnects the hall from the old
+    gate.
+
+    JSON:
+        name: The name that the hall no longer uses.
     """
     from node.maintenance.shared_home import use_shared_home as find
 
@@ -105,18 +117,26 @@ def leave(caller: CommandContext, last: bool) -> None:
     return caller.print_answer(answer, f"The hall no longer uses {answer.name}.")
 
 
-@command.command("invite", short_help="Print an invitation, with which a hall can use this gate.")
+@command.command("invite", short_help="Invite a hall to use this gate.")
 @click.argument("name")
-@click.option("--move", is_flag=True, help="For a hall that moves to another computer, and keeps its NAME.")
+@click.option(
+    "--move", is_flag=True, help="Invite a hall that is moving to another computer, and wants to keep its name."
+)
 @json_option
 @pass_command_context
 def invite(caller: CommandContext, name: str, move: bool) -> None:
-    """Print an invitation, with which a hall can use this gate.
+    """Invite a hall to use this gate.
 
-    NAME is usually one word, such as millstreet. If the gate's domain is example.org, the hall's address is then
-    millstreet.example.org. If the group has a domain name of its own, NAME is that whole name.
+    The command prints an invitation. Send it to the person who looks after the hall's computer.
 
-    JSON: text, address.
+    Arguments:
+        NAME: The name for the hall, usually one word. For example, on a gate with the domain example.org, the name
+            millstreet gives the address millstreet.example.org. If the group has its own domain name, enter that whole
+            domain name.
+
+    JSON:
+        text: The text of the invitation.
+        address: The hall's web address.
     """
     from node.maintenance.shared_home import use_shared_home as find
 
@@ -131,16 +151,22 @@ def invite(caller: CommandContext, name: str, move: bool) -> None:
     )
 
 
-@command.command("list", short_help="List the halls and councils that use this server.")
+@command.command("list", short_help="List the halls and hosted councils that use this server.")
 @json_option
 @pass_command_context
 def names(caller: CommandContext) -> None:
-    """List the halls that use this gate, and how much data their phones have exchanged since the gate was last started.
+    """List the halls and hosted councils that use this server.
 
-    If the server also hosts councils, you see the link for starting one, any problems, and the address of each council
-    with the day on which a member last used it.
+    For each hall, you see how much data has passed through the gate since the gate was last started.
 
-    JSON: gate (true or false), trouble, names (list of NameLine), host (HostAnswer, or null).
+    For each council that this server hosts, you see its address, and the day on which a member last used it. You also
+    see any problems with hosting, and the link for starting a new council.
+
+    JSON:
+        gate: Whether this computer is a gate.
+        trouble: A description of any problem with the gate.
+        names: The halls, as a list of NameLine objects.
+        host: One HostAnswer object, or null if the server hosts no councils.
     """
     from node.maintenance.shared_home import use_shared_home as find
 
@@ -163,17 +189,21 @@ def names(caller: CommandContext) -> None:
     return None
 
 
-@command.command("end", short_help="Stop a hall from using this gate, at once.")
+@command.command("end", short_help="Stop a hall from using this gate.")
 @click.argument("name")
 @json_option
 @pass_command_context
 def end(caller: CommandContext, name: str) -> None:
-    """Stop the hall called NAME from using this gate, at once.
+    """Stop a hall from using this gate.
 
-    Phones that are using this hall are disconnected. No other hall can ever get the name. The same hall can use the
-    gate again with a new invitation.
+    Phones that are using the hall are disconnected at once. The hall's name stays reserved, so no other hall can ever
+    get it. With a new invitation, the same hall can use the gate again.
 
-    JSON: name.
+    Arguments:
+        NAME: The hall's name, which `moot gate list` shows.
+
+    JSON:
+        name: The hall's name.
     """
     from node.maintenance.shared_home import use_shared_home as find
 
@@ -197,16 +227,17 @@ def _print_host(host: HostAnswer) -> None:
         print_lines(f"{council.address}  since {_format_day(council.since)}, {used}{state}")
 
 
-@command.command("link", short_help="Show the link for starting a council on this server.")
-@click.option("--new", is_flag=True, help="Make a new link. The old one then stops working.")
+@command.command("link", short_help="Show the link with which people can start a council on this server.")
+@click.option("--new", is_flag=True, help="Create a new link. The old link then stops working.")
 @json_option
 @pass_command_context
 def link(caller: CommandContext, new: bool) -> None:
-    """Show the link with which people start a council on this server.
+    """Show the link with which people can start a council on this server.
 
-    If strangers have got the link, replace it with --new. Councils that already exist are not affected.
+    If strangers have got hold of the link, replace it by adding --new. Existing councils are not affected.
 
-    JSON: link.
+    JSON:
+        link: The link.
     """
     client = _connect("link", *(["--new"] if new else []), caller=caller)
     if new:
@@ -216,7 +247,7 @@ def link(caller: CommandContext, new: bool) -> None:
     return caller.print_answer(answer, answer.link)
 
 
-_reason_option = click.option("--reason", required=True, help="The reason, in one sentence.")
+_reason_option = click.option("--reason", required=True, help="Why you are closing the council, in one sentence.")
 
 
 @command.command("close", short_help="Close a council that this server hosts.")
@@ -225,10 +256,13 @@ _reason_option = click.option("--reason", required=True, help="The reason, in on
 @json_option
 @pass_command_context
 def close(caller: CommandContext, name: str, reason: str) -> None:
-    """Close the council at the address NAME, which this server hosts.
+    """Close a council that this server hosts.
 
-    The council's pages close at once. Members see the reason, and can download everything for 30 days. Then the council
-    is deleted.
+    The council's web pages close at once. Its members see your reason, and have 30 days to download their data. After
+    that, the council is deleted.
+
+    Arguments:
+        NAME: The council's web address, which `moot gate list` shows.
 
     JSON: the HostedCouncil.
     """
@@ -241,16 +275,22 @@ def close(caller: CommandContext, name: str, reason: str) -> None:
     )
 
 
-@command.command("block", short_help="Close a council, and let no one read or download it.")
+@command.command("block", short_help="Close a hosted council, and let no one read or download its data.")
 @click.argument("name")
 @_reason_option
 @json_option
 @pass_command_context
 def block(caller: CommandContext, name: str, reason: str) -> None:
-    """Close the council at the address NAME, and let no one read or download what is in it.
+    """Close a council that this server hosts, and let no one read or download its data.
 
-    Use this if the council's content must not be passed on. Only `moot gate list` shows the reason. The files stay on
-    this server for six months, in case the authorities ask for them. Then the council is deleted.
+    Use this command if the council's content must not be passed on. The members do not see your reason, which appears
+    only in `moot gate list`.
+
+    The council's files stay on this server for six months, in case the authorities ask for them. After that, the
+    council is deleted.
+
+    Arguments:
+        NAME: The council's web address, which `moot gate list` shows.
 
     JSON: the HostedCouncil.
     """
@@ -263,12 +303,17 @@ def block(caller: CommandContext, name: str, reason: str) -> None:
     )
 
 
-@command.command("reopen", short_help="Open a council again that was closed or blocked.")
+@command.command("reopen", short_help="Reopen a hosted council that you closed or blocked.")
 @click.argument("name")
 @json_option
 @pass_command_context
 def reopen(caller: CommandContext, name: str) -> None:
-    """Open the council at the address NAME again, after `moot gate close` or `moot gate block`.
+    """Reopen a hosted council that you closed or blocked.
+
+    This command undoes `moot gate close` and `moot gate block`.
+
+    Arguments:
+        NAME: The council's web address, which `moot gate list` shows.
 
     JSON: the HostedCouncil.
     """
@@ -277,21 +322,26 @@ def reopen(caller: CommandContext, name: str) -> None:
     return caller.print_answer(answer, f"{answer.address} is open again.")
 
 
-@command.command("move", short_help="Let a council move to a computer of the group's own.")
+@command.command("move", short_help="Allow a hosted council to move to its own computer.")
 @click.argument("name")
 @click.option(
     "--done",
     is_flag=True,
-    help="Record a move that has already happened. Use this if you restored the server from an older backup, and it has forgotten the move.",
+    help="Record that the council has already moved. You need this option if you restored the server from a backup that is older than the move.",
 )
 @json_option
 @pass_command_context
 def move(caller: CommandContext, name: str, done: bool) -> None:
-    """Let the council at the address NAME move to a computer of the group's own.
+    """Allow a hosted council to move from this server to its own computer.
 
-    This permission is valid for a week. The council's members decide whether it moves. Afterwards, their phones find the group's own computer at the same
-    address, through this gate. The owner of that computer could then show any page at this address, so allow this only
-    to people whom you know.
+    The permission is valid for a week, and the council's members decide whether to move. After the move, the council
+    keeps its web address, and this gate connects phones to the council's own computer.
+
+    The owner of that computer could then show any page at this address. So give the permission only to people whom you
+    know.
+
+    Arguments:
+        NAME: The council's web address, which `moot gate list` shows.
 
     JSON: the HostedCouncil.
     """
@@ -305,17 +355,18 @@ def move(caller: CommandContext, name: str, done: bool) -> None:
     )
 
 
-@command.command("restored", short_help="Let hosted councils run again after a restore.")
-@click.option("--yes", is_flag=True, help="Confirm that the old server is off for good, without being asked.")
+@command.command("restored", short_help="Start the hosted councils again after you have restored this server.")
+@click.option("--yes", is_flag=True, help="Do not ask whether the old server is switched off for good.")
 @json_option
 @pass_command_context
 def restored(caller: CommandContext, yes: bool) -> None:
-    """Let the hosted councils run again, after this server was restored from a backup.
+    """Start the hosted councils again after you have restored this server from a backup.
 
-    First switch off the old server for good. If both ran, each would count votes that the other does not have, and
-    members would get two results for one vote.
+    First switch off the old server for good. If both servers were running, each would count different answers, and one
+    vote could get two results.
 
-    JSON: nothing.
+    JSON:
+    An empty object.
     """
     client = _connect("restored", *(["--yes"] if yes else []), caller=caller)
     if not yes:
@@ -328,16 +379,19 @@ def restored(caller: CommandContext, yes: bool) -> None:
 
 
 @command.command("clock", short_help="Confirm that this server's clock is right.")
-@click.option("--yes", is_flag=True, help="Confirm that the clock is right, without being asked.")
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 @json_option
 @pass_command_context
 def clock(caller: CommandContext, yes: bool) -> None:
-    """Confirm that this server's clock is right, so that hosted councils count votes again.
+    """Confirm that this server's clock is right.
 
-    Hosted councils stop counting when someone has changed the server's clock. You do not need this command if a time
-    server sets the clock: `timedatectl set-ntp true`.
+    If someone changes the server's clock, all councils on the server stop counting votes. This command lets them count
+    again.
 
-    JSON: nothing.
+    You do not need this command if the clock is set automatically. To turn that on, type `timedatectl set-ntp true`.
+
+    JSON:
+    An empty object.
     """
     client, shown = _connect("clock", *(["--yes"] if yes else []), caller=caller), now_ms()
     if not yes:
@@ -351,13 +405,19 @@ def clock(caller: CommandContext, yes: bool) -> None:
 @json_option
 @pass_command_context
 def backup(caller: CommandContext, folder: str) -> None:
-    """Back up this server and the councils that it hosts to FOLDER.
+    """Back up this server and the councils that it hosts.
 
-    Run this as root, and use the same folder each time: then only the councils that have been used since the last
-    backup are saved again. Afterwards, copy the folder to another computer. To restore the backup, type `moot restore
+    Run the command as root. Afterwards, copy the folder to another computer. To restore the backup, type `moot restore
     FOLDER`.
 
-    JSON: written, unchanged (numbers of councils), failed (council -> reason).
+    Arguments:
+        FOLDER: The folder in which to save the backup. Use the same folder each time. The command then saves only the
+            councils that have been used since the last backup.
+
+    JSON:
+        written: How many councils were saved.
+        unchanged: How many councils had not changed.
+        failed: The councils that could not be saved, as an object of names and reasons.
     """
     from pathlib import Path
 
@@ -377,9 +437,9 @@ def backup(caller: CommandContext, folder: str) -> None:
 
 
 def _connect(*words: str, caller: CommandContext) -> Client:
-    """Return a client of this computer's node, which has to host councils.
+    """Return a client of the node that hosts councils on this server.
 
-    words: the command that was typed, without 'gate'.
+    words: the arguments that follow `moot gate`. If the user has no access to the node, the error repeats them.
     """
     from node.maintenance.shared_home import use_shared_home
 

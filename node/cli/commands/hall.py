@@ -17,24 +17,29 @@ if TYPE_CHECKING:
     from node.client import Client
 
 
-@click.command("hall", short_help="Open the council's pages in your browser.")
-@click.option("--no-browser", is_flag=True, help="Only print the address of the pages.")
+@click.command("hall", short_help="Open your council's web pages in your browser.")
+@click.option("--no-browser", is_flag=True, help="Print the address of the pages, without opening a browser.")
 @click.option(
     "-c",
     "--council",
     metavar="COUNCIL",
-    help="The council to open, by name or id. You need this option only if you are in several councils.",
+    help="The name or id of the council to open. You need this option only if you are in several councils.",
 )
 @passphrase_option
 @json_option
 @pass_command_context
 def command(caller: CommandContext, no_browser: bool, council: str | None) -> None:
-    """Open the council's pages in your browser, and let the browser sign for you.
+    """Open your council's web pages in your browser.
 
-    The first time, press the button on the page, and then type your passphrase here. From then on, the browser has a
-    key of its own, which `moot device list` shows. To stop the browser from signing for you, type `moot device revoke`.
+    On these pages, you can read, write and vote without a terminal.
 
-    JSON: url, device (the browser's key; null with --no-browser).
+    The first time, you have to allow the browser to act in your name. Press the button on the page, and then type your
+    passphrase in this terminal. The browser then has a key of its own, which `moot device list` shows. To withdraw the
+    permission, use `moot device revoke`.
+
+    JSON:
+        url: The address of the pages.
+        device: The browser's public key, or null with --no-browser.
     """
     from node.maintenance.shared_home import use_shared_home
 
@@ -81,9 +86,11 @@ def _open_sign_in_page(address: str, as_json: bool) -> None:
 
 
 def _wait_for_browser(caller: CommandContext, client: "Client", council: str | None) -> KnockAnswer:
-    """Open the browser, wait until someone has pressed the button there, and return the browser's key and proofs.
+    """Open the sign-in page in a browser, and wait until the user has confirmed there.
 
-    council: the id of the council whose page the browser opens, or None for the first page.
+    Return the browser's public key, with the signatures that prove that the browser holds it.
+
+    council: the id of the council whose page to open, or None for the start page.
     """
     import webbrowser
 

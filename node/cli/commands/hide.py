@@ -12,23 +12,28 @@ _WORDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "topic.ide
 
 
 @click.command("hide", short_help="Ask to hide a comment.")
-@click.argument("words")
-@click.option("--reason", metavar="TEXT", help="The reason, which everyone can read.")
+@click.argument("words", metavar="COMMENT")
+@click.option("--reason", metavar="TEXT", help="Why you want to hide the comment. Everyone can read this.")
 @click.option(
-    "--show", is_flag=True, help="Ask to show the comment again instead. You can do this for your own comments too."
+    "--show", is_flag=True, help="Ask to show a hidden comment again. You can do this for your own comments too."
 )
 @signs_in_council
 def command(caller: CommandContext, words: str, reason: str | None, show: bool) -> None:
     """Ask to hide a comment, or an idea that someone added with `moot ideas`.
 
-    WORDS is the comment's id, which `moot show` prints beside it. The first characters are enough.
+    Give your reason with --reason. One request is enough to hide a comment, but other members can ask to show it again.
+    The comment stays hidden only while more members want to hide it than to show it.
 
-    One request hides the comment. If members disagree, the larger side wins: those who ask to hide it, or those who ask
-    to show it. In a tie, the comment is shown. Everyone can still open a hidden comment, and read the reasons.
+    Everyone can still open a hidden comment, and read why it was hidden. To delete your own comment, use `moot erase`.
 
-    To delete your own comment, use `moot erase`.
+    Arguments:
+        COMMENT: The id of the comment or idea. The first characters are enough. `moot show` prints the id beside each
+            comment.
 
-    JSON: operation, on, hidden.
+    JSON:
+        operation: The id of the signed record of this action.
+        on: The id of the comment or idea.
+        hidden: True if you asked to hide it, and false if you asked to show it.
     """
     if show == bool(reason and reason.strip()):
         raise click.UsageError("Give a reason with --reason TEXT, or ask to show the comment again with --show.")

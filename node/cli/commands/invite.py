@@ -40,14 +40,14 @@ if TYPE_CHECKING:
     "--days",
     type=click.IntRange(1, 36_500),
     metavar="N",
-    help="For how many days the invitation is valid. Without this option, the invitation does not expire.",
+    help="How many days the invitation stays valid. Without this option, the invitation never expires.",
 )
 @click.option(
     "--qr",
     "picture",
     metavar="FILE",
     type=click.Path(dir_okay=False),
-    help="Save the invitation as a QR code. The name of FILE has to end in .svg or .png.",
+    help="Save the invitation as a QR code in FILE. The file name has to end in .svg or .png.",
 )
 @click.option("--no-picture", is_flag=True, help="Do not show a QR code in the terminal.")
 @force_option
@@ -58,10 +58,17 @@ def command(
 ) -> None:
     """Invite people to your council.
 
-    This prints an invitation (TICKET in other commands). Send the invitation to the people whom you want to invite, or
-    let them scan the QR code. Anyone who has it can ask to join, and your council decides whom to let in.
+    The command prints an invitation, as a text and as a QR code. Send the text to the people whom you want to invite,
+    or let them scan the QR code.
 
-    JSON: invitation, ticket, uses, expires.
+    Anyone who has the invitation can ask to join, with `moot join`. Your council then decides whom to let in. Some
+    commands call an invitation a ticket.
+
+    JSON:
+        invitation: The id of the invitation.
+        ticket: The text to send.
+        uses: How many people can join with the invitation.
+        expires: When the invitation expires, in milliseconds since 1970, or null.
     """
     if ctx.invoked_subcommand is not None:
         return
@@ -109,9 +116,12 @@ def _draw(made: "Ticket", picture: str) -> None:
 @command.command("list")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List all invitations, without their secret codes.
+    """List the council's invitations.
 
-    JSON: invitations (list of InvitationAnswer).
+    The list does not contain the secret texts with which people join.
+
+    JSON:
+        invitations: A list of InvitationAnswer objects.
     """
 
     client = connect_to_node(caller)
@@ -139,17 +149,22 @@ def list_(caller: CommandContext) -> None:
     return None
 
 
-@command.command("withdraw", short_help="Withdraw an invitation.")
+@command.command("withdraw", short_help="Withdraw an invitation, so that no one can join with it.")
 @click.argument("invitation")
 @yes_option("Do not ask for confirmation, even if this cancels a vote on letting someone in.")
 @signs_in_council
 def withdraw(caller: CommandContext, invitation: str, yes: bool) -> None:
-    """Withdraw an invitation that was lost, or sent to the wrong person.
+    """Withdraw an invitation, so that no one can join with it.
 
-    INVITATION is the first characters of its id, which `moot invite list` shows. After that, no one can join with this
-    invitation. With this command, you can also withdraw other members' invitations.
+    Use this if an invitation was lost, or was sent to the wrong person. You can also withdraw other members'
+    invitations.
 
-    JSON: invitation, operation.
+    Arguments:
+        INVITATION: The start of the invitation's id, which `moot invite list` shows.
+
+    JSON:
+        invitation: The id of the invitation.
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, about=invitation)
     picked = pick_operation(signer.client, invitation, signer.council.council, ("council.invite",))

@@ -35,9 +35,13 @@ _MOST: Final = 500  # the most words of a letter that are searched for a ticket
 
 @click.command("join", short_help="Ask to join a council.")
 @click.argument("ticket", nargs=-1, required=True)
-@click.option("--as-name", metavar="NAME", help="Your name in the council, if it differs from the name of your key.")
-@click.option("--letter", metavar="TEXT", help="A short message to the members, who decide whether to let you in.")
-@click.option("--no-node", is_flag=True, help="Do not keep a copy of the council on this computer.")
+@click.option(
+    "--as-name",
+    metavar="NAME",
+    help="The name under which the other members see you. The default is the name of your key.",
+)
+@click.option("--letter", metavar="TEXT", help="A short message to the members who will decide on your request.")
+@click.option("--no-node", is_flag=True, help="Do not keep a copy of the council's data on this computer.")
 @wait_options("your request has been answered")
 @signing_options
 @json_option
@@ -51,16 +55,19 @@ def command(
     wait: bool,
     seconds: float | None,
 ) -> None:
-    """Ask to join a council, with the invitation that you received.
+    """Ask to join a council, using the invitation that you received.
 
-    TICKET is the text of the invitation. Your request is sent as soon as this computer can reach one of the council's
-    computers. The members then decide, and once they have let you in, this computer gets a copy of the whole council.
+    Your request is sent as soon as this computer can reach one of the council's computers. The members then decide.
+    Once they have let you in, this computer gets a copy of the council's data.
 
-    Without a connection, add `--offline FILE`, and take this file to a member. Once you have been let in, a member can
-    also give you the council's data in a file: `moot bundle`.
+    If this computer has no connection, add `--offline FILE`, and take the file to a member. After you have been let in,
+    a member can give you the council's data in a file too. See `moot bundle --help`.
 
-    If you are already a member, and want a copy of the council on this computer, TICKET is the text that `moot device
-    pass` printed.
+    If you are already a member, you can use this command to copy the council's data to another computer of yours. See
+    `moot device --help`.
+
+    Arguments:
+        TICKET: The text of the invitation. If you are already a member, enter the text that `moot device pass` printed.
 
     JSON: the JoinAnswer.
     """

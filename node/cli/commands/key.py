@@ -21,13 +21,14 @@ def _whose() -> _Decorator:
     return click.argument("name", required=False)
 
 
-@click.group("key", short_help="Create and manage the keys with which you sign.")
+@click.group("key", short_help="Create and manage the secret key that proves who you are.")
 def command() -> None:
-    """Create and manage the keys with which you sign.
+    """Create and manage the secret key that proves who you are.
 
-    Everyone who uses `moot` has a secret key, which proves who wrote or voted. A passphrase protects the key. NAME is
-    the name of the key on this computer. You can leave out NAME if only one person has a key here, or if you use `--as
-    NAME`.
+    Everyone who uses `moot` has a secret key, which is protected by a passphrase. When you write something or vote,
+    `moot` signs it with your key. The signature proves to the other members that it came from you.
+
+    Several people can keep their keys on one computer, each under their own name.
     """
 
 
@@ -37,9 +38,15 @@ def command() -> None:
 @json_option
 @pass_command_context
 def new(caller: CommandContext, name: str) -> None:
-    """Create a key for NAME, protected by a passphrase.
+    """Create a secret key, protected by a passphrase.
 
-    JSON: name, person (did:key), device (did:key).
+    Arguments:
+        NAME: The name that the key gets on this computer, such as ana.
+
+    JSON:
+        name: The name of the key.
+        person: The person's public key, as a did:key.
+        device: This computer's public key for that person, as a did:key.
     """
     keystore = caller.keystore()
     keystore.check_new(name)
@@ -57,7 +64,9 @@ def new(caller: CommandContext, name: str) -> None:
 def list_(caller: CommandContext) -> None:
     """List the people who have a key on this computer.
 
-    JSON: people, a list of objects with name, person, device.
+    JSON:
+        people: A list of objects with the keys name, person (the person's public key) and device (this computer's
+            public key for that person).
     """
     keystore = caller.keystore()
     people = keystore.people()
@@ -80,7 +89,15 @@ def list_(caller: CommandContext) -> None:
 def show(caller: CommandContext, name: str | None) -> None:
     """Show the public part of a key.
 
-    JSON: name, person (did:key), device (did:key).
+    The public part identifies you to other members, and is safe to share.
+
+    Arguments:
+        NAME: The name of the key. You can leave out NAME if this computer has only one key, or if you add `--as NAME`.
+
+    JSON:
+        name: The name of the key.
+        person: The person's public key, as a did:key.
+        device: This computer's public key for that person, as a did:key.
     """
     keystore = caller.keystore()
     _tell(keystore.person(keystore.pick_name(name or caller.name)), caller.as_json)
@@ -93,11 +110,15 @@ def show(caller: CommandContext, name: str | None) -> None:
     "--new-passphrase-fd",
     type=click.IntRange(min=0),
     metavar="N",
-    help="For scripts: read the new passphrase from file descriptor N, as one line. N can be the same as for --passphrase-fd.",
+    help="For scripts: read the new passphrase as one line from file descriptor N. You can use the same descriptor for --passphrase-fd.",
 )
 @pass_command_context
 def change(caller: CommandContext, name: str | None, new_passphrase_fd: int | None) -> None:
-    """Change the passphrase of a key."""
+    """Change the passphrase of a key.
+
+    Arguments:
+        NAME: The name of the key. You can leave out NAME if this computer has only one key, or if you add `--as NAME`.
+    """
     keystore = caller.keystore()
     name = keystore.pick_name(name or caller.name)
     old = passphrase.ask_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd)
@@ -116,15 +137,18 @@ def change(caller: CommandContext, name: str | None, new_passphrase_fd: int | No
     default="15m",
     show_default=True,
     metavar="SPAN",
-    help="How long you can sign without typing your passphrase, such as 2h. At most one day.",
+    help="How long the key stays unlocked, such as 2h. The limit is one day.",
 )
 @passphrase_option
 @pass_command_context
 def unlock(caller: CommandContext, name: str | None, span: str) -> None:
-    """Sign without typing your passphrase for a while.
+    """Unlock a key for a while, so that you need not type the passphrase.
 
-    The system keeps your key in memory until the time is up, or until you type `moot key lock`. Until then, any program
-    that you start on this computer could sign as you.
+    The system keeps your key in memory until the time is up, or until you type `moot key lock`. While the key is
+    unlocked, any program that you start on this computer could sign as you.
+
+    Arguments:
+        NAME: The name of the key. You can leave out NAME if this computer has only one key, or if you add `--as NAME`.
     """
     from node.parsing.durations import format_duration, parse_duration
 
@@ -145,13 +169,16 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
     )
 
 
-@command.command("lock", short_help="Lock your key again, after `moot key unlock`.")
+@command.command("lock", short_help="Lock a key again, so that signing needs the passphrase.")
 @_whose()
 @pass_command_context
 def lock(caller: CommandContext, name: str | None) -> None:
-    """End `moot key unlock`, so that you are asked for your passphrase again.
+    """Lock a key again, so that signing needs the passphrase.
 
-    Without NAME, this applies to everyone who has a key on this computer.
+    Use this command to end `moot key unlock` early.
+
+    Arguments:
+        NAME: The name of the key. Without NAME, all keys on this computer are locked.
     """
     keystore, asked = caller.keystore(), name or caller.name
     for person in keystore.names() if asked is None else [keystore.pick_name(asked)]:
@@ -162,21 +189,27 @@ def lock(caller: CommandContext, name: str | None) -> None:
 @command.command("export")
 @_whose()
 @passphrase_option
-@click.option("--language", default="english", show_default=True, help="The language of the words.")
+@click.option("--language", default="english", show_default=True, help="The language in which to show the words.")
 @click.option(
     "--numbers",
     is_flag=True,
-    help="Show a number from 1 to 2048 for each word instead. The numbers are the same in every language.",
+    help="Show each word as a number from 1 to 2048. The numbers are the same in every language.",
 )
 @json_option
 @pass_command_context
 def export(caller: CommandContext, name: str | None, language: str, numbers: bool) -> None:
-    """Show the 24 recovery words of a key.
+    """Show the 24 recovery words with which you can restore your key.
 
-    With these words, you can restore your key if you lose this computer. Write them on paper, and keep it with your
-    important documents: anyone who has the words could pretend to be you.
+    You need these words if you lose this computer. Write them on paper, and keep the paper with your important
+    documents. Anyone who has the words could pretend to be you.
 
-    JSON: name, person (did:key), words.
+    Arguments:
+        NAME: The name of the key. You can leave out NAME if this computer has only one key, or if you add `--as NAME`.
+
+    JSON:
+        name: The name of the key.
+        person: The person's public key, as a did:key.
+        words: The recovery words.
     """
     from node.home import recovery_words
 
@@ -201,7 +234,7 @@ def export(caller: CommandContext, name: str | None, language: str, numbers: boo
     "--words-fd",
     type=click.IntRange(min=0),
     metavar="N",
-    help="For scripts: read the words from file descriptor N, in one or several lines, instead of asking you for them.",
+    help="For scripts: read the words from file descriptor N, instead of asking for them. The words can be on one line or on several.",
 )
 @click.option(
     "--language",
@@ -211,12 +244,20 @@ def export(caller: CommandContext, name: str | None, language: str, numbers: boo
 @json_option
 @pass_command_context
 def import_(caller: CommandContext, name: str, words_fd: int | None, language: str | None) -> None:
-    """Restore a key from its 24 recovery words, and call it NAME on this computer.
+    """Restore a key from its 24 recovery words.
 
-    Your councils recognise you as the same person, but you still have to add this computer to each council. To do that,
-    start with `moot device offer`.
+    The command asks you for the words, and for a new passphrase.
 
-    JSON: name, person (did:key), device (did:key).
+    Your councils then recognise you as the same person, but you still have to add this computer to each council. `moot
+    device --help` lists the steps.
+
+    Arguments:
+        NAME: The name that the key gets on this computer, such as ana.
+
+    JSON:
+        name: The name of the key.
+        person: The person's public key, as a did:key.
+        device: This computer's public key for that person, as a did:key.
     """
     from node.home import recovery_words
 

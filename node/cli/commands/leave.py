@@ -22,11 +22,14 @@ from node.client import Client
 def command(caller: CommandContext, wait: bool, seconds: float | None) -> None:
     """Leave a council.
 
-    What you wrote stays in the council. To join again later, you need a new invitation.
+    Everything that you wrote stays in the council. To join again later, you need a new invitation.
 
-    To cancel a request to join instead, type `moot leave -c ID`, with the ID that `moot council list` shows.
+    If you have only asked to join so far, this command can cancel your request. Look up the council's id with `moot
+    council list`, and then type `moot leave -c ID`.
 
-    JSON: operation (null if you cancelled a request), effective.
+    JSON:
+        operation: The id of the signed record of this action, or null if you cancelled a request to join.
+        effective: Whether the change is known to have taken effect.
     """
     from protocol.council.epoch.transition import leave_message
     from protocol.keys import LEAVE_DOMAIN, sign
@@ -62,7 +65,10 @@ def command(caller: CommandContext, wait: bool, seconds: float | None) -> None:
 
 
 def _cancel_join_requests(client: Client, council: str) -> bool:
-    """Cancel the requests to join a council. Return False if there are none, or if the council is already here."""
+    """Cancel this node's pending requests to join the council whose id starts with `council`.
+
+    Return False, and cancel nothing, if that matches no council or several, or if this node already has the council.
+    """
 
     asked = [request for request in client.get("/v1/joining", list[JoinAnswer]) if request.council.startswith(council)]
     here = {line.council for line in client.get("/v1/councils", list[CouncilLine])}

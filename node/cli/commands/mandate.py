@@ -42,14 +42,15 @@ from node.parsing.durations import EVENING, parse_deadline
 _F = TypeVar("_F", bound=Callable[..., Any])
 
 
-@click.group("mandate", short_help="Choose your council's delegate in a common council, and how they vote.")
+@click.group("mandate", short_help="Choose your council's delegate, and decide how the delegate votes.")
 def command() -> None:
-    """Choose the delegate who represents your council in a common council, and say how they vote there.
+    """Choose your council's delegate in a common council, and decide how the delegate votes.
 
-    Members who would like to be the delegate type `moot mandate stand`. Your council then chooses one of them: either
-    enough members agree (`moot mandate give`), or there is a vote (`moot mandate elect`). Your council can recall the
-    delegate at any time. In the common council, the delegate uses the same commands as everyone, such as `moot ballot
-    cast` and `moot comment`.
+    Members who would like to be the delegate type `moot mandate stand`. Your council then chooses one of them, either
+    by collecting agreement (`moot mandate give`) or in an election (`moot mandate elect`). The council can also choose
+    substitutes, and can dismiss the delegate at any time (`moot mandate recall`).
+
+    In the common council, the delegate uses the usual commands, such as `moot ballot cast` and `moot comment`.
     """
 
 
@@ -61,24 +62,25 @@ def _deciding(function: _F) -> _F:
 def _lasting(function: _F) -> _F:
     """Add the options `--for` and `--until`, which limit the delegate's term."""
     function = click.option(
-        "--until", metavar="TIME", help='Until which day the delegate is chosen, such as "24 December 2027".'
+        "--until", metavar="TIME", help='The day on which the delegate\'s term ends, such as "24 December 2027".'
     )(function)
     return click.option(
         "--for",
         "lasts",
         metavar="SPAN",
-        help="For how long the delegate is chosen, such as 180d.  [default: as long as the charter allows]",
+        help="The length of the delegate's term, such as 180d.  [default: as long as the charter allows]",
     )(function)
 
 
 @command.command("show", short_help="Show who represents your council, and until when.")
 @in_council
 def show(caller: CommandContext) -> None:
-    """Show who represents your council in a common council, until when, and who the substitutes are.
+    """Show who represents your council in a common council, and until when.
 
-    Without --council, this shows the delegates of all your councils.
+    You also see the substitutes. Without --council, the command shows the delegates of all your councils.
 
-    JSON: mandates (list of MandateAnswer).
+    JSON:
+        mandates: A list of MandateAnswer objects.
     """
 
     found = list_mandates(connect_to_node(caller), caller.council)
@@ -95,16 +97,18 @@ def show(caller: CommandContext) -> None:
     return None
 
 
-@command.command("stand")
+@command.command("stand", short_help="Offer to be your council's delegate.")
 @parent_option
 @signs_in_council
 def stand(caller: CommandContext, parent: str | None) -> None:
-    """Offer to represent your council in a common council.
+    """Offer to be your council's delegate in a common council.
 
-    This prints a text. Send the text to a member, who proposes you with `moot mandate give` or `moot mandate elect`.
-    The text is not secret, and has no effect until your council decides.
+    The command prints a text that makes you a candidate. Send this text to a member, who can then propose you with
+    `moot mandate give` or `moot mandate elect`. The text is not secret, and has no effect until your council chooses
+    you.
 
-    JSON: offer.
+    JSON:
+        offer: The text to send.
     """
     import sys
 
@@ -119,17 +123,21 @@ def stand(caller: CommandContext, parent: str | None) -> None:
     return None
 
 
-@command.command("give", short_help="Propose a delegate, and substitutes.")
-@click.argument("who", nargs=-1, required=True)
+@command.command("give", short_help="Propose a delegate for your council, without an election.")
+@click.argument("who", nargs=-1, required=True, metavar="CANDIDATE...")
 @_lasting
 @_deciding
 @pass_command_context
 def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
-    """Propose that WHO represent your council in a common council, or agree if someone has already proposed it.
+    """Propose a delegate for your council, without an election.
 
-    WHO is the text that `moot mandate stand` printed, or `me` for yourself. If you name several people, the first one
-    is the delegate, and the others are the substitutes, in this order. Together, they replace the present delegate and
-    substitutes.
+    If another member has already proposed this, the command adds your agreement to their proposal.
+
+    If you name several candidates, the first becomes the delegate. The others become the substitutes, in the order in
+    which you name them. Together, they replace the present delegate and substitutes.
+
+    Arguments:
+        CANDIDATE: The text that a candidate created with `moot mandate stand`. To name yourself, enter `me`.
 
     JSON: the MotionAnswer.
     """
@@ -153,24 +161,33 @@ def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
     propose_or_assent(signer, effect, (), asked, same=build_mandate_matcher(mandate, effect))
 
 
-@command.command("elect")
-@click.argument("who", nargs=-1, required=True)
+@command.command("elect", short_help="Start an election of your council's delegate.")
+@click.argument("who", nargs=-1, required=True, metavar="CANDIDATE...")
 @_lasting
 @ballot_deadline_options
-@click.option("--rule", default="approval", show_default=True, metavar="RULE", help="The counting rule.")
+@click.option(
+    "--rule",
+    default="approval",
+    show_default=True,
+    metavar="RULE",
+    help="The method by which the votes are counted. With 'approval', members name all the candidates whom they accept. docs/reference/counting.md lists the other methods.",
+)
 @click.option(
     "--seats",
     type=click.IntRange(1, 8),
     metavar="N",
-    help="How many people are elected: one delegate, and the substitutes.  [default: 3, or all candidates if there are fewer]",
+    help="How many people to elect, counting the delegate and the substitutes.  [default: 3, or all candidates if there are fewer]",
 )
 @_deciding
 @pass_command_context
 def elect(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
-    """Start a vote on who represents your council in a common council.
+    """Start an election of your council's delegate in a common council.
 
-    WHO are the candidates. For each of them, enter the text that `moot mandate stand` printed, or `me` for yourself.
-    The winner becomes the delegate as soon as the vote ends. Those who come next in the result are the substitutes.
+    Set the end of the election with --in or --deadline. The winner becomes the delegate as soon as the election ends.
+    The runners-up become the substitutes.
+
+    Arguments:
+        CANDIDATE: The text that a candidate created with `moot mandate stand`. To name yourself, enter `me`.
 
     JSON: the BallotAnswer.
     """
@@ -194,21 +211,27 @@ def elect(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None
     put_to_ballot(signer, title, effect.data(), asked, options=options, rule=asked["rule"], seats=seats, at=since)
 
 
-@command.command("recall", short_help="Propose to recall a delegate or a substitute.")
+@command.command("recall", short_help="Propose to dismiss (recall) your delegate or a substitute.")
 @click.argument("who")
 @ballot_deadline_options
 @_deciding
 @pass_command_context
 def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
-    """Propose to recall WHO, a delegate or a substitute, or agree if someone has already proposed it.
+    """Propose to dismiss (recall) your delegate or a substitute.
 
-    Once enough members have agreed, the next substitute takes over at once. What the old delegate answered in open votes
-    then no longer counts.
+    If another member has already proposed this, the command adds your agreement to their proposal.
 
-    If some members do not answer, you can hold a vote on the recall: add --in or --deadline. In some councils, this is
-    possible only after a certain number of members have agreed to the recall.
+    Once enough members have agreed to dismiss the delegate, the next substitute takes over at once. In votes that are
+    still open, the old delegate's answers no longer count.
 
-    JSON: the MotionAnswer, or with --in the BallotAnswer.
+    If too few members respond, you can put the recall to a vote by adding --in or --deadline. Some councils allow such
+    a vote only after a certain number of members have agreed to the recall.
+
+    Arguments:
+        WHO: The name of the delegate or substitute.
+
+    JSON:
+    One MotionAnswer object. With --in or --deadline, one BallotAnswer object.
     """
     from protocol.council.operations.seats import Recall
     from protocol.ids import parse_did_key
@@ -227,7 +250,7 @@ def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
     return None
 
 
-@command.command("instruct", short_help="Decide how your council votes in a common council.")
+@command.command("instruct", short_help="Propose how your council should vote in a common council.")
 @click.argument("ballot")
 @click.argument("choice", required=False)
 @click.option(
@@ -236,14 +259,14 @@ def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
     type=(str, str),
     multiple=True,
     metavar="PERCENT CHOICE",
-    help="Split your council's vote, such as --share 70 yes --share 30 no. If the shares add up to less than 100, the rest abstains.",
+    help="Split your council's vote between several answers, as in --share 70 yes --share 30 no. If the shares add up to less than 100, the rest counts as an abstention.",
 )
 @click.option(
     "--allow",
     "allowed",
     multiple=True,
     metavar="CHOICE",
-    help="Let the delegate choose between several answers. Repeat this for each answer.",
+    help="Let the delegate choose between several answers. Repeat this option for each answer that you allow.",
 )
 @ballot_deadline_options
 @_deciding
@@ -257,25 +280,32 @@ def instruct(
     allowed: tuple[str, ...],
     **asked: Any,
 ) -> None:
-    """Propose how your council votes in a common council, or agree if someone has already proposed the same.
+    """Propose how your council should vote in a common council.
+
+    For example, the common council is voting on a ferry, and you want your council to say yes:
 
     \b
-    moot mandate instruct "A ferry?" yes
+      moot mandate instruct "A ferry?" yes
 
-    Once enough members agree, "yes" is your council's vote on the ferry, even if your delegate votes differently. Your
-    council can change its instruction until the vote ends.
+    The other members agree by typing the same command. Once enough have agreed, "yes" is your council's answer, even if
+    your delegate votes differently. Your council can change its answer until the vote ends.
 
-    BALLOT is the title of the vote in the common council, or the first characters of its id. Write CHOICE as in `moot
-    ballot cast`: yes, a ranking such as "B > A", or several options such as "A, B".
-
-    If the common council is collecting pledges of money or hours, your council can answer with the total of its
-    members' pledges:
+    Some votes ask each council how much money or time it can give. To answer with the total that your own members can
+    give, follow these steps:
 
     \b
-    1. Collect their pledges under the same title: moot ballot open TITLE --need N
-    2. When that vote has ended, pass on the total: moot mandate instruct TITLE
+    1. Ask your members, in a vote with the same title:
+         moot ballot open TITLE --need AMOUNT
+    2. When your members have finished voting, propose their total as the answer:
+         moot mandate instruct TITLE
 
-    JSON: the MotionAnswer, or with --in the BallotAnswer.
+    Arguments:
+        BALLOT: The title of the vote in the common council, or the start of its id.
+        CHOICE: Your council's answer. Depending on the question, this can be yes or no, a ranking such as "B > A", or a
+            list such as "A, B".
+
+    JSON:
+    One MotionAnswer object. With --in or --deadline, one BallotAnswer object.
     """
 
     balloted = is_ballot_requested(asked)
@@ -299,16 +329,19 @@ def instruct(
     return instruct_seat(signer, effect, words, asked)
 
 
-@command.command("check", short_help="Show whether delegates vote as your council has decided.")
+@command.command("check", short_help="Check whether your delegate voted as your council decided.")
 @click.option("--all", "everything", is_flag=True, help="Also show votes that ended more than a month ago.")
 @in_council
 def check(caller: CommandContext, everything: bool) -> None:
-    """Show for each vote whether your delegate voted as your council decided.
+    """Check whether your delegate voted as your council decided.
 
-    A common council can itself send a delegate to a larger one. You then also see how that delegate votes, as far as
-    this computer has the data.
+    The command lists the votes in your common council.
 
-    JSON: stands (list of StandAnswer).
+    Your common council may in turn send a delegate to an even larger council. If this computer has the data, you also
+    see how that delegate voted.
+
+    JSON:
+        stands: A list of StandAnswer objects.
     """
 
     lines = list_delegate_votes(connect_to_node(caller), caller.council, everything)

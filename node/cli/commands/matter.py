@@ -22,15 +22,18 @@ from node.errors import Refused
 _F = TypeVar("_F", bound=Callable[..., Any])
 
 
-@click.group("matter", short_help="Let the common council decide on a subject, or take the subject back.")
+@click.group("matter", short_help="Choose the subjects on which your common council may decide for you.")
 def command() -> None:
-    """Let the common council decide on a subject, such as roads, or take the subject back.
+    """Choose the subjects on which your common council may decide for you.
 
-    For example, the villages Mill and Barn belong to a common council. Mill wants the common council to decide on
-    roads, so it uses `moot matter hand-up roads`. Barn does not. If the common council now adopts a text with `--matter
-    roads`, the text applies to Mill, but not to Barn.
+    A subject, such as roads, is called a matter. Your council can hand a matter up to the common council, and can take
+    it back later.
 
-    A text without --matter applies to all member councils. In the commands below, MATTER is the subject, in a word.
+    For example, the villages Mill and Barn belong to one common council. Mill wants the common council to decide on
+    roads, so Mill's members type `moot matter hand-up roads`. Barn keeps that matter for itself. Later, the common
+    council adopts a text that was proposed with `--matter roads`. This text applies to Mill, but not to Barn.
+
+    A text that was proposed without --matter applies to all member councils.
     """
 
 
@@ -38,10 +41,13 @@ def _deciding(function: _F) -> _F:
     return parent_option(reason_option(deciding_options(alone_option(function))))
 
 
-@command.command("list", short_help="List the subjects that councils have handed up.")
+@command.command("list", short_help="List the subjects on which a common council may decide.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the subjects that this council has handed up, and those that other councils have handed up to it.
+    """List the subjects on which a common council may decide for its member councils.
+
+    You see the subjects that your council has handed over to a common council. If your council is itself a common
+    council, you also see the subjects that its member councils have handed over.
 
     JSON: the MattersAnswer.
     """
@@ -52,14 +58,17 @@ def list_(caller: CommandContext) -> None:
     return print_json(answer) if caller.as_json else show_matters(line.name, answer)
 
 
-@command.command("hand-up", short_help="Propose to let the common council decide on MATTER.")
+@command.command("hand-up", short_help="Propose to let the common council decide on a subject for your council.")
 @click.argument("matter")
 @_deciding
 @pass_command_context
 def hand_up(caller: CommandContext, /, matter: str, **asked: Any) -> None:
-    """Propose that the common council decide on MATTER, such as roads, for your council too.
+    """Propose to let the common council decide on a subject for your council.
 
-    If someone has already proposed this, you agree to it.
+    If another member has already proposed this, the command adds your agreement to their proposal.
+
+    Arguments:
+        MATTER: The subject, in one word, such as roads.
 
     JSON: the MotionAnswer.
     """
@@ -71,24 +80,31 @@ def hand_up(caller: CommandContext, /, matter: str, **asked: Any) -> None:
 @_deciding
 @pass_command_context
 def take_back(caller: CommandContext, /, matter: str, **asked: Any) -> None:
-    """Propose that your council decide on MATTER itself again.
+    """Propose to take a subject back from the common council.
 
-    What the common council has decided on MATTER then no longer applies to your council.
+    Your council then decides on the subject itself again. The common council's decisions on this subject no longer
+    apply to your council.
+
+    Arguments:
+        MATTER: The subject, in one word, such as roads.
 
     JSON: the MotionAnswer.
     """
     _decide(caller, matter, asked, handed=False)
 
 
-@command.command("certify", short_help="Propose to put on record that your council has not handed up MATTER.")
+@command.command("certify", short_help="Propose a formal statement that your council has not handed over a subject.")
 @click.argument("matter")
 @_deciding
 @pass_command_context
 def certify(caller: CommandContext, /, matter: str, **asked: Any) -> None:
-    """Propose to put on record that your council has not handed up MATTER to the common council.
+    """Propose a formal statement that your council has not handed over a subject.
 
-    Use this if the common council claims that it may decide on MATTER for your council. Once your members agree, the
-    signed statement is sent to the common council.
+    Use this if the common council wrongly claims that it may decide on the subject for your council. Once enough of
+    your members have agreed, the signed statement is sent to the common council.
+
+    Arguments:
+        MATTER: The subject, in one word, such as roads.
 
     JSON: the MotionAnswer.
     """
@@ -98,8 +114,10 @@ def certify(caller: CommandContext, /, matter: str, **asked: Any) -> None:
 def _decide(caller: CommandContext, given: str, asked: dict[str, Any], *, handed: bool, never: bool = False) -> None:
     """Propose to delegate a matter (a subject, such as roads) to a parent council, or to take it back.
 
-    given: the matter as typed. asked: the options of the command. handed: True to delegate, False to take back. never:
-    only certify that the matter was never delegated.
+    given: the matter, as the user typed it.
+    asked: the options of the command.
+    handed: True to delegate the matter, False to take it back.
+    never: whether to state only that the matter is not delegated, as `moot matter certify` does.
     """
     from protocol.council.operations.seats import HandUp
     from protocol.ids import parse_operation_id

@@ -48,37 +48,53 @@ _ROUNDS = 20
 """The largest number of sentences about counting rounds that fits on one sheet."""
 
 
-@click.command("minutes", short_help="Print a decision for the notice board.")
+@click.command("minutes", short_help="Show a decision or a meeting on one sheet, for the notice board.")
 @click.argument("decision", required=False)
 @click.option(
     "--html",
     "page",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Save the sheet as a page that you can print from a browser.",
+    help="Save the sheet as a web page that you can print from a browser.",
 )
 @click.option(
     "--pdf",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Save the sheet as a PDF. For this, Chromium has to be installed.",
+    help="Save the sheet as a PDF file. This needs the browser Chromium.",
 )
-@click.option("--rules", is_flag=True, help="List only the rules that the council has adopted and that apply now.")
+@click.option("--rules", is_flag=True, help="List only the adopted rules that still apply.")
 @details_option
 @force_option
 @in_council
 def command(
     caller: CommandContext, decision: str | None, page: Path | None, pdf: Path | None, rules: bool, details: bool
 ) -> None:
-    """Print a decision or a meeting on one sheet, or save the sheet to a file. Without DECISION, this lists all
-    decisions.
+    """Show a decision or a meeting on one sheet, for the notice board.
 
-    DECISION is a vote, a motion, a proposal, or the day of a meeting. The sheet for a vote does not say who gave which
-    answer.
+    The sheet for a vote does not say who gave which answer.
 
-    JSON: title, outcome, files (those that were written); of a ballot also ballot, figures, record, checked; of a
-    motion motion, epoch, assents (how many); of a meeting meeting (a MeetingAnswer); without DECISION decisions (list
-    of DecidedAnswer).
+    Arguments:
+        DECISION: The title or id of a vote, a motion or a proposal. For a meeting, enter its day, such as 2027-01-12.
+            Without DECISION, the command lists all decisions.
+
+    JSON:
+        title: The title of the sheet.
+        outcome: The result, in words.
+        files: The paths of the files that were saved.
+    A vote also has these keys:
+        ballot: The id of the vote.
+        figures: The result, in figures.
+        record: The hash of the signed result.
+        checked: What was verified.
+    A motion also has these keys:
+        motion: The id of the motion.
+        epoch: The step in the council's history in which the motion took effect.
+        assents: How many members agreed.
+    A meeting also has this key:
+        meeting: One MeetingAnswer object.
+    Without DECISION, the only key is:
+        decisions: A list of DecidedAnswer objects.
     """
     from node.documents.minutes import format_minutes_html, format_minutes_text, print_pdf
     from node.documents.resolution import format_resolution_html, format_resolution_text
@@ -135,7 +151,7 @@ def command(
 
 
 def _print_decisions(decisions: list[DecidedAnswer], as_json: bool) -> None:
-    """Print what was decided, and what was voted on without a decision, in the words of the pages."""
+    """Print a council's decisions, and its votes that decided nothing, each with the command that shows more."""
     if as_json:
         return print_json({"decisions": decisions})
     if not decisions:
@@ -229,9 +245,10 @@ def _build_resolution(client: Client, council: str, decision: str) -> "Resolutio
 
 
 def _get_endorsement(client: Client, path: str, effect: Mapping[str, Any]) -> EndorsementAnswer | None:
-    """Return the endorsement status of an adopted text, or None if another version has replaced the text.
+    """Return whether the member councils have approved an adopted text, or None if a newer version has replaced it.
 
-    effect: the decision, as plain data.
+    path: the council's path in the API.
+    effect: the decision that adopted the text or a new charter, as plain data.
     """
     from protocol.council.charter import parse_charter
     from protocol.ids import format_operation_id
@@ -258,9 +275,9 @@ def _councils(endorsement: EndorsementAnswer | None) -> tuple[str, ...]:
 def _load_adopted_text(
     client: Client, path: str, motion: MotionAnswer
 ) -> tuple[str | None, str | None, tuple[str, ...]]:
-    """Return the title and text of the version that a motion adopted, and what members said about it.
+    """Return the title and the text of the version that a motion adopted, and notes to print below them.
 
-    A long text is shortened to its beginning.
+    A long text is shortened. The notes say whom the text strongly affects, and who carries it out.
     """
     from protocol.ids import format_operation_id as operation_text
 
@@ -397,9 +414,9 @@ def _sheet(
 
 
 def _format_rounds(result: ResultAnswer, drawn: bool) -> tuple[str, ...]:
-    """Return the sentences about counting rounds that fit on one sheet. The last ones, which decide, are among them.
+    """Return the sentences that explain the rounds of a count, omitting the middle ones if they do not fit on a sheet.
 
-    drawn: whether the first sentence is already shown as bars.
+    drawn: whether to skip the first sentence, because a bar chart already shows its figures.
     """
     lines = [line.replace(".00000", "") for line in result.explanation[1 if drawn else 0 :]]
     if len(lines) <= _ROUNDS:

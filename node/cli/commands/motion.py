@@ -52,13 +52,19 @@ from node.cli.terminal.text_options import matter_option
 from node.errors import Refused
 
 
-@click.group("motion", short_help="Propose a decision, such as a new charter or treasurer.")
+@click.group("motion", short_help="Propose a decision, such as changing the rules or choosing a treasurer.")
 def command() -> None:
-    """Propose a decision, such as a new charter or treasurer, and see what others have proposed.
+    """Propose a decision, such as changing the council's rules or choosing a treasurer.
 
-    A request to decide something is called a motion. If you make a motion, you also agree to it. The others agree with
-    `moot assent`. The decision takes effect once enough members have agreed. For some decisions there are shorter
-    commands: `moot admit` and `moot remove` for members, and `moot assent TITLE` for a text that someone has proposed.
+    A motion is a request to decide something. Making a motion also records your own agreement. The other members agree
+    with `moot assent`. The decision takes effect once enough members have agreed.
+
+    Some decisions have commands of their own:
+
+    \b
+      moot admit          Let a person join.
+      moot remove         Remove a member.
+      moot assent TITLE   Adopt a text that someone has proposed.
     """
 
 
@@ -69,7 +75,8 @@ def command() -> None:
 def list_(caller: CommandContext, everything: bool, wait_for: int | None, seconds: float | None) -> None:
     """List the open motions.
 
-    JSON: motions (list of MotionAnswer).
+    JSON:
+        motions: A list of MotionAnswer objects.
     """
 
     client = connect_to_node(caller)
@@ -98,7 +105,7 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
     )
 
 
-@command.command("show")
+@command.command("show", short_help="Show a motion, and who has agreed to it.")
 @click.argument("motion")
 @council_option
 @wait_options("the motion is decided, or ends without a decision")
@@ -106,7 +113,10 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
 @json_option
 @pass_command_context
 def show(caller: CommandContext, motion: str, wait: bool, seconds: float | None, details: bool) -> None:
-    """Show a motion and its state.
+    """Show a motion, who has agreed to it, and whether it has been decided.
+
+    Arguments:
+        MOTION: The start of the motion's id, which `moot motion list` shows.
 
     JSON: the MotionAnswer.
     """
@@ -125,30 +135,35 @@ def show(caller: CommandContext, motion: str, wait: bool, seconds: float | None,
     )
 
 
-@command.command("charter", short_help="Propose to change the charter, which contains your council's voting rules.")
+@command.command("charter", short_help="Propose to change the council's rules (its charter).")
 @click.option("--name", help="A new name for the council.")
-@click.option("--purpose", help="A new purpose.")
+@click.option("--purpose", help="A new purpose for the council, in one sentence.")
 @size_and_threshold_options("--size-reason")
 @click.option(
     "--motion-epochs",
     type=click.IntRange(min=1),
     metavar="N",
-    help="An open motion expires once the council has made N other decisions.",
+    help="Let an open motion expire once the council has made N other decisions.",
 )
 @ballot_terms_options
 @rules_option(
-    "Switch to a newer version of Folkmoot's rules. For example, with folkmoot/5 a vote gets a result even if the only counting computer keeps missing the deadline."
+    "Switch to a newer version of Folkmoot's built-in rules. For example, folkmoot/5 makes sure that a vote gets a result even if the only counting computer keeps missing the deadline."
 )
 @secret_votes_option
 @class_options
-@click.option("--no-classes", is_flag=True, help="No longer divide the members into classes.")
+@click.option("--no-classes", is_flag=True, help="Stop dividing the members into classes.")
 @moves_or_decides_alone
 def charter(caller: CommandContext, /, **asked: Any) -> None:
-    """Propose to change the charter, which contains your council's voting rules. Everything that you do not name stays
-    as it is.
+    """Propose to change the council's rules (its charter).
 
-    With --class, you divide the members into classes, such as workers and users. A vote then passes only if it also
-    passes within each class. With --class and --share, each class instead has a fixed share of all votes.
+    Add an option for each rule that you want to change. All other rules stay as they are. For example, to require that
+    every vote lasts at least three days:
+
+    \b
+      moot motion charter --notice 3d
+
+    You can divide the members into classes, such as workers and users, with --class. A vote then has to pass within
+    each class, as well as overall. If you also use --share, each class gets a fixed share of the total vote instead.
 
     JSON: the MotionAnswer.
     """
@@ -202,15 +217,19 @@ def charter(caller: CommandContext, /, **asked: Any) -> None:
     propose_or_assent(signer, CharterChange(new.data(), old.digest()), (), asked, then)
 
 
-@command.command("tellers", short_help="Propose new counting computers (tellers).")
+@command.command("tellers", short_help="Propose other computers to count the council's votes.")
 @click.argument("offers", nargs=-1, required=True, metavar="OFFER...")
 @may_be_off_option
 @moves_or_decides_alone
 def tellers(caller: CommandContext, /, offers: tuple[str, ...], may_be_off: int | None, **asked: Any) -> None:
-    """Propose new counting computers (tellers), which count votes and put decisions into effect.
+    """Propose other computers to count the council's votes.
 
-    To get an OFFER, type `moot node teller COUNCIL-ID` on each of the new counting computers. These replace all the
-    present ones, so also enter offers from those that you want to keep.
+    The computers that you propose replace all the present counting computers (tellers). To keep one of the present
+    computers, include an offer from it too.
+
+    Arguments:
+        OFFER: The text that `moot node teller COUNCIL-ID` printed on one of the proposed computers. Enter one offer for
+            each computer.
 
     JSON: the MotionAnswer.
     """
@@ -241,15 +260,18 @@ def tellers(caller: CommandContext, /, offers: tuple[str, ...], may_be_off: int 
 @click.argument("offer")
 @moves_or_decides_alone
 def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
-    """Propose a new key for a member who has lost theirs.
+    """Propose a new key for a member who has lost their key.
 
-    OFFER is the text that `moot device offer` printed on the member's new computer. First make sure that the text
-    really comes from this member. If enough of the others agree, the new key replaces the old one, which then no longer
-    works on any device. In open votes and motions, what was signed with the old key no longer counts, so the member has
-    to answer again.
+    \b
+    1. The member creates a new key, and types `moot device offer` on their new
+       computer. It prints a text, the OFFER, which the member sends you.
+    2. Make sure that the offer really comes from this member.
+    3. Type `moot motion rekey OFFER`, and wait until enough members have agreed.
+    4. Type `moot device pass OFFER`, and send the printed text to the member.
+       With this text, the new computer can copy the council's data.
 
-    Afterwards, type `moot device pass OFFER`. This prints the pass with which the new computer gets a copy of the
-    council.
+    After step 3, the old key no longer works on any device. In votes and motions that are still open, the member has to
+    answer again.
 
     JSON: the MotionAnswer.
     """
@@ -288,9 +310,14 @@ def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
 @reason_option
 @moves_in_council
 def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
-    """Propose to adopt a text: a proposal, or one version of it.
+    """Propose that the council adopt a proposal's text.
 
-    `moot assent PROPOSAL` does the same. If someone has already proposed this, you agree to it.
+    If another member has already proposed this, the command adds your agreement to their proposal. `moot assent
+    PROPOSAL` has the same effect.
+
+    Arguments:
+        PROPOSAL: The title of the proposal, or the start of its id. To choose a particular version, enter the start of
+            that version's id.
 
     JSON: the MotionAnswer.
     """
@@ -309,16 +336,20 @@ def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
 
 
 @command.command("erase", short_help="Propose to delete something that another member wrote.")
-@click.argument("operation")
+@click.argument("operation", metavar="ITEM")
 @click.argument("attachment", type=click.IntRange(min=0), required=False)
 @reason_option
 @moves_in_council
 def erase(caller: CommandContext, /, operation: str, attachment: int | None, **asked: Any) -> None:
     """Propose to delete something that another member wrote or attached.
 
-    OPERATION is a proposal's title, or the first characters of the id that `moot show` prints beside a comment, a
-    version or anything else. To delete only an attached file, add its number as ATTACHMENT. `moot show OPERATION --raw`
-    shows the numbers. To delete what you wrote yourself, use `moot erase`.
+    To delete something that you wrote yourself, use `moot erase`.
+
+    Arguments:
+        ITEM: What to delete. For a proposal, enter its title. For anything else, such as a comment, enter the start of
+            the id that `moot show` prints beside it.
+        ATTACHMENT: The number of an attached file, if you want to delete only that file. To see the numbers, type `moot
+            show ITEM --raw`.
 
     JSON: the MotionAnswer.
     """
@@ -346,16 +377,25 @@ def erase(caller: CommandContext, /, operation: str, attachment: int | None, **a
     propose_or_assent(signer, Erase(parse_operation_id(picked.id), attachment), (picked.id,), asked)
 
 
-@command.command("office")
+@command.command("office", short_help="Propose who should have a role, such as treasurer.")
 @click.argument("office")
 @click.argument("members", nargs=-1, metavar="[MEMBER]...")
 @reason_option
 @moves_in_council
 def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **asked: Any) -> None:
-    """Propose who has a role (an OFFICE), such as treasurer.
+    """Propose who should have a role (an office), such as treasurer.
 
-    The members whom you name replace those who have the role now. If you name no one, no one has the role any more. To
-    elect someone in a vote instead, use `moot ballot open --elect OFFICE`.
+    For example:
+
+    \b
+      moot motion office Treasurer ana
+
+    The members whom you name replace everyone who has the role now. To hold an election instead, use `moot ballot open
+    --elect OFFICE`.
+
+    Arguments:
+        OFFICE: The name of the role.
+        MEMBER: The name of a member who should have the role. To leave the role empty, name no one.
 
     JSON: the MotionAnswer.
     """
@@ -383,9 +423,13 @@ def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **a
 @click.argument("motion")
 @signs_in_council
 def withdraw(caller: CommandContext, motion: str) -> None:
-    """Withdraw your agreement to a motion, or your own motion.
+    """Withdraw your agreement to a motion.
 
-    If others have agreed to the motion, it stays open without you.
+    You can also use this command for a motion that you made yourself. If other members have agreed to the motion, it
+    stays open without you.
+
+    Arguments:
+        MOTION: The start of the motion's id, which `moot motion list` shows.
 
     JSON: the MotionAnswer.
     """

@@ -48,19 +48,22 @@ _WHOLE_ID = 59
 
 @click.group("node", short_help="Start, stop and check the node, Folkmoot's background program.")
 def command() -> None:
-    """Start, stop and check the node, the part of Folkmoot that runs in the background.
+    """Start, stop and check the node.
 
-    The node stores the data of your councils on this computer, and exchanges this data with other members' computers.
-    The node cannot sign in your name, because it never has your key.
+    The node is the part of Folkmoot that runs in the background. It stores the data of your councils on this computer,
+    and exchanges this data with other members' computers. The node never has your secret key, so it cannot act in your
+    name.
     """
 
 
-@command.command("status", short_help="Show whether the node is running, and its addresses.")
+@command.command("status", short_help="Show whether the node is running, and how to reach it.")
 @details_option
 @json_option
 @pass_command_context
 def status(caller: CommandContext, details: bool) -> None:
-    """Show whether the node is running, how many others are connected, and its addresses.
+    """Show whether the node is running, and how to reach it.
+
+    You see the node's network addresses, and how many other computers are connected to it.
 
     JSON: the NodeAnswer.
     """
@@ -90,9 +93,10 @@ def status(caller: CommandContext, details: bool) -> None:
 @command.command("health")
 @pass_command_context
 def health(caller: CommandContext) -> None:
-    """Check whether the node works, for containers and monitoring.
+    """Check whether the node works, and report the result as an exit code.
 
-    The exit code is 0 if the node works. Otherwise the exit code is 1, and the command prints the reason.
+    This command is meant for containers and monitoring tools. If the node works, the exit code is 0. If not, the
+    command prints the reason, and the exit code is 1.
     """
 
     client = connect_to_node(caller)
@@ -101,14 +105,15 @@ def health(caller: CommandContext) -> None:
     click.echo("The node works.")
 
 
-@command.group("peers", invoke_without_command=True)
+@command.group("peers", invoke_without_command=True, short_help="List the other nodes (peers) that this node knows.")
 @json_option
 @pass_command_context
 @click.pass_context
 def peers(ctx: click.Context, caller: CommandContext) -> None:
-    """List the other nodes that this node knows.
+    """List the other nodes (peers) that this computer's node knows.
 
-    JSON: peers (list of PeerAnswer).
+    JSON:
+        peers: A list of PeerAnswer objects.
     """
     if ctx.invoked_subcommand is not None:
         return None
@@ -134,11 +139,16 @@ def _how(peer: PeerAnswer) -> str:
     return f"{seen} ({one_line(peer.trouble, 120)})" if peer.trouble else seen
 
 
-@peers.command("add", short_help="Add the node at ADDRESS, and connect to it.")
+@peers.command("add", short_help="Connect to another node, and remember its address.")
 @click.argument("address")
 @pass_command_context
 def add(caller: CommandContext, address: str) -> None:
-    """Connect to the node at ADDRESS, and remember the address. Example: /ip4/192.0.2.7/tcp/4747/p2p/12D3KooW..."""
+    """Connect to another node, and remember its address.
+
+    Arguments:
+        ADDRESS: The other node's network address, such as /ip4/192.0.2.7/tcp/4747/p2p/12D3KooW... To see the address,
+            type `moot node status` on the other computer.
+    """
     from node.peer_addresses import parse_address
 
     parse_address(address)
@@ -146,13 +156,16 @@ def add(caller: CommandContext, address: str) -> None:
     print_lines("Address saved. The node is now connecting to it. To see whether it answers: moot node peers")
 
 
-@peers.command("forget", short_help="Delete the addresses that were added for the node PEER.")
+@peers.command("forget", short_help="Delete the addresses that you added for another node.")
 @click.argument("peer")
 @pass_command_context
 def forget(caller: CommandContext, peer: str) -> None:
-    """Delete the addresses that were added for the node PEER with `moot node peers add`.
+    """Delete the addresses that you added for another node.
 
-    PEER is the node's id, which `moot node peers` shows.
+    This command undoes `moot node peers add`.
+
+    Arguments:
+        PEER: The id of the other node, which `moot node peers` shows.
     """
 
     connect_to_node(caller).delete(f"/v1/peers/{_peer(peer)}", Accepted)
@@ -161,16 +174,22 @@ def forget(caller: CommandContext, peer: str) -> None:
     )
 
 
-@peers.command("away", short_help="Block all connections with the node PEER.")
+@peers.command("away", short_help="Block all connections with another node.")
 @click.argument("peer")
 @click.option(
-    "--seconds", type=click.FloatRange(min=0, min_open=True), metavar="N", help="Block them only for N seconds."
+    "--seconds",
+    type=click.FloatRange(min=0, min_open=True),
+    metavar="N",
+    help="End the block automatically after N seconds.",
 )
 @pass_command_context
 def away(caller: CommandContext, peer: str, seconds: float | None) -> None:
-    """Block all connections with the node PEER, until you type `moot node peers near PEER`.
+    """Block all connections with another node.
 
-    PEER is the node's id, which `moot node peers` shows.
+    To allow connections again, type `moot node peers near PEER`.
+
+    Arguments:
+        PEER: The id of the other node, which `moot node peers` shows.
     """
 
     connect_to_node(caller).put(f"/v1/peers/{_peer(peer)}/away", AwayAsked(seconds=seconds), Accepted)
@@ -183,9 +202,12 @@ def away(caller: CommandContext, peer: str, seconds: float | None) -> None:
 @click.argument("peer")
 @pass_command_context
 def near(caller: CommandContext, peer: str) -> None:
-    """Allow connections with the node PEER again.
+    """Allow connections with a blocked node again.
 
-    PEER is the node's id, which `moot node peers` shows.
+    This command undoes `moot node peers away`.
+
+    Arguments:
+        PEER: The id of the other node, which `moot node peers` shows.
     """
 
     connect_to_node(caller).delete(f"/v1/peers/{_peer(peer)}/away", Accepted)
@@ -198,20 +220,24 @@ def _peer(text: str) -> str:
     return format_node_key(parse_node_key(text))
 
 
-@command.command("teller", short_help="Offer this computer as a counting computer (a teller).")
-@click.argument("context")
+@command.command("teller", short_help="Offer this computer to count a council's votes.")
+@click.argument("context", metavar="COUNCIL")
 @json_option
 @pass_command_context
 def teller(caller: CommandContext, context: str) -> None:
-    """Offer this computer as a counting computer (a teller), which counts votes and puts decisions into effect.
+    """Offer this computer to count a council's votes.
 
-    The command prints a text, the offer. Send the offer to the person who starts the council, or who proposes the new
-    counting computers. Leave this computer on and connected until the members have decided.
+    A computer that counts votes is called a counting computer, or a teller.
 
-    CONTEXT is the council's name or id. If the council does not exist yet, CONTEXT is the text that `moot council
-    nonce` printed on the founder's computer.
+    The command prints a text, the offer. Send the offer to the person who will start the council, or to the member who
+    will propose the new counting computers. Leave this computer on and connected until the members have decided.
 
-    JSON: offer.
+    Arguments:
+        COUNCIL: The council's name or id. If the council does not exist yet, its founder types `moot council nonce`,
+            and you enter the code that this prints.
+
+    JSON:
+        offer: The text to send.
     """
     from node.serialization.key_offers import TellerOffer
     from protocol.council.operations.kinds import TellerKeys
@@ -243,17 +269,19 @@ def _is_hex(text: str) -> bool:
     return len(text) == 64 and not set(text.casefold()) - set("0123456789abcdef")
 
 
-@command.command("resume", short_help="Let this counting computer count again, such as after a restore.")
+@command.command("resume", short_help="Let this computer count votes again after it has paused.")
 @council_option
 @pass_command_context
 def resume(caller: CommandContext) -> None:
-    """Let this counting computer count again, after it has paused for one of these reasons.
+    """Let this computer count votes again after it has paused.
 
-    Its clock seemed wrong: check the clock, and use this command if the time is right.
+    A counting computer pauses in two cases.
 
-    It was restored from a backup: the computer is waiting to hear from the council's other computers, which may have
-    newer decisions. This command ends the wait. First make sure of three things, or the council could split into two
-    versions:
+    In the first case, its clock seems to be wrong. Check the clock. If the time is right, type this command.
+
+    In the second case, the computer was restored from a backup. It then waits to hear from the council's other
+    computers, because they may have newer decisions. This command ends the wait. If you end it too early, the council
+    could split into two conflicting versions. So first make sure of three things:
 
     \b
     - Nothing has been decided since the backup.
@@ -274,15 +302,17 @@ def resume(caller: CommandContext) -> None:
     "addresses",
     multiple=True,
     metavar="ADDRESS",
-    help="The address of a node that has a copy. Can be repeated.",
+    help="The network address of a node that has the council's data. `moot node status` shows the address on that node's computer. Can be repeated.",
 )
 @json_option
 @pass_command_context
 def follow(caller: CommandContext, council: str, addresses: tuple[str, ...]) -> None:
-    """Get a copy of COUNCIL from a node that has one.
+    """Copy a council's data to this computer from another node.
 
-    COUNCIL is the council's id. This only works if everyone may read the council, or if a member has added this node to
-    it.
+    You can copy a council only if it is public, or if a member has added this computer's node to it.
+
+    Arguments:
+        COUNCIL: The council's full id.
 
     JSON: the JoinAnswer.
     """
@@ -319,18 +349,22 @@ def follow(caller: CommandContext, council: str, addresses: tuple[str, ...]) -> 
         )
 
 
-@command.command("enrol", short_help="Add this computer's node to a council, or update its addresses.")
+@command.command("enrol", short_help="Add this computer's node to a council, or update its network addresses.")
 @council_option
 @wait_options("the node has been added")
 @signing_options
 @json_option
 @pass_command_context
 def enrol(caller: CommandContext, wait: bool, seconds: float | None) -> None:
-    """Add this computer's node to a council under your name, or update its addresses there.
+    """Add this computer's node to a council, or update its network addresses.
 
-    The node then stores a copy of the council's data, and other members' computers can connect to it.
+    The council lists the node under your name. The node then stores a copy of the council's data, and other members'
+    computers can connect to it.
 
-    JSON: peer, operation, effective.
+    JSON:
+        peer: The id of the node.
+        operation: The id of the signed record of this action.
+        effective: True if you used --wait, and the change has taken effect.
     """
     from protocol.ids import format_node_key as peer_text
 
@@ -361,12 +395,19 @@ def enrol(caller: CommandContext, wait: bool, seconds: float | None) -> None:
 @json_option
 @pass_command_context
 def revoke(caller: CommandContext, peer: str, wait: bool, seconds: float | None) -> None:
-    """Remove your node PEER from a council.
+    """Remove one of your nodes from a council.
 
-    PEER is the node's id. The node then gets no more of the council's data, unless another member has added the same
-    node. If the node is a counting computer, first choose another one: `moot motion tellers`.
+    The node then gets no more of the council's data, unless another member has added the same node.
 
-    JSON: peer, operation, effective.
+    If the node runs on a counting computer, first replace that computer with `moot motion tellers`.
+
+    Arguments:
+        PEER: The id of the node, which `moot device list` shows.
+
+    JSON:
+        peer: The id of the node.
+        operation: The id of the signed record of this action.
+        effective: True if you used --wait, and the change has taken effect.
     """
     from protocol.ids import parse_node_key as parse_peer
 
@@ -393,7 +434,10 @@ def revoke(caller: CommandContext, peer: str, wait: bool, seconds: float | None)
 @command.command("run", short_help="Run the node in this terminal.")
 @pass_command_context
 def run(caller: CommandContext) -> None:
-    """Run the node in this terminal, until you press Ctrl+C or type `moot node stop`."""
+    """Run the node in this terminal.
+
+    To stop the node, press Ctrl+C, or type `moot node stop` in another terminal.
+    """
     open_rooms = None
     if (config := caller.config()).settings.rooms:
         from node.hosting.host import prepare_hosting
@@ -408,10 +452,10 @@ def run(caller: CommandContext) -> None:
 
 
 def _run(caller: CommandContext, opens: Callable[[], None], open_rooms: "Callable[[Node], HostedPages] | None") -> None:
-    """Run the node until it is stopped.
+    """Run the node in this process until it is stopped.
 
-    opens: called before the node starts to serve the members' pages. open_rooms: creates the server for the councils
-    that this computer hosts; None if it hosts none.
+    opens: called before the node starts to serve the members' pages.
+    open_rooms: creates the server for the councils that this computer hosts. None if it hosts none.
     """
     from node.run import run as run_node
 

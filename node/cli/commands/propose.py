@@ -17,7 +17,7 @@ from node.client import Client
 from node.errors import Refused
 
 
-@click.command("propose", short_help="Propose a text to the council.")
+@click.command("propose", short_help="Propose a text for the council to discuss and adopt.")
 @click.argument("title")
 @text_options
 @click.option(
@@ -27,13 +27,13 @@ from node.errors import Refused
     "--rule/--to-do",
     "rule",
     default=None,
-    help="Say whether the text is a rule that everyone follows, or a task for someone.",
+    help="Mark the text as a rule that everyone follows (--rule), or as a task for someone to do (--to-do).",
 )
 @click.option(
     "--move",
     "move_it",
     is_flag=True,
-    help="Also agree to the proposal yourself, as with `moot assent`. Required with --matter.",
+    help="Also agree to the proposal yourself. If you use --matter, you have to add this option.",
 )
 @matter_option
 @signs_in_council
@@ -47,13 +47,25 @@ def command(
     move_it: bool,
     matter: str | None,
 ) -> None:
-    """Propose a text to the council.
+    """Propose a text for the council to discuss and adopt.
 
-    TITLE says what the text is about. Enter the text itself with --text, or name a file with --file. All members can
-    comment on the proposal, and suggest other versions. Once enough members agree to a version (`moot assent TITLE`),
-    this version is adopted: it applies from then on. To agree to your own proposal at once, add --move.
+    For example:
 
-    JSON: proposal, title, motion.
+    \b
+      moot propose "Quiet hours" --text "No noise after 10pm."
+
+    All members can comment on the proposal, and suggest new versions of it. Members agree to a version with `moot
+    assent TITLE`. Once enough members have agreed, that version is adopted, and applies from then on.
+
+    Proposing a text does not count as agreeing to it. To agree at once, add --move.
+
+    Arguments:
+        TITLE: A few words that say what the text is about.
+
+    JSON:
+        proposal: The id of the proposal.
+        title: The title of the proposal.
+        motion: The id of the motion to adopt the text, or null without --move.
     """
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id

@@ -34,18 +34,28 @@ from node.client import Client
 from node.parsing.durations import ZONED_TIME_FORMAT, format_local_time
 
 
-@click.command("remind", short_help="Show who has not voted yet, with a message to send them.")
+@click.command("remind", short_help="Show who has not voted yet, with a reminder that you can send them.")
 @click.argument("ballot", required=False)
 @in_council
 def command(caller: CommandContext, ballot: str | None) -> None:
-    """Show the open votes, who has not voted yet, and a message that you can send them.
+    """Show who has not voted yet, with a reminder that you can send them.
 
-    Below that is everything else that waits for you, such as motions and requests to join. Without BALLOT or --council,
-    you see this for all your councils.
+    After the open votes, the command lists everything else that is waiting for you, such as motions and requests to
+    join. By default, it covers all your councils.
 
-    JSON: ballots, a list of objects with ballot, title, deadline, here (the people with keys on this computer who have
-    not voted), missing (list of PersonAnswer), text; assents (list of Finding); endorsements (EndorsementsAnswer);
-    reviews (list of ReviewAnswer).
+    Arguments:
+        BALLOT: The title of one vote, or the start of its id, if you want to see only that vote.
+
+    JSON:
+        ballots: The open votes, as a list of objects with the keys below.
+        assents: The motions and requests to join, as a list of Finding objects.
+        endorsements: The texts that need approval, as one EndorsementsAnswer object.
+        reviews: The texts with open questions, as a list of ReviewAnswer objects.
+    Each object in ballots has these keys:
+        ballot, title, deadline: The id, the title and the end of the vote.
+        here: The people who have a key on this computer, and have not voted.
+        missing: Everyone who has not voted, as a list of PersonAnswer objects.
+        text: The reminder to send.
     """
 
     client = connect_to_node(caller)
@@ -93,9 +103,9 @@ def command(caller: CommandContext, ballot: str | None) -> None:
 
 
 def _list_relevant_councils(client: Client) -> list[CouncilLine]:
-    """Return the councils in which people here may have something to do.
+    """Return the councils that have members, and that this node still keeps up to date.
 
-    If there are none, return the only council here, or raise `Refused`.
+    If there are none, return the only council on this node, or raise `Refused`.
     """
 
     lines = [line for line in client.get("/v1/councils", list[CouncilLine]) if line.current and line.members]
@@ -117,10 +127,12 @@ def _list_votable_ballots(client: Client, line: CouncilLine) -> list[str]:
 def _build_reminder(
     answer: BallotAnswer, line: CouncilLine, here: dict[str, str], members: Container[str | None], page: str | None
 ) -> dict[str, Any]:
-    """Build the reminder for a ballot.
+    """Return who has not voted in a ballot yet, and a message to send them, in the form that `--json` prints.
 
-    here: the memberships for which users of this node can vote -> their names. members: the current memberships,
-    without members who are away, since no one waits for them. page: the address at which phones vote, if there is one.
+    line: the ballot's council.
+    here: membership id -> name, for the voters who have a key on this computer.
+    members: the ids of the current memberships, without members who are away, since no one waits for them.
+    page: the web address at which phones vote, if there is one.
     """
 
     left = [vote for vote in list_missing_voters(answer) if vote.voter.membership in members]
@@ -143,7 +155,8 @@ def _format_message(
 ) -> str:
     """Return a reminder to send to the voters (`names`) who have not voted yet.
 
-    mute: the member councils among them that have no delegate. page: the address at which phones vote.
+    mute: the member councils among them that have no delegate.
+    page: the address at which phones vote.
     """
 
     who = one_line(line.name) if answer.committee is None else f"{one_line(answer.committee)} ({one_line(line.name)})"

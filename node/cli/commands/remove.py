@@ -12,14 +12,17 @@ from node.cli.terminal.selection import pick_council, pick_member
 from node.errors import Refused
 
 
-@click.command("remove", short_help="Propose to remove a member.")
+@click.command("remove", short_help="Propose to remove a member from the council.")
 @click.argument("member")
 @moves_or_decides_alone
 def command(caller: CommandContext, /, member: str, **asked: Any) -> None:
-    """Propose to remove MEMBER, or agree if someone has already proposed it.
+    """Propose to remove a member from the council.
 
-    MEMBER is a name, or the first characters of an id. The removal takes effect once enough of the other members agree.
-    Everything that the removed member wrote stays.
+    If another member has already proposed this, the command adds your agreement to their proposal. The removal takes
+    effect once enough of the other members have agreed. Everything that the removed member wrote stays in the council.
+
+    Arguments:
+        MEMBER: The member's name, or the start of their id.
 
     JSON: the MotionAnswer.
     """

@@ -15,19 +15,35 @@ if TYPE_CHECKING:
 @click.option(
     "--anew",
     is_flag=True,
-    help="If nothing in the database can be read any more, start with an empty database. If the node's keys are lost, create new keys.",
+    help="Start with an empty database if nothing in the old one can be read. If the node's keys are lost, this option also creates new keys.",
 )
 @json_option
 @pass_command_context
 def command(caller: CommandContext, anew: bool) -> None:
-    """Check the database of this computer's node. If it is damaged, rebuild it from the intact parts.
+    """Check this computer's database, and repair it if it is damaged.
 
-    First stop the node, with `moot node stop`. Afterwards, start the node again with `moot node start`. The node then
-    gets what was lost from other members' computers.
+    \b
+    1. Stop Folkmoot with `moot node stop`.
+    2. Type `moot repair`. It rebuilds a damaged database from the intact parts.
+    3. Start Folkmoot again with `moot node start`.
 
-    JSON: damaged, damage (sentences), councils (list of council, name (null if its beginning is lost), operations,
-    lost, unplaced (intact, but they follow lost operations)), attachments, attachments_lost, attachments_missing
-    (including those that never arrived), kept (the damaged file, or null), renewed (whether the node has new keys).
+    Folkmoot then fetches any lost data from other members' computers.
+
+    JSON:
+        damaged: Whether the database was damaged.
+        damage: Sentences that describe the damage.
+        councils: The councils, as a list of objects with the keys below.
+        attachments: How many attached texts and files were checked.
+        attachments_lost: How many attachments were lost.
+        attachments_missing: How many attachments are missing, including those that never arrived.
+        kept: The path at which the damaged database is kept, or null.
+        renewed: Whether the node has new keys.
+    Each object in councils has these keys:
+        council: The council's id.
+        name: The council's name, or null if the start of its history is lost.
+        operations: How many signed records were checked.
+        lost: How many records were lost.
+        unplaced: How many records are intact, but depend on lost ones.
     """
     from node.maintenance.repair import describe_repair, repair_database
     from protocol.ids import format_operation_id

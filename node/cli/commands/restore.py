@@ -20,20 +20,30 @@ _THEN = " The keys open with the passphrases that they had when the backup was m
 @json_option
 @pass_command_context
 def command(caller: CommandContext, file: str) -> None:
-    """Restore your data from FILE, which `moot backup` wrote: all of it, or only what is missing here.
+    """Restore your data from a backup.
 
-    On a new computer, everything is restored. Do this only if the old computer is gone for good: two computers with the
-    same keys would contradict each other. The new computer then gets everything that is newer than the backup from
+    On a new computer, the command restores everything. Do this only if the old computer is gone for good, because two
+    computers with the same keys would contradict each other. Afterwards, the new computer fetches any newer data from
     other members' computers.
 
-    On the computer where the backup was made, only what is missing or damaged is restored, for example after `moot
-    repair`.
+    On the computer where the backup was made, the command restores only what is missing or damaged. This is useful
+    after `moot repair`.
 
-    FILE can also be a folder that `moot gate backup` wrote. Then the server and all its councils are restored.
+    Arguments:
+        FILE: A file that `moot backup` created. To restore a server and all the councils that it hosts, enter the
+            folder that `moot gate backup` created.
 
-    JSON: home, made (ms), people, councils, operations, brought (how many of these were missing; null if everything was
-    restored), noted (how many names, addresses and signatures were missing), keys (the key files that were missing),
-    receipts (how many were restored). For a folder: home, councils.
+    JSON:
+        home: The folder into which the data was restored.
+        made: When the backup was made, in milliseconds since 1970.
+        people: The people whose keys are in the backup.
+        councils: How many councils the backup contains.
+        operations: How many signed records the backup contains.
+        brought: How many of these records were missing here, or null if everything was restored.
+        noted: How many names, addresses and signatures were missing here.
+        keys: The key files that were missing here.
+        receipts: How many receipts were restored.
+    If you restore a server from a folder, the only keys are home and councils.
     """
     from pathlib import Path
 

@@ -22,38 +22,43 @@ from node.cli.terminal.selection import wait_for_options
 from node.errors import Refused
 
 
-@click.group("review", short_help="Ask questions about another council's decisions, or answer them.")
+@click.group("review", short_help="Question another council's decisions, or answer such questions.")
 def command() -> None:
-    """Ask questions about another council's decisions before they come into force, or answer such questions.
+    """Question another council's decisions before they come into force, or answer such questions.
 
-    For example, the common council Valley lets the council Civic review its decisions: `moot motion charter --reviewer
-    Civic`. Civic has no vote in Valley, but can do two things:
+    A common council can choose another council as its reviewer. For example, the common council Valley chooses the
+    council Civic, with `moot motion charter --reviewer Civic`. Civic has no vote in Valley, but it can do two things:
 
     \b
-    - Ask questions about a text (`ask`). The text cannot come into force until
-      Valley has answered them (`answer`).
-    - Request a second reading, once for each text (`reread`). Valley's member
-      councils then have to endorse the text again.
+    - Civic can ask questions about a text, with `moot review ask`. The text
+      cannot come into force until Valley has answered, with `moot review answer`.
+    - Civic can request a second reading of a text, with `moot review reread`.
+      Valley's member councils then have to approve the text again. Civic can
+      request this only once for each text.
     """
 
 
 _parent = click.option(
     "--parent",
     metavar="COUNCIL",
-    help="The common council whose texts your council reviews, by name or id. You need this only if there are several.",
+    help="The name or id of the common council that the text belongs to. You need this option only if your council reviews several.",
 )
 
 
-@command.command("list", short_help="List the reviewed texts, with questions and answers.")
+@command.command("list", short_help="List the texts under review, with their questions and answers.")
 @click.option("--all", "everything", is_flag=True, help="Also show texts that are already in force.")
 @wait_for_options("questions are open")
 @in_council
 def list_(caller: CommandContext, everything: bool, wait_for: int | None, seconds: float | None) -> None:
-    """Show the reviewed texts that are not in force yet, with questions, answers and second readings.
+    """List the texts under review, with their questions and answers.
 
-    Without --council, this shows the texts of all your councils.
+    A text is under review if another council has the right to question it before it comes into force. You also see
+    whether the reviewing council has requested a second reading.
 
-    JSON: reviews (list of ReviewAnswer).
+    Without --council, the list covers all your councils.
+
+    JSON:
+        reviews: A list of ReviewAnswer objects.
     """
 
     every = list_reviews(connect_to_node(caller), caller.council, wait_for or 0, seconds)
@@ -68,22 +73,26 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
     return None
 
 
-@command.command("ask", short_help="Propose a QUESTION about a TEXT that your council reviews.")
+@command.command("ask", short_help="Propose to ask a question about a text that your council reviews.")
 @click.argument("text")
 @click.argument("question")
 @_parent
 @moves_in_council
 def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> None:
-    """Propose a QUESTION about a TEXT that your council reviews.
+    """Propose to ask a question about a text that your council reviews.
+
+    You can use this command if a common council has chosen your council to review its texts. For example:
 
     \b
-    moot review ask "A bus" "Who pays for it?"
+      moot review ask "A bus" "Who pays for it?"
 
-    The other members of your council agree by typing the same command. Once enough have agreed, the question is sent.
-    The text then cannot come into force until the question is answered.
+    The other members of your council agree by typing the same command. Once enough have agreed, the question is sent to
+    the common council. The text then cannot come into force until the question has been answered.
 
-    TEXT is the title of a proposal, or the first characters of its id. To ask about a change of the charter, write
-    `charter`.
+    Arguments:
+        TEXT: The title of a proposal in the common council, or the start of its id. For a change to the common
+            council's charter, enter the word `charter`.
+        QUESTION: The question that you propose.
 
     JSON: the MotionAnswer.
     """
@@ -110,18 +119,24 @@ def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> No
     )
 
 
-@command.command("reread", short_help="Propose to ask for a second reading of a TEXT.")
+@command.command("reread", short_help="Propose to request a second reading of a text that your council reviews.")
 @click.argument("text")
 @click.option(
-    "--why", required=True, metavar="REASON", help="The reason, which the councils that decide again can read."
+    "--why", required=True, metavar="REASON", help="The reason for the request. The member councils can read it."
 )
 @_parent
 @moves_in_council
 def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None:
-    """Propose to ask for a second reading of a TEXT that your council reviews.
+    """Propose to request a second reading of a text that your council reviews.
 
-    This is possible once for each text. The councils that have to endorse the text are then asked again, and their
-    earlier answers no longer count.
+    You can use this command if a common council has chosen your council to review its texts. In a second reading, the
+    member councils are asked again whether they approve the text. Their earlier answers no longer count.
+
+    Your council can request only one second reading for each text.
+
+    Arguments:
+        TEXT: The title of a proposal in the common council, or the start of its id. For a change to the common
+            council's charter, enter the word `charter`.
 
     JSON: the MotionAnswer.
     """
@@ -143,23 +158,28 @@ def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None
     )
 
 
-@command.command("answer", short_help="Propose an ANSWER to a reviewing council's QUESTION.")
+@command.command("answer", short_help="Propose an answer to a question from your council's reviewer.")
 @click.argument("question")
 @click.argument("answer")
 @click.option(
     "--about",
-    metavar="TEXT",
-    help="The text that the question is about, by its title. You need this only if the same question was asked about several texts.",
+    metavar="TITLE",
+    help="The title of the text that the question is about. You need this option only if the same question was asked about several texts.",
 )
 @moves_in_council
 def answer(caller: CommandContext, /, question: str, answer: str, **asked: Any) -> None:
-    """Propose an ANSWER to a QUESTION that the reviewing council has asked.
+    """Propose an answer to a question from your council's reviewer.
+
+    The reviewer is another council, which can question your council's texts before they come into force. For example:
 
     \b
-    moot review answer "Who pays" "All the villages together."
+      moot review answer "Who pays" "All the villages together."
 
-    QUESTION is the beginning of the question, as `moot review list` shows it. The other members of your council agree
-    by typing the same command.
+    The other members of your council agree by typing the same command.
+
+    Arguments:
+        QUESTION: The first words of the question, as `moot review list` shows them.
+        ANSWER: The answer that you propose.
 
     JSON: the MotionAnswer.
     """

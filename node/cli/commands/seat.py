@@ -30,30 +30,36 @@ from node.cli.terminal.text_options import read_file
 from node.errors import Refused
 
 
-@click.group("seat", short_help="Join a common council, and see which councils belong to it.")
+@click.group("seat", short_help="Join or leave a common council, and manage its member councils.")
 def command() -> None:
-    """Join a common council, and see which councils belong to it.
+    """Join or leave a common council, and manage its member councils.
 
-    The members of a common council are other councils, and each has a seat there. For example, the council Mill joins
-    the common council Valley in these steps:
+    A common council is a council whose members are other councils. Each member council has a seat there: a place from
+    which it votes.
+
+    For example, these are the steps by which the council Mill joins the common council Valley:
 
     \b
-    1. In Valley, someone types `moot seat invite`, and sends the invitation to Mill.
-    2. In Mill, someone types `moot seat join INVITATION`, and the members agree.
-       They also choose a delegate, with `moot mandate`.
-    3. In Valley, someone types `moot seat grant Mill`, and the members agree.
+    1. A member of Valley types `moot seat invite`, and sends the invitation to Mill.
+    2. A member of Mill types `moot seat join INVITATION`, and Mill's members agree.
+    3. Mill chooses its delegate. See `moot mandate --help`.
+    4. A member of Valley types `moot seat grant Mill`, and Valley's members agree.
 
-    If the computers of the two councils cannot reach each other, Mill has to apply with a file before the last step.
-    Mill writes the file with `moot seat apply FILE`, and Valley hands it in with `moot seat bring FILE`.
+    If the computers of the two councils cannot reach each other, Mill has to send its application as a file before step
+    4. A member of Mill creates the file with `moot seat apply FILE`. A member of Valley then imports it with `moot seat
+    bring FILE`.
     """
 
 
-@command.command("list", short_help="List the member councils, and the common councils to which yours belongs.")
+@command.command("list", short_help="List your council's member councils, applicants and common councils.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the councils that belong to this one or want to join it, and the common councils to which it belongs.
+    """List your council's member councils, applicants and common councils.
 
-    The numbers of people are those that each council reports about itself.
+    If your council is a common council, you see the councils that belong to it or have applied. You also see the common
+    councils to which your council belongs.
+
+    The list shows how many people each council has. Each council reports this number itself.
 
     JSON: the SeatsAnswer.
     """
@@ -64,13 +70,16 @@ def list_(caller: CommandContext) -> None:
     return print_json(answer) if caller.as_json else show_seats(line.name, answer)
 
 
-@command.command("show", short_help="Show one of the member councils.")
-@click.argument("seat")
+@command.command("show", short_help="Show the details of one member council.")
+@click.argument("seat", metavar="MEMBER-COUNCIL")
 @in_council
 def show(caller: CommandContext, seat: str) -> None:
-    """Show one of the member councils, and anything that was sent in its name but rejected.
+    """Show the details of one member council.
 
-    SEAT is the member council's name, or the first characters of its id.
+    If the common council has rejected anything that was sent in the member council's name, you see that too.
+
+    Arguments:
+        MEMBER-COUNCIL: The member council's name, or the start of its id.
 
     JSON: the SeatAnswer.
     """
@@ -80,15 +89,16 @@ def show(caller: CommandContext, seat: str) -> None:
     return print_json(one) if caller.as_json else show_seat(one)
 
 
-@command.command("invite", short_help="Print an invitation for another council.")
+@command.command("invite", short_help="Invite another council to join your common council.")
 @in_council
 def invite(caller: CommandContext) -> None:
-    """Print an invitation, with which another council can ask to join this one.
+    """Invite another council to join your common council.
 
-    Send the invitation to a member of the other council, who types `moot seat join TEXT`. The invitation is not secret,
-    because your council still decides whom to let in.
+    The command prints an invitation. Send it to a member of the other council, who then types `moot seat join
+    INVITATION`. The invitation is not secret, because your council still decides whom to let in.
 
-    JSON: way.
+    JSON:
+        way: The text of the invitation.
     """
     import sys
 
@@ -118,13 +128,16 @@ def invite(caller: CommandContext) -> None:
 
 
 @command.command("join", short_help="Propose that your council join a common council.")
-@click.argument("way", nargs=-1, required=True)
+@click.argument("way", nargs=-1, required=True, metavar="INVITATION...")
 @moves_or_decides_alone
 def join(caller: CommandContext, /, way: tuple[str, ...], **asked: Any) -> None:
-    """Propose that your council join a common council, or agree if someone has already proposed it.
+    """Propose that your council join a common council.
 
-    WAY is the invitation that `moot seat invite` printed in the common council. You can paste the whole message that
-    contains it.
+    If another member has already proposed this, the command adds your agreement to their proposal.
+
+    Arguments:
+        INVITATION: The text that a member of the common council created with `moot seat invite`. You can paste the
+            whole message that contains this text.
 
     JSON: the MotionAnswer.
     """
@@ -150,17 +163,24 @@ def join(caller: CommandContext, /, way: tuple[str, ...], **asked: Any) -> None:
     return propose_or_assent(signer, Join(parsed.council), [], asked, then)
 
 
-@command.command("apply", short_help="Write your council's application for a seat in a common council.")
+@command.command("apply", short_help="Create your council's application to join a common council.")
 @click.argument("file", type=click.Path(dir_okay=False), required=False)
 @force_option
 @in_council
 def apply(caller: CommandContext, file: str | None) -> None:
-    """Write your council's application for a seat in a common council to FILE, or print the application as text.
+    """Create your council's application to join a common council.
 
-    Give the application to a member of the common council, who hands it in with `moot seat bring`. It contains
-    everything that your council has decided since its founding, and its members' public keys.
+    Give the application to a member of the common council, who imports it with `moot seat bring`.
 
-    JSON: file, bytes, application (the text; null if it is too long).
+    The application contains all the decisions that your council has ever made, and the public keys of its members.
+
+    Arguments:
+        FILE: The file in which to save the application. Without FILE, the application is printed as text.
+
+    JSON:
+        file: The path of the file, or null.
+        bytes: The size of the application.
+        application: The application as text, or null if it is too long to print.
     """
     from node.serialization.seat_application import format_application
 
@@ -190,13 +210,16 @@ def apply(caller: CommandContext, file: str | None) -> None:
 
 @command.command("bring")
 @click.argument("application", nargs=-1, required=True)
-@click.option("--letter", metavar="TEXT", help="A message to the members, who decide on the application.")
+@click.option("--letter", metavar="TEXT", help="A message to the members who will decide on the application.")
 @signs_in_council
 def bring(caller: CommandContext, application: tuple[str, ...], letter: str | None) -> None:
-    """Hand in another council's APPLICATION for a seat in yours.
+    """Import another council's application to join your common council.
 
-    APPLICATION is the file or the text that `moot seat apply` made in the other council. If this computer has a copy of
-    that council, the council's name is enough. Your members then decide with `moot seat grant`.
+    Your members can then accept the application with `moot seat grant`.
+
+    Arguments:
+        APPLICATION: The file or the text that the other council created with `moot seat apply`. If this computer
+            already has the other council's data, you can enter that council's name instead.
 
     JSON: the ApplicationAnswer.
     """
@@ -235,14 +258,19 @@ def bring(caller: CommandContext, application: tuple[str, ...], letter: str | No
     return None
 
 
-@command.command("grant", short_help="Propose to give another council a seat in yours.")
+@command.command("grant", short_help="Propose to let another council join your common council.")
 @click.argument("applicant")
 @moves_or_decides_alone
 def grant(caller: CommandContext, /, applicant: str, **asked: Any) -> None:
-    """Propose to give another council a seat in yours, or agree if someone has already proposed it.
+    """Propose to let another council join your common council.
 
-    APPLICANT is the other council's name, or the first characters of its id. Any council can choose any name, so ask
-    people in the other council for its id, and compare the two.
+    If another member has already proposed this, the command adds your agreement to their proposal.
+
+    Any council can choose any name. So before you agree, ask people in the other council for its id. Compare that id
+    with the one in `moot seat list`.
+
+    Arguments:
+        APPLICANT: The other council's name, or the start of its id.
 
     JSON: the MotionAnswer.
     """
@@ -266,14 +294,16 @@ def grant(caller: CommandContext, /, applicant: str, **asked: Any) -> None:
 
 
 @command.command("suspend")
-@click.argument("seat")
-@click.option("--end", is_flag=True, help="Propose that the member council can vote again.")
+@click.argument("seat", metavar="MEMBER-COUNCIL")
+@click.option("--end", is_flag=True, help="Propose to end the suspension instead.")
 @moves_or_decides_alone
 def suspend(caller: CommandContext, /, seat: str, end: bool, **asked: Any) -> None:
-    """Propose that a member council cannot vote for now. With --end, propose that it can vote again.
+    """Propose to suspend a member council's right to vote.
 
-    SEAT is the member council's name, or the first characters of its id. Its delegate can still take part in
-    discussions.
+    The delegate of a suspended council can still take part in discussions.
+
+    Arguments:
+        MEMBER-COUNCIL: The member council's name, or the start of its id.
 
     JSON: the MotionAnswer.
     """
@@ -288,12 +318,13 @@ def suspend(caller: CommandContext, /, seat: str, end: bool, **asked: Any) -> No
 
 
 @command.command("remove")
-@click.argument("seat")
+@click.argument("seat", metavar="MEMBER-COUNCIL")
 @moves_or_decides_alone
 def remove(caller: CommandContext, /, seat: str, **asked: Any) -> None:
-    """Propose to remove a member council.
+    """Propose to remove a member council from your common council.
 
-    SEAT is the member council's name, or the first characters of its id.
+    Arguments:
+        MEMBER-COUNCIL: The member council's name, or the start of its id.
 
     JSON: the MotionAnswer.
     """
@@ -305,17 +336,21 @@ def remove(caller: CommandContext, /, seat: str, **asked: Any) -> None:
     propose_or_assent(signer, Remove(parse_operation(one.seat)), [], asked)
 
 
-@command.command("believe", short_help="Propose to accept the new counting computers of a member council.")
-@click.argument("seat")
+@command.command("believe", short_help="Propose to trust the new counting computers of a member council.")
+@click.argument("seat", metavar="MEMBER-COUNCIL")
 @moves_or_decides_alone
 def believe(caller: CommandContext, /, seat: str, **asked: Any) -> None:
-    """Propose to accept the new counting computers of a member council.
+    """Propose to trust the new counting computers of a member council.
 
-    Suppose that the member council Mill has lost its counting computer, and has chosen a new one. The lost computer
-    cannot confirm this change. So the common council ignores Mill's new decisions until it accepts the change with
-    `moot seat believe Mill`. Before you agree, ask people in Mill whether the change is real.
+    Normally, a council's old counting computer confirms its successor. Suppose that the member council Mill has lost
+    its counting computer, and has chosen a new one. The lost computer cannot confirm the change, so the common council
+    ignores Mill's new decisions.
 
-    SEAT is the member council's name, or the first characters of its id.
+    To accept the change, the members of the common council type `moot seat believe Mill`. Before you do so, ask people
+    in Mill whether the change is real.
+
+    Arguments:
+        MEMBER-COUNCIL: The member council's name, or the start of its id.
 
     JSON: the MotionAnswer.
     """
@@ -338,13 +373,16 @@ def believe(caller: CommandContext, /, seat: str, **asked: Any) -> None:
 
 
 @command.command("leave")
-@click.argument("parent", required=False)
+@click.argument("parent", required=False, metavar="[COMMON-COUNCIL]")
 @moves_or_decides_alone
 def leave(caller: CommandContext, /, parent: str | None, **asked: Any) -> None:
     """Propose that your council leave a common council.
 
-    PARENT is the common council's name, or the first characters of its id. You can leave out PARENT if your council
-    belongs to only one. The common council does not have to agree.
+    Only your own members decide. The common council does not have to agree.
+
+    Arguments:
+        COMMON-COUNCIL: The common council's name, or the start of its id. You need this only if your council belongs to
+            several.
 
     JSON: the MotionAnswer.
     """

@@ -13,9 +13,12 @@ if TYPE_CHECKING:
     from node.maintenance.host_setup import HostSetup
 
 
-@click.group("service", short_help="Start Folkmoot whenever the computer starts.")
+@click.group("service", short_help="Start Folkmoot with the computer, or set up a server.")
 def command() -> None:
-    """Start Folkmoot whenever the computer starts, with systemd."""
+    """Start Folkmoot whenever the computer starts, or set up a server.
+
+    These commands use systemd, the service manager of most Linux systems.
+    """
 
 
 def _options(function: click.decorators.FC) -> click.decorators.FC:
@@ -24,29 +27,35 @@ def _options(function: click.decorators.FC) -> click.decorators.FC:
         metavar="NAME",
         default="folkmoot",
         show_default=True,
-        help="With --system: the user that runs the node.",
+        help="The user account under which the node runs. Only for use with --system.",
     )(function)
     return click.option(
         "--system",
         is_flag=True,
-        help="Do this for the whole computer, as on a hall's computer, and not only for your own account. Run the command as root.",
+        help="Use a service for the whole computer, instead of one for your own account. Choose this on a computer that serves a council's web pages. You have to run the command as root.",
     )(function)
 
 
-@command.command("install", short_help="Start the node now, and whenever the computer starts.")
+@command.command("install", short_help="Start Folkmoot now, and whenever the computer starts.")
 @_options
-@click.option("--print", "only_print", is_flag=True, help="Print the systemd unit without installing it.")
+@click.option("--print", "only_print", is_flag=True, help="Print the systemd unit file, without installing it.")
 @json_option
 @pass_command_context
 def install(caller: CommandContext, system: bool, user: str, only_print: bool) -> None:
-    """Start the node now, and whenever the computer starts, with systemd.
+    """Start Folkmoot now, and whenever the computer starts.
 
-    If the node is already running, it is restarted. So also use this command after an update.
+    The command installs the node as a systemd service. If the node is already running, the command restarts it. So you
+    can also use this command after an update.
 
-    With --system, this also creates a user for the node, and the data folder /var/lib/folkmoot. You do not need this
-    command if you have installed the Debian package.
+    With --system, the command also creates a user account for the node, and the data folder /var/lib/folkmoot.
 
-    JSON: unit (its file, or null), text, started (true or false), todo (commands that you still have to run).
+    If you installed Folkmoot as a Debian package, you do not need this command.
+
+    JSON:
+        unit: The path of the unit file, or null with --print.
+        text: The content of the unit file.
+        started: Whether the service was started.
+        todo: The commands that you still have to run.
     """
     import contextlib
     import os
@@ -121,26 +130,44 @@ def install(caller: CommandContext, system: bool, user: str, only_print: bool) -
     return None
 
 
-@command.command("hall", short_help="Give the hall's pages a domain NAME and a web certificate.")
-@click.argument("name")
+@command.command("hall", short_help="Serve the council's web pages under your own domain name.")
+@click.argument("name", metavar="DOMAIN")
 @click.option("--mail", required=True, help="Your email address, for messages from the certificate authority.")
 @click.option(
-    "--dns", "service", default="desec", show_default=True, help="The DNS provider, by its name in 'lego dnshelp'."
+    "--dns",
+    "service",
+    default="desec",
+    show_default=True,
+    help="Your DNS provider, under the name that `lego dnshelp` lists.",
 )
 @click.option(
-    "--user", metavar="NAME", default="folkmoot", show_default=True, help="The user that runs the hall's node."
+    "--user", metavar="NAME", default="folkmoot", show_default=True, help="The user account under which Folkmoot runs."
 )
-@click.option("--print", "only_print", is_flag=True, help="Print the files without installing them.")
+@click.option("--print", "only_print", is_flag=True, help="Print the systemd files, without installing them.")
 @json_option
 @pass_command_context
 def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, only_print: bool) -> None:
-    """Give the hall's pages a domain NAME and a web certificate, so that phones can open them.
+    """Serve the council's web pages under your own domain name, so that phones can open them.
 
-    Run this as root. If you did not install Folkmoot as a package, first type `moot service install --system`. Install
-    the program lego. Then create a token at the domain's DNS provider, and write it to /etc/folkmoot/dns, in the form
-    that lego expects (DESEC_TOKEN=...). The pages stay as they are until the certificate has been issued.
+    The command gets an HTTPS certificate for the name, using the program lego. Follow these steps as root:
 
-    JSON: files (path -> text), started (true or false), todo (commands that you still have to run).
+    \b
+    1. Unless you installed Folkmoot as a package, type
+       `moot service install --system`.
+    2. Install lego.
+    3. At your DNS provider, create an access token for lego.
+    4. Save the token in /etc/folkmoot/dns, as a line such as DESEC_TOKEN=...
+    5. Type `moot service hall DOMAIN --mail ADDRESS`.
+
+    The pages do not change until the certificate has been issued.
+
+    Arguments:
+        DOMAIN: The domain name for the pages, such as hall.example.org.
+
+    JSON:
+        files: An object that maps the path of each systemd file to its content.
+        started: Whether the service was started.
+        todo: The commands that you still have to run.
     """
     import os
     import shlex
@@ -199,20 +226,25 @@ def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, 
     "--rooms",
     type=click.IntRange(1, 10_000),
     metavar="NUMBER",
-    help="Also host up to NUMBER councils, for groups that have no computer for it.",
+    help="Also host up to NUMBER councils that have no computer of their own.",
 )
 @click.option(
-    "--name", help="With --rooms: the name of the person or group that runs this server, such as 'Valley Federation'."
+    "--name",
+    help="The name of the person or group that runs this server, such as 'Valley Federation'. Only for use with --rooms.",
 )
-@click.option("--address", help="With --rooms: their postal address, for the legal notice.")
+@click.option(
+    "--address", help="The postal address that appears in the server's legal notice. Only for use with --rooms."
+)
 @click.option(
     "--mail",
-    help="With --rooms: the email address for reports of problems, and for messages from the certificate authority.",
+    help="The email address for reports of problems, and for messages from the certificate authority. Only for use with --rooms.",
 )
 @click.option(
-    "--dns", "service", help="With --rooms: the DNS provider, by its name in 'lego dnshelp'. [default: desec]"
+    "--dns",
+    "service",
+    help="Your DNS provider, under the name that `lego dnshelp` lists. Only for use with --rooms.  [default: desec]",
 )
-@click.option("--print", "only_print", is_flag=True, help="Print the files without installing them.")
+@click.option("--print", "only_print", is_flag=True, help="Print the systemd files, without installing them.")
 @json_option
 @pass_command_context
 def gate(
@@ -225,26 +257,33 @@ def gate(
     service: str | None,
     only_print: bool,
 ) -> None:
-    """Make this server a gate, where each hall gets a subdomain of DOMAIN.
+    """Set up this server as a gate, through which phones reach councils' web pages.
 
-    You need port 443, and a domain that is used for nothing else. As root:
+    Each council that uses the gate gets a subdomain, such as millstreet.example.org. You need port 443, and a domain
+    that is used for nothing else. Follow these steps as root:
 
     \b
     1. Type `moot service install --system`.
-    2. Point *.DOMAIN to this server.
-    3. Type this command.
+    2. In the DNS settings of your domain, point *.DOMAIN to this server.
+    3. Type `moot service gate DOMAIN`.
 
-    With --rooms, the server also hosts councils. It then needs a web certificate for *.DOMAIN, which it gets with the
-    program lego. Before step 3:
+    With --rooms, the server also hosts councils that have no computer of their own. The server then needs an HTTPS
+    certificate for *.DOMAIN, and uses the program lego to get one. In that case, also do the following before step 3:
 
     \b
-    - Point DOMAIN itself to this server too.
-    - Create a token for lego at the domain's DNS provider.
+    - Point DOMAIN itself to this server.
+    - At your DNS provider, create an access token for lego.
     - Save the token in /etc/folkmoot/dns, as a line such as DESEC_TOKEN=...
 
-    To change something later, repeat the command with the new value.
+    To change a setting later, repeat the command with the new value.
 
-    JSON: files (path -> text), started (true or false), todo (commands that you still have to run).
+    Arguments:
+        DOMAIN: The domain of the gate, such as example.org.
+
+    JSON:
+        files: An object that maps the path of each systemd file to its content.
+        started: Whether the service was started.
+        todo: The commands that you still have to run.
     """
     import os
     import shlex
@@ -298,9 +337,9 @@ def gate(
 
 
 def _set_up_host(caller: CommandContext, host: "HostSetup", *, only_print: bool) -> None:
-    """Let the node of this server host councils, as soon as it has a certificate.
+    """Set up this server to host councils: write the systemd files, get an HTTPS certificate, and start the node.
 
-    only_print: whether to print the steps instead of taking them.
+    only_print: whether to print the systemd files, and change nothing.
     """
     import os
     import shlex
@@ -351,15 +390,17 @@ def _set_up_host(caller: CommandContext, host: "HostSetup", *, only_print: bool)
     return caller.print_answer({"files": files, "started": not left, "todo": todo}, lines)
 
 
-@command.command("remove", short_help="Stop the node, and no longer start it with the computer.")
+@command.command("remove", short_help="Stop Folkmoot, and no longer start it with the computer.")
 @_options
 @json_option
 @pass_command_context
 def remove(caller: CommandContext, system: bool, user: str) -> None:
-    """Stop the node that `moot service install` started, and no longer start the node with the computer. The node's
-    data is kept.
+    """Stop Folkmoot, and no longer start it with the computer.
 
-    JSON: removed (true or false).
+    This command undoes `moot service install`. Your data is kept.
+
+    JSON:
+        removed: Whether there was a service to remove.
     """
     from node.maintenance import systemd as units
 

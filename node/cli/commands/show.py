@@ -40,31 +40,29 @@ _NOT_YET = {
 """The event that `--wait` waits for -> a sentence that says that it has not happened yet."""
 
 
-@click.command("show", short_help="Show a proposal, a vote, or anything else that members signed.")
-@click.argument("what", required=False)
-@click.option("--all", "every", is_flag=True, help="For a proposal: show the texts of all its versions.")
-@click.option("--changes", is_flag=True, help="For a proposal: show what changed in its latest version, word by word.")
-@click.option("--raw", is_flag=True, help="Show all technical details of what was signed.")
+@click.command("show", short_help="Show a proposal, a vote or any other item, or list the proposals.")
+@click.argument("what", required=False, metavar="[ITEM]")
+@click.option("--all", "every", is_flag=True, help="Show the text of every version of a proposal.")
+@click.option("--changes", is_flag=True, help="Show word by word what changed in the latest version of a proposal.")
+@click.option("--raw", is_flag=True, help="Show the item as it is stored, with all technical details.")
 @click.option(
     "--wait",
     "until",
     type=click.Choice(("here", "amended", "moved", "adopted", "settled"), case_sensitive=False),
-    help="What to wait for. here: WHAT has arrived on this computer. amended: the proposal has another version. "
-    "moved: at least one member has agreed to the proposal. adopted: enough members have agreed. "
-    "settled: the motion is decided, or has ended without a decision.",
+    help="Wait until the item reaches a stage. 'here' means that the item has arrived on this computer. 'amended' means that a proposal has a second version. 'moved' means that at least one member has agreed to a proposal. 'adopted' means that enough members have agreed. 'settled' means that a motion has been decided, or has ended without a decision.",
 )
 @click.option(
     "--seconds",
     type=click.FloatRange(min=0, min_open=True),
     metavar="N",
-    help="With --wait: stop waiting after N seconds. The exit code is then 1.",
+    help="Limit --wait to N seconds. If the time runs out, the exit code is 1.",
 )
 @click.option(
     "--save",
     nargs=2,
     type=(int, click.Path(dir_okay=False)),
     metavar="NUMBER FILE",
-    help="Save the attached file with this NUMBER as FILE.",
+    help="Save one of the item's attached files as FILE. NUMBER is the number that is shown beside the attached file.",
 )
 @details_option
 @force_option
@@ -80,12 +78,20 @@ def command(
     save: tuple[int, str] | None,
     details: bool,
 ) -> None:
-    """Show a proposal with its text, motions and comments, or a motion, a vote, or anything else that members signed.
+    """Show a proposal, a vote or any other item, or list the proposals.
 
-    WHAT is a title, or the first characters of an id. Without WHAT, this lists the proposals.
+    For a proposal, you see its text, the motions to adopt it, and the comments.
 
-    JSON: proposals (list of ProposalLine); or the ProposalAnswer, MotionAnswer, BallotAnswer or OperationAnswer; or,
-    with --save, file and bytes.
+    Arguments:
+        ITEM: The title of the item, or the start of its id. Without ITEM, the command lists the proposals.
+
+    JSON:
+    One ProposalAnswer, MotionAnswer, BallotAnswer or OperationAnswer object.
+    Without ITEM, one object with this key:
+        proposals: A list of ProposalLine objects.
+    With --save, one object with these keys:
+        file: The path of the file.
+        bytes: The size of the file.
     """
 
     client = connect_to_node(caller)

@@ -6,17 +6,31 @@ from node.cli.actions.bundle_submission import submit_and_report
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 
 
-@click.command("submit", short_help="Hand in what was signed on a computer without a connection.")
+@click.command("submit", short_help="Hand in a vote or another action from a computer that has no connection.")
 @click.argument("file")
 @json_option
 @pass_command_context
 def command(caller: CommandContext, file: str) -> None:
-    """Hand in what was signed on another computer with the option `--offline FILE`.
+    """Hand in a vote or another action from a computer that has no connection.
 
-    FILE is the file that this option wrote, or the text in its QR code (mootslip1...), or - for standard input. If
-    something arrives too late to have an effect, the output says so.
+    On that computer, a member adds `--offline FILE` to their command, which saves the signed action in a file. Bring
+    the file to this computer, and type `moot submit FILE`.
 
-    JSON: council, operations, accepted, known, waiting, attachments, refused, in_vain (lists of Outcome).
+    If the action arrives too late to have an effect, the command tells you.
+
+    Arguments:
+        FILE: The file that --offline created. If that file is a QR code, scan it, and enter its text, which starts with
+            mootslip1. To read from standard input, enter a hyphen (-).
+
+    JSON:
+        council: The council's id.
+        operations: How many signed records the file contains.
+        accepted: How many records were new.
+        known: How many records this computer already had.
+        waiting: How many records depend on others that are still missing.
+        attachments: How many large attachments were imported.
+        refused: The rejected records, as a list of Outcome objects.
+        in_vain: The records that had no effect, as a list of Outcome objects.
     """
 
     submit_and_report(caller, file, signed=True)

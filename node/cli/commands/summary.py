@@ -16,11 +16,17 @@ from node.cli.terminal.text_options import read_text_option, text_options
 @text_options
 @signs_in_council
 def command(caller: CommandContext, proposal: str, text: str | None, file: str | None) -> None:
-    """Summarise the reasons for and against a proposal. This replaces the current summary.
+    """Summarise the reasons for and against a proposal.
 
-    PROPOSAL is its title, or the first characters of its id. Members can still read earlier summaries.
+    Enter your summary with --text or --file. It replaces the proposal's current summary, but members can still read the
+    earlier ones.
 
-    JSON: summary, proposal.
+    Arguments:
+        PROPOSAL: The title of the proposal, or the start of its id.
+
+    JSON:
+        summary: The id of your summary.
+        proposal: The id of the proposal.
     """
     written = read_text_option(text, file)
     signer = unlock_signer(caller, about=proposal)

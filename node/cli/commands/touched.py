@@ -15,19 +15,25 @@ from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
 
 
-@click.command("touched", short_help="Say that a proposal strongly affects you.")
-@click.argument("on")
+@click.command("touched", short_help="Tell the others that a proposal or a vote strongly affects you.")
+@click.argument("on", metavar="TITLE")
 @text_options
-@click.option("--no-more", is_flag=True, help="Say that the proposal or vote does not strongly affect you any more.")
+@click.option("--no-more", is_flag=True, help="Withdraw your note, because you are no longer strongly affected.")
 @signs_in_council
 def command(caller: CommandContext, on: str, text: str | None, file: str | None, no_more: bool) -> None:
-    """Say that a proposal or a vote strongly affects you.
+    """Tell the others that a proposal or a vote strongly affects you.
 
-    ON is the title of the proposal or vote, or the first characters of its id. Everyone sees your note before they
-    answer. Your vote still counts the same as everyone else's. If you like, add --text to say how you are affected and
-    what would help. All members can read what you write, and you can delete it later with `moot erase`.
+    The other members see your note before they answer. Your own vote still counts the same as everyone else's.
 
-    JSON: touched (the operation), on.
+    To explain how you are affected and what would help, add --text. All members can read your explanation. You can
+    delete it later with `moot erase`.
+
+    Arguments:
+        TITLE: The title of the proposal or vote, or the start of its id.
+
+    JSON:
+        touched: The id of your note.
+        on: The id of the vote, or of the proposal's version.
     """
     if no_more and (text is not None or file is not None):
         raise click.UsageError("Use either a text or --no-more, not both.")

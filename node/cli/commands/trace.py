@@ -34,37 +34,45 @@ if TYPE_CHECKING:
     from node.documents.trace_text import TraceSummary
 
 
-@click.command("trace", short_help="Trace a decision back to your own vote.")
+@click.command("trace", short_help="Show how your own vote led to a decision.")
 @click.argument("decision", required=False)
 @click.option(
     "--file",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="With DECISION: save the trace to FILE. Without DECISION: show and check the trace in FILE.",
+    help="If you name a DECISION, save its trace in FILE. Otherwise, show and check the trace that is in FILE.",
 )
 @click.option(
     "--svg",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Save a picture of the trace to this file, in the SVG format.",
+    help="Save a picture of the trace as an SVG file.",
 )
 @force_option
 @in_council
 def command(caller: CommandContext, decision: str | None, file: Path | None, svg: Path | None) -> None:
-    """Trace a decision back to your own vote.
+    """Show how your own vote led to a decision.
 
-    DECISION is a vote in your council or in a common council. Without DECISION, you see the decisions of common
-    councils in which your council had a vote.
+    This explanation is called a trace. It shows whether your vote counted, what each council decided, and how each
+    council's delegate then voted in the common council.
 
-    The trace shows how each council decided, how its delegate therefore voted in the common council, and whether your
-    own vote counted.
+    To save the trace, add `--file FILE`. Anyone can then check it with `moot trace --file FILE`. A member who does this
+    on their own computer also sees whether their own vote counted.
 
-    With --file, you can save the trace to a file, which anyone can check. A member who opens the file on their own
-    computer also sees whether their own vote counted.
+    Arguments:
+        DECISION: The title of a vote in your council or in a common council. Without DECISION, the command lists the
+            decisions of common councils in which your council could vote.
 
-    JSON: steps, a list of objects with council, name, ballot, title, words, figures, voted, people, answers, said,
-    delegate, signed, tellers, sole, replaced; choice and device (of the vote at the end, or null); mine; claims; bytes.
-    Without DECISION: decisions (list of AboveLine).
+    JSON:
+        steps: One object for each council's decision. Its keys are council, name, ballot, title, words, figures, voted,
+            people, answers, said, delegate, signed, tellers, sole and replaced.
+        choice: The answer of the person at the end of the trace, or null.
+        device: The public key of the device that signed this answer, or null.
+        mine: Whether this answer is yours.
+        claims: The statements that the trace does not prove.
+        bytes: The size of the trace.
+    When the command lists decisions, the only key is:
+        decisions: A list of AboveLine objects.
     """
     from node.documents.trace_text import describe_trace, list_unproven_claims, summarize_trace
     from protocol.errors import Refusal
@@ -109,9 +117,10 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
 
 
 def _find_reader(caller: CommandContext) -> tuple[str | None, set[str]]:
-    """Return the person whose vote the trace should lead to, and her devices on this computer.
+    """Return the `did:key` of the person whose vote a trace should lead to, and their device keys on this computer.
 
-    The person is None if the node has no one's key, or has several and the command names none.
+    Without `--as`, the person is None unless this computer has exactly one person's key. The device keys are then those
+    of everyone here.
     """
     keystore = caller.keystore()
     people = keystore.people()
@@ -147,8 +156,8 @@ def _load_local_details(
 ) -> tuple[dict[str, str], list[str]]:
     """Return details for a trace (the path from a result down to one vote) that only this node's logs have.
 
-    These are the names of the last council's members by membership, and the other choices that `person` supported as
-    that council's vote in its parent council.
+    The first value maps each `did:key` in the trace's last council to a name. The second has a sentence for each answer
+    that `person` wanted that council to give in its parent council, but that was not decided.
 
     told: the trace in readable form.
     """

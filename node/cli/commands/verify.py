@@ -17,20 +17,32 @@ if TYPE_CHECKING:
     from node.serialization.log_export import LogCheck
 
 
-@click.command("verify", short_help="Check every signature and decision of a council again.")
+@click.command("verify", short_help="Check every signature and decision in a council's history.")
 @click.argument("file", required=False, type=click.Path(dir_okay=False, allow_dash=True))
 @details_option
 @in_council
 def command(caller: CommandContext, file: str | None, details: bool) -> None:
-    """Check everything that a council has written and decided since it started: every signature, and every decision.
+    """Check every signature and decision in a council's history.
 
-    Without FILE, this checks the council's data on this computer. FILE is a file that `moot export` wrote on any
-    computer. The exit code is 1 if anything is wrong.
+    If anything is wrong, the exit code is 1.
 
-    If this version of Folkmoot does not know the council's rules, it checks only the signatures and the lists of
-    members. The exit code is then 1 too.
+    A council may use rules that are too new for this version of Folkmoot. The command can then check only the
+    signatures and the lists of members, and the exit code is also 1.
 
-    JSON: council, operations, epochs, contents, absent, state_digest, ok, faults, unverified.
+    Arguments:
+        FILE: A file that `moot export` created, on any computer. Without FILE, the command checks the council's data on
+            this computer.
+
+    JSON:
+        council: The council's id.
+        operations: How many signed records were checked.
+        epochs: The number of the latest step in the council's history.
+        contents: How many attached texts and files were checked.
+        absent: How many attached texts and files are deleted or missing.
+        state_digest: A hash of the council's state.
+        ok: Whether everything could be checked, and was correct.
+        faults: The problems that were found.
+        unverified: What could not be checked.
     """
     import sys
 

@@ -23,10 +23,7 @@ _EVENTS = ("ballot", "epoch", "erased", "joining", "missed", "operation")
 
 
 def _warn_unknown_event(until: str) -> None:
-    """Print a warning if no event has this name: it may be a typing error, or the name of an app's event.
-
-    until: the event for which the command waits.
-    """
+    """Print a warning if the value of `--until` is not a known event. It may be a typing error, or an app's own event."""
     from difflib import get_close_matches
 
     from protocol.council.operations.kinds import OPERATION_KINDS
@@ -41,25 +38,28 @@ def _warn_unknown_event(until: str) -> None:
         )
 
 
-@click.command("watch", short_help="Show what happens in a council, as it happens.")
+@click.command("watch", short_help="Follow what happens in a council, live.")
 @click.option(
     "--until",
-    metavar="KIND",
-    help="Stop after the first event of this kind: epoch (a decision has taken effect), ballot (something has happened in a vote), erased, or a kind of entry from docs/protocol.md, such as comment.write.",
+    metavar="EVENT",
+    help="Stop after the first event of one kind. 'epoch' means that a decision has taken effect. 'ballot' means that something has happened in a vote. 'erased' means that something was deleted. You can also enter a kind of operation from docs/protocol.md, such as comment.write.",
 )
 @click.option(
     "--seconds",
     type=click.FloatRange(min=0, min_open=True),
     metavar="N",
-    help="Stop after N seconds. With --until, the exit code is then 1.",
+    help="Stop after N seconds. If the event that you named with --until has not happened by then, the exit code is 1.",
 )
 @click.option("--all", "everything", is_flag=True, help="Also show technical messages between computers.")
 @in_council
 def command(caller: CommandContext, until: str | None, seconds: float | None, everything: bool) -> None:
-    """Show what happens in a council, as it happens, with a line for each event. Press Ctrl+C to stop.
+    """Follow what happens in a council, live.
 
-    JSON: one object per line, with event and the keys of OperationEvent, EpochEvent or another event
-    (docs/reference/api.md).
+    The command prints one line for each event. To stop, press Ctrl+C.
+
+    JSON:
+    One object per line. Its key "event" says what kind of event happened. The other keys depend on the kind.
+    Examples are OperationEvent and EpochEvent objects. For all events, see docs/reference/api.md.
     """
     from contextlib import closing
 

@@ -11,19 +11,19 @@ from node.cli.terminal.selection import council_option, wait_options
 _Function = Callable[..., Any]
 _F = TypeVar("_F", bound=_Function)
 
-reason_option = click.option("--reason", metavar="TEXT", help="The reason, which the other members can read.")
+reason_option = click.option("--reason", metavar="TEXT", help="Give a reason, which the other members can read.")
 
 may_be_off_option = click.option(
     "--may-be-off",
     type=click.IntRange(min=0),
     metavar="N",
-    help="For three counting computers. 1: any two are enough to count, but a dishonest one could leave out votes. 0: all three have to be on, and none can falsify a result alone. Choose 1 for secret votes, so that losing a computer does not lose the result. The default is 0, but a council that already has three computers keeps its setting.",
+    help="If there are three counting computers, say how many may be switched off: 0 or 1. With 0, all three have to be on, but none can falsify a result alone. With 1, any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0, unless the council already has three counting computers. Such a council keeps its setting.",
 )
 
 parent_option = click.option(
     "--parent",
     metavar="COUNCIL",
-    help="The common council, by name or id. You need this only if your council belongs to several.",
+    help="The name or id of the common council. You need this option only if your council belongs to several.",
 )
 
 
@@ -47,10 +47,13 @@ def moves_in_council(function: _Function) -> _Function:
 
 
 def deciding_options(function: _F) -> _F:
-    """Add `--council`, `--wait`, `--json` and the signing options to a command."""
-    function = wait_options("the council has decided or, if this starts a vote, until the vote has started")(
-        signing_options(json_option(function))
-    )
+    """Add the options of a command that starts either a motion or a ballot.
+
+    These are `--council`, `--wait`, the signing options and `--json`.
+    """
+    function = wait_options(
+        "the council has decided. If the command starts a vote, wait only until the vote has started"
+    )(signing_options(json_option(function)))
     return council_option(function)
 
 
@@ -59,13 +62,13 @@ def ballot_deadline_options(function: _F) -> _F:
     function = click.option(
         "--deadline",
         metavar="TIME",
-        help='Let your council decide in a vote that ends at this local time, such as "Friday 8pm" or "24.12.2026 20:00".',
+        help='Decide by a vote in your own council. TIME is when the vote ends in your local time, such as "Friday 8pm" or "24.12.2026 20:00".',
     )(function)
     return click.option(
         "--in",
         "within",
         metavar="SPAN",
-        help="Let your council decide in a vote that lasts this long, such as 2h or 3d.",
+        help="Decide by a vote in your own council. SPAN is how long the vote lasts, such as 3d.",
     )(function)
 
 

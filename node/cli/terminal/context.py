@@ -25,8 +25,8 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 class CommandContext:
     """The person who runs `moot`, and the options that most commands have.
 
-    name: the value of `--as`, or None.
-    seat: the council that she represents in another one.
+    name: the NAME in `--as NAME`, or None.
+    seat: the COUNCIL in `--as NAME@COUNCIL`, for which the person acts as a delegate, or None.
     council, passphrase_fd, as_json: the options `--council`, `--passphrase-fd` and `--json`.
     """
 
@@ -84,7 +84,7 @@ json_option = click.option(
     is_flag=True,
     expose_value=False,
     callback=store_in_context,
-    help="For programs: print the result as one JSON object. The end of this help lists its fields.",
+    help='Print the result as JSON, for programs. See "Output with --json" below.',
 )
 
 details_option = click.option("--details", is_flag=True, help="Also show technical details.")
@@ -96,7 +96,7 @@ passphrase_option = click.option(
     metavar="N",
     expose_value=False,
     callback=store_in_context,
-    help="For scripts: read the passphrase from file descriptor N, as one line, instead of asking you for it.",
+    help="For scripts: read the passphrase as one line from file descriptor N, instead of asking for it.",
 )
 
 
@@ -116,7 +116,7 @@ def signing_options(function: _F) -> _F:
         type=click.Path(dir_okay=False),
         expose_value=False,
         callback=_note_offline,
-        help="For a computer without a connection: also write your action to FILE. Take the file to another member's computer, and type 'moot submit FILE' there. To get a QR code, end the name in .svg or .png. To get a text to paste, end it in .txt.",
+        help="Also save your signed action in FILE. Use this option if this computer has no connection. Take the file to another member's computer, and type `moot submit FILE` there. If the file name ends in .svg or .png, you get a QR code. If it ends in .txt, you get a text that you can paste.",
     )
     return passphrase_option(offline(function))
 

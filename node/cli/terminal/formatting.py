@@ -95,12 +95,12 @@ def print_columns(rows: Sequence[Sequence[str]]) -> None:
 def print_tree(
     things: Sequence[_T], words: Callable[[_T], str], below: Callable[[_T], Sequence[_T]], by: str = ""
 ) -> None:
-    """Print things as a tree, each with what is below it as branches.
+    """Print a tree with box-drawing characters, one line for each item.
 
-    by: the text before every line.
-
-    words: returns the text for a thing.
-    below: returns the things below it.
+    things: the items at the top level.
+    words: returns the text for an item.
+    below: returns an item's children.
+    by: the prefix of every line.
     """
     for place, thing in enumerate(things, start=1):
         last = place == len(things)
@@ -109,9 +109,9 @@ def print_tree(
 
 
 def separate_groups(things: Sequence[_T], by: Callable[[_T], object]) -> Iterator[list[_T]]:
-    """Yield groups of things that belong together, such as to one council, and print an empty line between groups.
+    """Group items by a key, yield each group, and print an empty line between the groups.
 
-    by: returns a value that is the same for all things of a group.
+    by: returns an item's key, such as its council.
     """
     for place, group in enumerate(dict.fromkeys(map(by, things))):
         if place:

@@ -24,7 +24,11 @@ def _note_force(ctx: click.Context, _: click.Parameter, force: bool) -> None:
 def force_option(function: _F) -> _F:
     """Add `--force` to a command that writes files."""
     return click.option(
-        "--force", is_flag=True, expose_value=False, callback=_note_force, help="Replace an existing file."
+        "--force",
+        is_flag=True,
+        expose_value=False,
+        callback=_note_force,
+        help="Overwrite the output file if it already exists.",
     )(function)
 
 

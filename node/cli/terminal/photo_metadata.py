@@ -34,9 +34,9 @@ _WEBP_NOTES: Final = 0x0C
 
 
 def read_attachment(path: str) -> bytes:
-    """Read a file to attach, without the place where it was taken.
+    """Read a file to attach, and remove its location data if it is a photo or a video.
 
-    Raise `Refused` for image formats from which that cannot be removed here.
+    Raise `Refused` for image formats from which the location cannot be removed.
     """
     return strip_location(read_file(path))
 
@@ -63,7 +63,10 @@ def strip_location(data: bytes) -> bytes:
 
 
 def _strip_jpeg(data: bytes) -> bytes:
-    """Keep the segments of the image up to its end. Phones append a video, a second image or other data."""
+    """Return a JPEG file with only its image, colour data and orientation.
+
+    Anything after the end of the image is dropped too, since phones append a video, a second image or other data.
+    """
     kept, at, upright, is_scan = [data[:2]], 2, b"", False
     while (marker := _JPEG_MARKER.search(data, at)) is not None:
         if is_scan:

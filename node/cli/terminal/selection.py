@@ -49,7 +49,7 @@ council_option = click.option(
     metavar="COUNCIL",
     expose_value=False,
     callback=store_in_context,
-    help="The name of the council, or the first characters of its id. You need this only if there are several councils on this computer.",
+    help="The council's name, or the start of its id. You need this option only if this computer has several councils.",
 )
 
 
@@ -79,22 +79,25 @@ def wait_for_options(what: str) -> Callable[[_F], _F]:
 
 
 def _seconds(option: str, function: _F) -> _F:
-    """Add `--seconds`, which limits the time that another option waits.
+    """Add `--seconds`, the time limit for a waiting option.
 
-    option: that option, such as `--wait`.
+    option: the name of the waiting option, such as `--wait`, for the help text.
     """
     return click.option(
         "--seconds",
         type=click.FloatRange(min=0, min_open=True),
         metavar="N",
-        help=f"With {option}: stop waiting after N seconds. The exit code is then 1.",
+        help=f"Limit {option} to N seconds. If the time runs out, the exit code is 1.",
     )(function)
 
 
 def pick_council(client: Client, given: str | None, about: str | None = None, person: str | None = None) -> CouncilLine:
-    """Return the council that `given` names, or the only one that fits if it is None.
+    """Return the council whose name or id is `given`. Raise `Refused` if there is none, or if the choice is unclear.
 
-    A council fits if it has the operation `about` (an id or title), and `person` (a `did:key`) is a member.
+    If `given` is None and this node has several councils, the other arguments narrow the choice.
+
+    about: the id or title of an operation that the council contains.
+    person: the `did:key` of one of the council's members.
     """
 
     councils = client.get("/v1/councils", list[CouncilLine])
@@ -170,10 +173,9 @@ def _is_in(client: Client, line: CouncilLine, person: str) -> bool:
 
 
 def pick_member(client: Client, council: str, given: str) -> MemberAnswer:
-    """Return the member that `given` names.
+    """Return the member whom `given` names. Raise `Refused` if there is none, or if the choice is unclear.
 
-    That can be the name that the user gave them, their own name, their `did:key` or their membership, or the beginning
-    of one of these.
+    given: the member's name, nickname, `did:key` or membership id, or the start of one of these.
     """
 
     roll = client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])
@@ -191,9 +193,10 @@ def pick_member(client: Client, council: str, given: str) -> MemberAnswer:
 def own_membership(
     client: Client, caller: CommandContext, line: CouncilLine, roll: Sequence[MemberAnswer] = ()
 ) -> MemberAnswer:
-    """Return the signer's membership, from the council's roll (the list of members and their nodes) if it was read.
+    """Return the user's entry in a council's list of members. Raise `Refused` with advice if they are not a member.
 
-    Raise `Refused` if she has none.
+    line: the council.
+    roll: its list of members, if that was already fetched.
     """
     from protocol.ids import parse_did_key
 
@@ -273,7 +276,9 @@ def _describe_kind(kind: str) -> str:
 
 
 def command_argument(client: Client, council: str, id_text: str, title: str | None, kind: str | None = None) -> str:
-    """Return the argument that names a proposal or ballot: its title if that is unique, or else a short id.
+    """Return how a suggested command should name a proposal or ballot: by its quoted title, or else by a short id.
+
+    The title is used only if it is unique and easy to type.
 
     kind: `proposal` or `ballot`, if the command takes only one of them.
     """
@@ -292,10 +297,12 @@ def _describe_operation(operation: Resolved, is_id_shortened: bool) -> str:
 
 
 def _ask_choice(found: Sequence[_T], show: Callable[[_T], str], heading: str) -> _T | None:
-    """Let the person at the terminal choose one of the things in `found` by its number. Return None if no one can be
-    asked.
+    """Print a numbered list, and return the item that the user chooses.
 
-    show: returns the text for a thing.
+    Return None without a terminal, or with `--json`.
+
+    found: the items.
+    show: returns the text for an item.
     heading: the line above the list.
     """
     ctx = click.get_current_context(silent=True)

@@ -14,7 +14,7 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 matter_option = click.option(
     "--matter",
     metavar="MATTER",
-    help="In a common council: the subject of the text, such as roads. The text then applies only to the member councils that let the common council decide on this subject. See 'moot matter'.",
+    help="Name the subject of a common council's text, such as roads. The text then applies only to the member councils that let the common council decide on this subject. See `moot matter --help`.",
 )
 
 
@@ -24,13 +24,16 @@ def text_options(function: _F) -> _F:
         "--file",
         metavar="FILE",
         type=click.Path(allow_dash=True),
-        help="Read the text from FILE, or from stdin if FILE is -.",
+        help="Read the text from FILE instead. To read from standard input, enter a hyphen (-).",
     )(function)
-    return click.option("--text", metavar="TEXT", help="The text.")(function)
+    return click.option("--text", metavar="TEXT", help="The text, in quotation marks.")(function)
 
 
 def read_text_option(text: str | None, file: str | None) -> str:
-    """Return the text that was given. Raise `UsageError` unless exactly one of the two options was used."""
+    """Return the text from `--text`, or from the file that `--file` names.
+
+    Raise `UsageError` unless exactly one of the two options was used.
+    """
     if (text is None) == (file is None):
         raise click.UsageError("Enter the text with --text TEXT, or name a file with --file FILE.")
     if text is not None and ("." in text or "/" in text) and os.path.isfile(text):

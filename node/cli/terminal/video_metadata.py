@@ -29,9 +29,9 @@ def is_video(data: bytes) -> bool:
 
 
 def strip_video_location(data: bytes) -> bytes:
-    """Return a video without text and measurements about it.
+    """Return an MP4 or QuickTime video with its metadata and sensor tracks, such as GPS positions, blanked out.
 
-    Raise `Refused` if it is damaged, since these could not be found then.
+    Raise `Refused` if the file is damaged, since the metadata could then not be found.
     """
     film = bytearray(data)
     for box in _list_boxes(film, 0, len(film)):

@@ -20,10 +20,17 @@ from node.features.app.try_command import command as try_
 def command() -> None:
     """Use small apps that members have built.
 
-    An app is one HTML file, such as a list of who brings which cake. To begin with a complete one, type `moot app
-    example cakes > cakes.html`. To test it, type `moot app try cakes.html`. To offer the app to your council, attach it
-    to a proposal: `moot propose "A list for cakes" --attach cakes.html`. Members can then open the app on the council's
-    pages.
+    An app is one HTML file, such as a list of who brings which cake. To make an app:
+
+    \b
+    1. Start from an example:
+         moot app example cakes > cakes.html
+    2. Edit the file, and test it:
+         moot app try cakes.html
+    3. Share the app in a proposal:
+         moot propose "Cakes" --text "Our list" --attach cakes.html
+
+    Members can then open the app on the council's web pages.
     """
 
 
@@ -36,11 +43,13 @@ command.add_command(types)
 @click.argument("app")
 @in_council
 def list_(caller: CommandContext, app: str) -> None:
-    """List the entries of an app.
+    """List what members have entered in an app.
 
-    APP is the title of its proposal, or the first characters of its id.
+    Arguments:
+        APP: The title of the proposal to which the app is attached, or the start of that proposal's id.
 
-    JSON: entries (list of AppEntryAnswer).
+    JSON:
+        entries: A list of AppEntryAnswer objects.
     """
     client = connect_to_node(caller)
     where = pick_council(client, caller.council, app)
@@ -56,23 +65,33 @@ def list_(caller: CommandContext, app: str) -> None:
     return None
 
 
-@command.command("say", short_help="Add an entry to an app, as you can on its page.")
+@command.command("say", short_help="Add an entry to an app from the terminal.")
 @click.argument("app")
 @click.argument("word")
 @click.argument("title")
-@click.option("--text", metavar="TEXT", help="More text for people, if the title is not enough.")
+@click.option("--text", metavar="TEXT", help="A longer text that members see with the title.")
 @click.option(
     "--data",
     metavar="JSON",
-    help="Data for the app itself, as JSON. This data can never be deleted, unlike the title and the text.",
+    help="Extra data for the app, as a JSON object. You can delete the title and the text later, but this data can never be deleted.",
 )
 @signs_in_council
 def say_(caller: CommandContext, app: str, word: str, title: str, text: str | None, data: str | None) -> None:
-    """Add an entry to an app, as you can on its page. Example: moot app say Cakes bring "Apple cake"
+    """Add an entry to an app from the terminal.
 
-    WORD tells the app what kind of entry this is, and TITLE is the text that people see.
+    For example, to tell the app "Cakes" that you will bring an apple cake:
 
-    JSON: entry, app.
+    \b
+      moot app say Cakes bring "Apple cake"
+
+    Arguments:
+        APP: The title of the proposal to which the app is attached, or the start of that proposal's id.
+        WORD: A word that tells the app what kind of entry this is. Each app defines its own words.
+        TITLE: The text that members see.
+
+    JSON:
+        entry: The id of the new entry.
+        app: The id of the proposal to which the app is attached.
     """
     from protocol.council.operations.annotations import is_portable_json
 

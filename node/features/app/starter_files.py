@@ -13,15 +13,31 @@ EXAMPLES: Final = {path.stem: path for path in sorted((_FOLDER / "examples").glo
 @click.command("example")
 @click.argument("name", type=click.Choice(list(EXAMPLES)))
 def example(name: str) -> None:
-    """Print a complete app, to read and to change: moot app example cakes > cakes.html
+    """Print an example app that you can read and change.
 
-    cakes: who brings what. shopping: what is needed, and who bought it. tools: things that members lend each other,
-    with pictures. weeks: who does a task in the next eight weeks.
+    To save the example in a file:
+
+    \b
+      moot app example cakes > cakes.html
+
+    There are four examples:
+
+    \b
+      cakes      Who brings what.
+      shopping   What is needed, and who has bought it.
+      tools      Things that members lend each other, with pictures.
+      weeks      Who does a task in each of the next eight weeks.
     """
     click.echo(EXAMPLES[name].read_text(), nl=False)
 
 
 @click.command("types")
 def types() -> None:
-    """Print the TypeScript types of /moot.js: moot app types > moot.d.ts"""
+    """Print TypeScript types for people who write apps.
+
+    The types describe /moot.js, the script through which an app talks to Folkmoot. To save them in a file:
+
+    \b
+      moot app types > moot.d.ts
+    """
     click.echo((_FOLDER / "sandbox" / "moot.d.ts").read_text(), nl=False)

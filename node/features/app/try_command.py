@@ -11,18 +11,25 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.errors import Refused
 
 
-@click.command("try")
+@click.command("try", short_help="Test an app with three simulated members.")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @json_option
 @pass_command_context
 def command(caller: CommandContext, file: Path) -> None:
-    """Try out an app with three example neighbours. Press Ctrl+C to stop.
+    """Test an app with three simulated members: Ana, Ben and Cleo.
 
-    You get an address for each of them. Open the three addresses in separate tabs of one browser, and press the button
-    in each. You are then Ana, Ben and Cleo, each at their own computer. When you have changed FILE, reload the page.
-    Errors are shown below the app. Your own data is not touched.
+    The command prints a web address for each member. Open the three addresses in separate tabs of one browser, and
+    press the button in each tab. Each tab then acts as one member's computer.
 
-    JSON: council, people (name, url).
+    After you change the app's file, reload the page. Errors appear below the app. To stop the test, press Ctrl+C. The
+    test does not touch your own data.
+
+    Arguments:
+        FILE: The app's HTML file.
+
+    JSON:
+        council: The id of the simulated council.
+        people: The simulated members, each with the keys name and url.
     """
     import tempfile
     import time

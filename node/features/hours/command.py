@@ -38,8 +38,11 @@ _MAX_SHOWN = 20
 def command() -> None:
     """Record who helped whom, and for how long.
 
-    These entries are your council's time bank. An entry counts once the person who was helped confirms it, or after
-    three days if that person does not object.
+    Each record is called an entry. Together, the entries form your council's time bank, which shows how many hours each
+    member has given and received.
+
+    An entry counts once the person who was helped has confirmed it. If that person does not respond, the entry counts
+    after three days.
     """
 
 
@@ -47,12 +50,14 @@ add_file_commands(command, "hours")
 add_intercouncil_commands(command)
 
 
-@command.command("list", short_help="Show the latest entries, and what you are asked to confirm.")
-@click.option("--year", metavar="YEAR", help="Show all entries of a year, such as 2027.")
-@click.option("--of", metavar="MEMBER", help="Show all entries in which this member helped or was helped.")
+@command.command("list", short_help="Show the latest entries, and the entries that you need to confirm.")
+@click.option("--year", metavar="YEAR", help="Show all entries from one year, such as 2027.")
+@click.option("--of", metavar="MEMBER", help="Show all entries in which MEMBER gave or received help.")
 @in_council
 def list_(caller: CommandContext, year: str | None, of: str | None) -> None:
-    """Show what you are asked to confirm, the latest entries, and how much time you owe.
+    """Show who has recently helped whom, and the entries that you need to confirm.
+
+    You also see how many hours you owe.
 
     JSON: the HoursAnswer.
     """
@@ -106,7 +111,7 @@ _and_option = click.option(
     "too",
     metavar="MEMBER",
     multiple=True,
-    help="Someone else who was there for the same time. Can be repeated.",
+    help="Add another member who took part for the same length of time. Can be repeated.",
 )
 
 
@@ -117,11 +122,23 @@ _and_option = click.option(
 @_and_option
 @signs_in_council
 def got(caller: CommandContext, length: str, member: str, what: str | None, too: tuple[str, ...]) -> None:
-    """Record that MEMBER helped you for LENGTH, such as 2h or 1h30m.
+    """Record that someone helped you.
 
-    WHAT says how they helped. The entry counts at once. MEMBER can also be another council in the same common council.
+    For example:
 
-    JSON: entries.
+    \b
+      moot hours got 2h ben "Moving furniture"
+
+    The entry counts at once.
+
+    Arguments:
+        LENGTH: How long the help took, such as 2h or 1h30m.
+        MEMBER: The name of the member who helped you. If the helper is from another council in your common council,
+            enter that council's name.
+        WHAT: A few words that say what the helper did.
+
+    JSON:
+        entries: The ids of the new entries.
     """
     signer = unlock_signer(caller, members_only=True)
     me = ("member", signer.me.membership)
@@ -132,19 +149,34 @@ def got(caller: CommandContext, length: str, member: str, what: str | None, too:
 @click.argument("length")
 @click.argument("member", required=False)
 @click.argument("what", required=False)
-@click.option("--for-us", metavar="WHAT", help="What you did for everyone. Use this instead of MEMBER.")
+@click.option(
+    "--for-us",
+    metavar="WHAT",
+    help="Record work that you did for the whole council, such as cooking. WHAT describes the work. With this option, leave out MEMBER.",
+)
 @_and_option
 @signs_in_council
 def gave(
     caller: CommandContext, length: str, member: str | None, what: str | None, for_us: str | None, too: tuple[str, ...]
 ) -> None:
-    """Record that you helped MEMBER for LENGTH, such as 2h or 1h30m.
+    """Record that you helped someone.
 
-    WHAT says how you helped. The entry counts once MEMBER confirms it, or after three days if they do not object.
+    For example:
+
+    \b
+      moot hours gave 2h ben "Moving furniture"
+
+    The entry counts once the other member has confirmed it. If they do not respond, it counts after three days.
 
     If you helped someone in another council, see `moot hours carry --help`.
 
-    JSON: entries.
+    Arguments:
+        LENGTH: How long you helped, such as 2h or 1h30m.
+        MEMBER: The name of the member whom you helped.
+        WHAT: A few words that say what you did.
+
+    JSON:
+        entries: The ids of the new entries.
     """
     if (member is None) == (for_us is None):
         raise click.UsageError(
@@ -167,11 +199,17 @@ def gave(
 @click.argument("what", required=False)
 @signs_in_council
 def gift(caller: CommandContext, length: str, member: str, what: str | None) -> None:
-    """Give MEMBER some of your hours, so that they owe less.
+    """Give another member some of the hours that you have earned.
 
-    LENGTH is how much time you give, such as 2h or 1h30m. This counts at once.
+    The other member then owes fewer hours. The gift counts at once.
 
-    JSON: entries.
+    Arguments:
+        LENGTH: How much time you give, such as 2h or 1h30m.
+        MEMBER: The name of the member who gets the hours.
+        WHAT: A short note about the gift.
+
+    JSON:
+        entries: The ids of the new entries.
     """
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT
     from protocol.council.accounting.units import MINUTES
@@ -208,16 +246,17 @@ def _parse_minutes(length: str) -> int:
 
 
 def _pick_accounts(signer: Signer, *named: str) -> list[AccountRef]:
-    """Return the accounts with these names, without duplicates."""
+    """Return the time bank accounts of the members or councils with these names, without duplicates."""
     return list(dict.fromkeys(pick_account(signer, one) for one in named))
 
 
 def _sign_entries(
     signer: Signer, length: str, pairs: Sequence[tuple[AccountRef, AccountRef | None]], what: str | None, as_json: bool
 ) -> None:
-    """Record help: sign an accounting entry about hours for each pair of accounts, and print the entries.
+    """Record help: sign one time bank entry for each pair of accounts, and print the entries.
 
-    length: the time, as typed. pairs: who gave it, and who received it, or None if it was given to the whole council.
+    length: the duration as the user typed it, such as `2h`.
+    pairs: the account that gave the help, and the one that received it, or None for the whole council.
     what: a description of the help.
     """
     from protocol.council.accounting.accounts import COMMON_ACCOUNT
@@ -249,8 +288,9 @@ def _get_entry(signer: Signer, id: str) -> EntryAnswer:
 
 
 def _print_entry_state(signer: Signer, id: str) -> None:
-    """Print whether an entry about hours counts or still has to be confirmed, but no one's balance, since others may be
-    looking at the screen.
+    """Print a time bank entry, and whether it counts or still has to be confirmed.
+
+    Balances are left out, since other people may be looking at the screen.
     """
     one = _get_entry(signer, id)
     reader = terminal_reader(signer.me.membership)
@@ -305,17 +345,25 @@ def _print_entry_states(signer: Signer, entries: Sequence[str]) -> None:
 add_answer_commands(
     command,
     AnswerCommands(
-        yes="""Confirm that ENTRY is correct.
+        yes="""Confirm an entry about who helped whom.
 
-        ENTRY is the first characters of its id, which `moot hours list` shows.
+        Arguments:
+            ENTRY: The start of the entry's id. `moot hours list` shows the ids of the entries that you need to confirm.
 
-        JSON: entries, operation.
+        JSON:
+            entries: The ids of the confirmed entries.
+            operation: The id of the signed record of this action.
         """,
-        no="""Reject ENTRY, or withdraw your own entry before it counts.
+        no="""Reject a wrong entry about who helped whom.
 
-        ENTRY is the first characters of its id, which `moot hours list` shows.
+        You can also withdraw an entry that you made yourself, as long as it is still waiting for confirmation.
 
-        JSON: entries, operation.
+        Arguments:
+            ENTRY: The start of the entry's id. `moot hours list` shows the ids of the entries that you need to confirm.
+
+        JSON:
+            entries: The ids of the rejected entries.
+            operation: The id of the signed record of this action.
         """,
         pick_entries=_pick_entries,
         show_status=_print_entry_states,
@@ -325,19 +373,20 @@ add_answer_commands(
 )
 
 
-@command.command("undo")
+@command.command("undo", short_help="Undo an entry after it has taken effect.")
 @click.argument("entry")
 @signs_in_council
 def undo(caller: CommandContext, entry: str) -> None:
-    """Undo an ENTRY that already counts.
+    """Undo an entry about who helped whom, after the entry has taken effect.
 
-    \b
-    - You helped someone: the entry is undone at once.
-    - You recorded that someone helped you: that person is asked first.
+    If you gave the help, the entry is undone at once. If you received the help and made the entry yourself, the helper
+    is asked first.
 
-    ENTRY is the first characters of its id, which `moot hours list` shows.
+    Arguments:
+        ENTRY: The start of the entry's id. `moot hours list --json` shows the ids.
 
-    JSON: entries.
+    JSON:
+        entries: A list with the id of the new entry that cancels the old one.
     """
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT as MEMBER
     from protocol.council.accounting.units import MINUTES

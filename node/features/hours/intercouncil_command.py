@@ -47,13 +47,16 @@ def _list_parent_hours(signer: Signer) -> list[AboveHours]:
     return signer.client.get(f"{signer.path}/hours/{signer.me.membership}/others", list[AboveHours])
 
 
-@click.command("others", short_help="Show how many hours your council and others owe each other.")
+@click.command("others", short_help="Show how many hours your council and other councils owe each other.")
 @in_council
 def others(caller: CommandContext) -> None:
-    """Show how many hours your council and the others in the common council owe each other, and which entries only one
-    side has recorded.
+    """Show how many hours your council and other councils owe each other.
 
-    JSON: above, a list of AboveHours.
+    The command covers the councils in your common council. It also lists help that only one of the two councils has
+    recorded so far.
+
+    JSON:
+        above: A list of AboveHours objects, one for each common council.
     """
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
@@ -94,23 +97,34 @@ def _print_parent_hours(above: AboveHours, reader: Reader) -> None:
         print_lines(clean_text(words.describe_differences(above, reader)))
 
 
-@click.command("carry", short_help="Record your council's hours in the common council.")
+@click.command("carry", short_help="Report help between councils to the common council.")
 @signs_in_council
 def carry(caller: CommandContext) -> None:
-    """Report help between councils to the common council's time bank. Only your council's delegate can do this.
+    """Report help between councils to the common council.
 
-    For example, the councils Mill and Barn belong to one common council. Cleo from Barn repairs a roof for Ana from
-    Mill:
+    The common council keeps its own record of the hours that its member councils give each other. Only your council's
+    delegate can add to this record.
+
+    For example, the councils Mill and Barn belong to one common council. Cleo from Barn spends two hours repairing a
+    roof for Ana from Mill. Then:
 
     \b
-    1. Ana records the help:                 moot hours got 2h Barn
-    2. Mill's delegate reports it:           moot hours carry
-    3. Someone in Barn names the helper:     moot hours whose ENTRY cleo
+    1. Ana records the help:               moot hours got 2h Barn
+    2. Mill's delegate reports the help:   moot hours carry
+    3. A member of Barn names the helper:  moot hours whose ENTRY cleo
 
-    Cleo can also record the help first, with `moot hours gave 2h Mill`. Another member of Barn confirms her entry, and
-    Barn's delegate reports it. In that case, it counts in the common council only once Mill confirms it.
+    Alternatively, the helper can take the first step:
 
-    JSON: entries.
+    \b
+    1. Cleo records the help:              moot hours gave 2h Mill
+    2. Another member of Barn confirms it: moot hours yes ENTRY
+    3. Barn's delegate reports the help:   moot hours carry
+
+    In the second case, the hours count in the common council only after Mill has confirmed them. In both examples,
+    ENTRY stands for the id of the record.
+
+    JSON:
+        entries: The ids of the new entries.
     """
     signer = unlock_signer(caller, members_only=True)
     found = _list_parent_hours(signer)
@@ -134,20 +148,27 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help="Name the member who helped another council, or was helped by it.")
+@click.command("whose", short_help="Name the member who helped another council, or got help from it.")
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council
 def whose(caller: CommandContext, entry: str, member: str) -> None:
-    """Say which MEMBER of your council helped another council, or got help from it.
+    """Name the member of your council who helped another council, or got help from it.
 
-    For example, the council Mill reports that someone from your council helped there for two hours. `moot hours others`
-    shows this entry with its id. If the helper was Cleo, type `moot hours whose ENTRY cleo`. Her hours are then
-    recorded in your own council's time bank.
+    For example, the council Mill reports that someone from your council helped there for two hours. You know that the
+    helper was Cleo, so you type:
 
-    ENTRY is the first characters of the id.
+    \b
+      moot hours whose ENTRY cleo
 
-    JSON: entries.
+    Your own council then records the two hours for Cleo.
+
+    Arguments:
+        ENTRY: The id that `moot hours others` shows for the report. The first characters are enough.
+        MEMBER: The name of the member of your council.
+
+    JSON:
+        entries: The ids of the new entries.
     """
     signer = unlock_signer(caller, members_only=True)
     missing = [(one, beside) for above in _list_parent_hours(signer) for beside in above.beside for one in beside.ours]
@@ -163,10 +184,11 @@ def whose(caller: CommandContext, entry: str, member: str) -> None:
 
 
 def _sign_matching_entry(signer: Signer, one: ApartAnswer, gave: AccountRef, had: AccountRef) -> str:
-    """Copy an entry about hours from another council's accounts into these, and return the new entry's id.
+    """Copy a time bank entry from another council's accounts into the signer's council, and return the copy's id.
 
-    one: the entry to copy. gave: the account to which its minutes, which can be negative, are added. had: the account
-    from which they are subtracted.
+    one: the entry to copy. Its minutes can be negative.
+    gave: the account to which the minutes are added.
+    had: the account from which the minutes are subtracted.
     """
     from protocol.council.accounting.units import MINUTES
     from protocol.ids import parse_operation_id

@@ -1,4 +1,4 @@
-"""Ask a question to which everyone can add ideas."""
+"""Collect ideas on a question, and see which ones people like."""
 
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
@@ -36,22 +36,30 @@ _MAX_MARKS: Final = 20
 """The highest number of ideas about which one operation can say whether its author accepts them."""
 
 
-@click.group("ideas", short_help="Ask a question to which everyone can add ideas.")
+@click.group("ideas", short_help="Collect ideas on a question, and see which ones people like.")
 def command() -> None:
-    """Ask a question to which everyone can add ideas.
+    """Collect ideas on a question, and see which ones people like.
 
-    Members say which ideas they like, and which they could not accept. The idea with the fewest objections comes first.
-    This decides nothing. Afterwards, propose the best idea with `moot propose`, or start a vote.
+    One member asks a question, and everyone can add ideas. Members then mark the ideas that they like, and the ideas
+    that they could not accept. The idea with the fewest objections is listed first.
+
+    Collecting ideas does not decide anything. To get a decision, propose the best idea with `moot propose`, or start a
+    vote with `moot ballot open`.
     """
 
 
-@command.command("ask", short_help="Ask a question, such as 'What do we do about the noise?'")
+@command.command("ask", short_help="Ask a question to which everyone can add ideas.")
 @click.argument("title")
-@click.option("--in", "within", metavar="SPAN", default="1d", show_default=True, help="How long the question is open.")
-@click.option("--text", metavar="TEXT", help="What the others should know, such as how much it may cost.")
+@click.option(
+    "--in", "within", metavar="SPAN", default="1d", show_default=True, help="How long members can add and mark ideas."
+)
+@click.option("--text", metavar="TEXT", help="Background for the other members, such as how much a solution may cost.")
 @signs_in_council
 def ask(caller: CommandContext, title: str, within: str, text: str | None) -> None:
-    """Ask a question, such as 'What do we do about the noise?'
+    """Ask a question to which everyone can add ideas.
+
+    Arguments:
+        TITLE: The question, such as "What do we do about the noise?"
 
     JSON: the IdeaQuestionAnswer.
     """
@@ -70,17 +78,26 @@ def ask(caller: CommandContext, title: str, within: str, text: str | None) -> No
 @command.command("add")
 @click.argument("question")
 @click.argument("title")
-@click.option("--text", metavar="TEXT", help="More about the idea, if the title is not enough.")
+@click.option("--text", metavar="TEXT", help="A longer description of your idea.")
 @click.option(
     "--from",
     "sources",
     multiple=True,
     metavar="IDEA",
-    help="An idea on which the new one is based. Can be repeated. If the earlier idea was your own, the new one replaces it.",
+    help="Name an earlier idea on which yours is based. If the earlier idea is your own, the new idea replaces it. Can be repeated.",
 )
 @signs_in_council
 def add(caller: CommandContext, question: str, title: str, text: str | None, sources: tuple[str, ...]) -> None:
-    """Add an idea to a QUESTION. TITLE is the idea in a few words.
+    """Add an idea to a question.
+
+    For example:
+
+    \b
+      moot ideas add noise "Quiet hours"
+
+    Arguments:
+        QUESTION: A part of the question's title, or the start of its id.
+        TITLE: Your idea, in a few words.
 
     JSON: the IdeaQuestionAnswer.
     """
@@ -102,14 +119,22 @@ def add(caller: CommandContext, question: str, title: str, text: str | None, sou
 @click.option(
     "--rest",
     is_flag=True,
-    help="Answer 'ok' for all other ideas that are new to you. 'moot ideas show' says which these are.",
+    help="Answer 'ok' for all the other ideas that are new to you. `moot ideas show` lists the ideas.",
 )
 @signs_in_council
 def mark(caller: CommandContext, question: str, marks: tuple[str, ...], rest: bool) -> None:
-    """Say which ideas you like, and which you could not accept. Example: moot ideas mark Noise "Quiet hours=yes"
+    """Say which ideas you like, and which you could not accept.
 
-    IDEA is a part of the idea's text, or the first characters of its id. `yes` means that you like the idea, `no` that
-    you could not accept it, and `ok` that it is OK for you.
+    For example:
+
+    \b
+      moot ideas mark noise "Quiet hours=yes" "Carpets=no"
+
+    Answer 'yes' if you like an idea, 'ok' if you can live with it, and 'no' if you could not accept it.
+
+    Arguments:
+        QUESTION: A part of the question's title, or the start of its id.
+        IDEA: A part of the idea's text, or the start of its id.
 
     JSON: the IdeaQuestionAnswer.
     """
@@ -132,12 +157,13 @@ def mark(caller: CommandContext, question: str, marks: tuple[str, ...], rest: bo
     return _print_question(caller, _get_question(signer, found.ask))
 
 
-@command.command("list")
+@command.command("list", short_help="List the questions, starting with the newest.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the questions, the latest first.
+    """List the questions for which members collect ideas, starting with the newest.
 
-    JSON: questions, a list of IdeaQuestionAnswer.
+    JSON:
+        questions: A list of IdeaQuestionAnswer objects.
     """
     client = connect_to_node(caller)
     path = f"/v1/councils/{pick_council(client, caller.council).council}"
@@ -160,11 +186,16 @@ def list_(caller: CommandContext) -> None:
     )
 
 
-@command.command("show", short_help="Show a question with its ideas, and who likes which.")
+@command.command("show", short_help="Show the ideas for a question, and what members think of them.")
 @click.argument("question")
 @in_council
 def show(caller: CommandContext, question: str) -> None:
-    """Show a question with its ideas, who likes which, and why someone objects.
+    """Show the ideas for a question, and what members think of them.
+
+    You see who likes each idea, and the reasons for any objections.
+
+    Arguments:
+        QUESTION: A part of the question's title, or the start of its id.
 
     JSON: the IdeaQuestionAnswer.
     """
@@ -173,12 +204,15 @@ def show(caller: CommandContext, question: str) -> None:
     return _print_question(caller, _pick_question(client, path, question))
 
 
-@command.command("end")
+@command.command("end", short_help="Close your question early.")
 @click.argument("question")
 @click.option("--back", is_flag=True, help="Withdraw the question instead, so that no one sees it any more.")
 @signs_in_council
 def end(caller: CommandContext, question: str, back: bool) -> None:
-    """End your question early, because you have enough answers.
+    """Close your question early, when you have collected enough ideas.
+
+    Arguments:
+        QUESTION: A part of the question's title, or the start of its id.
 
     JSON: the IdeaQuestionAnswer.
     """
@@ -200,9 +234,12 @@ def _get_question(signer: Signer, id: str) -> IdeaQuestionAnswer:
 
 
 def _pick_question(client: Client, path: str, given: str, me: str | None = None) -> IdeaQuestionAnswer:
-    """Return the question that a part of its title or the beginning of its id refers to. Open ones come first.
+    """Return the idea question whose title contains `given`, or whose id starts with it.
 
-    path: the council's address in the API. given: what the user typed. me: the membership of the member who asks.
+    If several match and only one of them is open, return that one. Otherwise raise `Refused`, as when none matches.
+
+    path: the council's path in the API.
+    me: the id of the user's membership, so that the result says which ideas are new to them.
     """
     wanted = given.strip().casefold()
     every = client.get(f"{path}/ideas", list[IdeaQuestionAnswer], membership=me)
@@ -215,9 +252,9 @@ def _pick_question(client: Client, path: str, given: str, me: str | None = None)
 
 
 def _pick_idea(question: IdeaQuestionAnswer, given: str) -> IdeaAnswer:
-    """Return the idea that its text, a part of it or the beginning of its id refers to.
+    """Return the idea whose title is or contains `given`, or whose id starts with it.
 
-    given: what the user typed.
+    Raise `Refused` if no idea matches, or several do.
     """
     wanted = " ".join(given.split()).casefold()
     titles = {one.idea: " ".join((one.title or "").split()).casefold() for one in question.ideas}

@@ -1,4 +1,4 @@
-"""Call a meeting, and see its agenda."""
+"""Call a meeting, see its agenda, and take the minutes."""
 
 from pathlib import Path
 from typing import Final
@@ -26,12 +26,13 @@ _EVENING: Final = (19, 0)
 _HOUR: Final = 3_600_000
 
 
-@click.group("meeting", short_help="Call a meeting, and see its agenda.")
+@click.group("meeting", short_help="Call a meeting, see its agenda, and take the minutes.")
 def command() -> None:
-    """Call a meeting, and see its agenda.
+    """Call a meeting, see its agenda, and take the minutes.
 
-    The agenda contains open votes, requests to join, proposals, and points that members add. To decide something in a
-    meeting, use proposals and votes as at any other time.
+    The agenda automatically lists the open votes, proposals and requests to join. Members can add other points.
+
+    To decide something during a meeting, use the usual commands, such as `moot propose` and `moot ballot open`.
     """
 
 
@@ -39,17 +40,20 @@ for one in (begin, note, end, confirm):
     command.add_command(one)
 
 
-@command.command("call", short_help='Call a meeting, such as for "Tuesday 7pm".')
+@command.command("call", short_help="Call a meeting, or move one to another time.")
 @click.argument("when")
-@click.option("--where", metavar="TEXT", help="Where you meet, and what the meeting is about.")
+@click.option("--where", metavar="TEXT", help="A line that says where you will meet, and what the meeting is about.")
 @click.option(
     "--instead",
     metavar="MEETING",
-    help="Move this meeting to the new time, instead of calling another one. Only the person who called the meeting can do this.",
+    help="Move an existing meeting to the new time. MEETING is its old day, such as 2027-01-12, or its id. Only the person who called a meeting can move it.",
 )
 @signs_in_council
 def call(caller: CommandContext, when: str, where: str | None, instead: str | None) -> None:
-    """Call a meeting at WHEN, such as "Tuesday 7pm" or "12.1.2027 19:00".
+    """Call a meeting, or move one to another time.
+
+    Arguments:
+        WHEN: The day and time of the meeting, such as "Tuesday 7pm" or "12.1.2027 19:00".
 
     JSON: the MeetingLine.
     """
@@ -74,11 +78,15 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
 @click.argument("meeting", required=False)
 @signs_in_council
 def answer(caller: CommandContext, answer: str, meeting: str | None) -> None:
-    """Say whether you are coming to MEETING. Without MEETING, this is the next one.
+    """Say whether you are coming to a meeting.
 
-    'from-home' means that you take part from somewhere else. You can change your answer until the meeting begins.
+    If you will take part from somewhere else, answer 'from-home'. You can change your answer until the meeting begins.
 
-    JSON: operation.
+    Arguments:
+        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     found = pick_meeting(signer.client, signer.council.council, meeting)
@@ -90,9 +98,13 @@ def answer(caller: CommandContext, answer: str, meeting: str | None) -> None:
 @click.argument("meeting", required=False)
 @signs_in_council
 def off(caller: CommandContext, meeting: str | None) -> None:
-    """Cancel MEETING. Without MEETING, this is the next one.
+    """Cancel a meeting.
 
-    JSON: operation.
+    Arguments:
+        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     found = pick_meeting(signer.client, signer.council.council, meeting)
@@ -108,7 +120,11 @@ def off(caller: CommandContext, meeting: str | None) -> None:
 def point(caller: CommandContext, title: str) -> None:
     """Add a point to the agenda of the next meeting.
 
-    JSON: operation.
+    Arguments:
+        TITLE: What you want to talk about, in a few words.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     written = " ".join(title.split())
@@ -121,9 +137,10 @@ def point(caller: CommandContext, title: str) -> None:
 @command.command("list")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the meetings, the next one first.
+    """List the meetings, starting with the next one.
 
-    JSON: meetings (list of MeetingLine).
+    JSON:
+        meetings: A list of MeetingLine objects.
     """
     client = connect_to_node(caller)
     found = list_meetings(client, pick_council(client, caller.council).council)
@@ -152,12 +169,15 @@ _STAGE_TEXTS = {
     "page",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Write the agenda to FILE, as a page to print for the notice board.",
+    help="Save the agenda in FILE, as a web page that you can print for the notice board.",
 )
 @force_option
 @in_council
 def show(caller: CommandContext, meeting: str | None, page: Path | None) -> None:
-    """Show the time and the agenda of MEETING. Without MEETING, this is the next one.
+    """Show the time and the agenda of a meeting.
+
+    Arguments:
+        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
 
     JSON: the MeetingAnswer.
     """

@@ -21,7 +21,7 @@ def format_meeting(one: MeetingLine) -> str:
 
 
 def list_meetings(client: Client, council: str) -> Sequence[MeetingLine]:
-    """Return the current meeting first, then those to come, then past ones, the latest first."""
+    """Return a council's meetings: first the one in progress, then the upcoming ones, then the rest, newest first."""
     every = client.get(f"/v1/councils/{council}/meetings", list[MeetingLine])
     ahead = [one for one in every if one.stage in ("called", "on")]
     return [*sorted(ahead, key=lambda one: one.stage != "on"), *(one for one in reversed(every) if one not in ahead)]

@@ -25,9 +25,13 @@ def _get_meeting(signer: Signer, given: str | None) -> MeetingAnswer:
 @click.argument("meeting", required=False)
 @signs_in_council
 def begin(caller: CommandContext, meeting: str | None) -> None:
-    """Begin MEETING. Without MEETING, this is the next one.
+    """Record that a meeting has begun.
 
-    JSON: operation.
+    Arguments:
+        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     line = _get_meeting(signer, meeting).line
@@ -48,14 +52,24 @@ def begin(caller: CommandContext, meeting: str | None) -> None:
     "--about",
     metavar="NUMBER",
     type=click.IntRange(1),
-    help="The point on the agenda that the sentence is about. 'moot meeting show' shows the numbers.",
+    help="The number of the agenda point that the sentence is about. `moot meeting show` lists the numbers.",
 )
-@click.option("--meeting", metavar="MEETING", help="The meeting, if it is not the current one.")
+@click.option(
+    "--meeting",
+    metavar="MEETING",
+    help="Add the sentence to another meeting's minutes. Enter that meeting's day, such as 2027-01-12, or its id.",
+)
 @signs_in_council
 def note(caller: CommandContext, sentence: str, about: int | None, meeting: str | None) -> None:
-    """Add a SENTENCE to the minutes of the current meeting. Everyone sees that it is from you.
+    """Add a sentence to the minutes of the current meeting.
 
-    JSON: operation.
+    Everyone can see that the sentence is from you.
+
+    Arguments:
+        SENTENCE: The sentence to add, in quotation marks.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     found = _get_meeting(signer, meeting)
@@ -77,15 +91,20 @@ def note(caller: CommandContext, sentence: str, about: int | None, meeting: str 
     metavar="N",
     type=click.IntRange(0, 10_000),
     default=0,
-    help="How many people took part from elsewhere.",
+    help="How many people took part from somewhere else.",
 )
 @click.option("--at", metavar="TIME", help="When the meeting ended, such as 22:30.  [default: now]")
-@click.option("--meeting", metavar="MEETING", help="The meeting, if it is not the current one.")
+@click.option(
+    "--meeting",
+    metavar="MEETING",
+    help="End another meeting instead of the current one. Enter its day, such as 2027-01-12, or its id.",
+)
 @signs_in_council
 def end(caller: CommandContext, room: int, elsewhere: int, at: str | None, meeting: str | None) -> None:
-    """End the meeting, and record how many people were there.
+    """End the current meeting, and record how many people took part.
 
-    JSON: operation.
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     line = _get_meeting(signer, meeting).line
@@ -103,13 +122,17 @@ def end(caller: CommandContext, room: int, elsewhere: int, at: str | None, meeti
     )
 
 
-@click.command("confirm", short_help="Confirm that the minutes of MEETING are correct.")
+@click.command("confirm", short_help="Confirm that the minutes of a meeting are correct.")
 @click.argument("meeting")
 @signs_in_council
 def confirm(caller: CommandContext, meeting: str) -> None:
-    """Confirm that you were at MEETING, and that its minutes are correct.
+    """Confirm that you were at a meeting, and that its minutes are correct.
 
-    JSON: operation.
+    Arguments:
+        MEETING: The day of the meeting, such as 2027-01-12, or its id from `moot meeting list`.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     found = _get_meeting(signer, meeting)

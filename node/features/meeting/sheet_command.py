@@ -17,7 +17,13 @@ if TYPE_CHECKING:
 
 
 def build_sheet(client: Client, line: CouncilLine, given: str) -> tuple[str, str, dict[str, Any]] | None:
-    """Return the minutes of a meeting as HTML, as text, and for programs. None if `given` names no meeting."""
+    """Return a meeting's minutes as HTML, as text, and as the object that `moot minutes --json` prints.
+
+    Return None if there is no such meeting. Raise `Refused` if it has not begun.
+
+    line: the meeting's council.
+    given: the meeting's day or id, as the user typed it.
+    """
     one = find_meeting(client, line.council, given)
     if one is None:
         return None
@@ -31,7 +37,7 @@ def build_sheet(client: Client, line: CouncilLine, given: str) -> tuple[str, str
 
 
 def build_agenda_sheet(line: CouncilLine, found: MeetingAnswer) -> tuple[str, str]:
-    """Return a meeting's agenda as HTML and as text. found: the meeting."""
+    """Return the agenda of the meeting `found` as HTML and as text, headed with the name of the council `line`."""
     from node.documents.meeting_sheet import MeetingSheet as Paper
     from node.documents.meeting_sheet import SheetEntry as Entry
     from node.documents.meeting_sheet import SheetPart

@@ -1,4 +1,4 @@
-"""Record who paid for whom, and settle up."""
+"""Record who paid for whom, and who owes how much."""
 
 from collections.abc import Sequence
 
@@ -23,32 +23,40 @@ from node.parsing.dates import today
 _MAX_LINES = 20
 
 
-@click.group("money", short_help="Record who paid for whom, and settle up.")
+@click.group("money", short_help="Record who paid for whom, and who owes how much.")
 def command() -> None:
-    """Record who paid for whom, and settle up.
+    """Record who paid for whom, and who owes how much.
 
-    This only records who owes whom: you make the payments yourselves. What you paid for someone counts once they
-    confirm it, or after three days if they do not object. With the first amount, enter the currency too, such as
-    30.01EUR. After that, a number is enough.
+    Folkmoot only keeps the records, which are called entries. You make the payments yourselves.
+
+    If you record that you paid for someone, the entry counts once that person has confirmed it. If they do not respond,
+    it counts after three days.
+
+    The first time that you enter an amount, add the currency, as in 30.01EUR. After that, the number is enough.
     """
 
 
 add_file_commands(command, "money")
 
 
-@command.command("list", short_help="Show who owes whom, the latest entries, and what to confirm.")
+@command.command("list", short_help="Show your debts, and what others owe you.")
 @click.option(
     "--household",
     "households",
     metavar="MEMBERS",
     multiple=True,
-    help='Members who pay together, such as "ana, ben". This list then shows their debts as one sum. Can be repeated.',
+    help='Combine the debts of members who pay together, such as "ana, ben". Repeat this option for each household.',
 )
 @in_council
 def list_(caller: CommandContext, households: Sequence[str]) -> None:
-    """Show who owes you money, whom you owe, what you are asked to confirm, and the latest entries.
+    """Show your debts, and what others owe you.
 
-    JSON: the MoneyAnswer; or, with --household, households (list of HomeAnswer).
+    You also see the entries that you need to confirm, and the latest entries.
+
+    JSON:
+    One MoneyAnswer object.
+    With --household, one object with this key:
+        households: A list of HomeAnswer objects.
     """
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
@@ -85,7 +93,11 @@ def list_(caller: CommandContext, households: Sequence[str]) -> None:
 
 
 def _print_households(client: Client, council: str, me: str, households: Sequence[str], as_json: bool) -> None:
-    """Print what the household of `me` and others owe each other."""
+    """Print the debts between the user's household and everyone else.
+
+    me: the id of the user's membership.
+    households: the values of `--household`, such as `ana, ben`.
+    """
     people = [[pick_member(client, council, one.strip()).membership for one in some.split(",")] for some in households]
     if any(len(set(some)) == 1 for some in people):
         raise click.UsageError('Name at least two members of each household, such as --household "ana, ben".')
@@ -160,11 +172,23 @@ def _quote_text(text: str | None) -> str:
 @click.option("--not-me", is_flag=True, help="Split the cost among the others only, without a share for you.")
 @signs_in_council
 def paid(caller: CommandContext, amount: str, what: str, member: tuple[str, ...], not_me: bool) -> None:
-    """Record that you paid AMOUNT for WHAT, and split it with each MEMBER, or with everyone if you name no one.
+    """Record that you paid for several people, and split the cost.
 
-    Each share counts once the person confirms it, or after three days if they do not object.
+    For example, to split 30 euros between Ben, Cleo and yourself:
 
-    JSON: bill, entries.
+    \b
+      moot money paid 30EUR Pizza ben cleo
+
+    Each person's share counts once that person has confirmed it. If they do not respond, it counts after three days.
+
+    Arguments:
+        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        WHAT: What you paid for.
+        MEMBER: The name of a member who shares the cost. If you name no one, all members share it.
+
+    JSON:
+        bill: The id of the whole bill.
+        entries: The ids of the entries for the shares.
     """
     from protocol.council.operations.accounts import Entry
     from protocol.ids import parse_operation_id
@@ -207,11 +231,17 @@ def _split_bill(whole: int, payer: str, people: set[str]) -> dict[str, int]:
 @click.argument("what", required=False)
 @signs_in_council
 def gave(caller: CommandContext, amount: str, member: str, what: str | None) -> None:
-    """Record that you gave MEMBER money, as a loan or to pay them back.
+    """Record that you lent money to a member, or paid them back.
 
-    The entry counts once MEMBER confirms it, or after three days if they do not object.
+    The entry counts once the other member has confirmed it. If they do not respond, it counts after three days.
 
-    JSON: entry.
+    Arguments:
+        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        MEMBER: The name of the member who got the money.
+        WHAT: A few words that say what the money was for.
+
+    JSON:
+        entry: The id of the new entry.
     """
     signer = unlock_signer(caller, members_only=True)
     whom = _pick_person(signer, member)
@@ -224,9 +254,17 @@ def gave(caller: CommandContext, amount: str, member: str, what: str | None) -> 
 @click.argument("what", required=False)
 @signs_in_council
 def got(caller: CommandContext, amount: str, member: str, what: str | None) -> None:
-    """Record that MEMBER gave you money. The entry counts at once.
+    """Record that a member gave you money.
 
-    JSON: entry.
+    The entry counts at once.
+
+    Arguments:
+        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        MEMBER: The name of the member who gave you the money.
+        WHAT: A few words that say what the money was for.
+
+    JSON:
+        entry: The id of the new entry.
     """
     signer = unlock_signer(caller, members_only=True)
     who = _pick_person(signer, member)
@@ -234,9 +272,9 @@ def got(caller: CommandContext, amount: str, member: str, what: str | None) -> N
 
 
 def _pick_person(signer: Signer, named: str) -> str:
-    """Return the membership of the person with this name, who is a member, or has left.
+    """Return the membership id of the current or former member called `named`.
 
-    Former members are only found while they and the signer still owe each other something. named: that name, as typed.
+    A former member is found only while there is a debt between them and the signer.
     """
     here = {one.membership for one in signer.roll}
     owed = {
@@ -331,18 +369,27 @@ def _sign_answer(signer: Signer, entries: Sequence[str], no: bool) -> str:
 add_answer_commands(
     command,
     AnswerCommands(
-        yes="""Confirm that ENTRY is correct.
+        yes="""Confirm an entry about a payment or a bill.
 
-        ENTRY is the first characters of its id, which `moot money list` shows. If ENTRY is a
-        payment to you, you confirm that you have received the money.
+        If the entry is a payment to you, you confirm that you have received the money.
 
-        JSON: entries, operation.
+        Arguments:
+            ENTRY: The start of the entry's id. `moot money list` shows the ids of the entries that you need to confirm.
+
+        JSON:
+            entries: The ids of the confirmed entries.
+            operation: The id of the signed record of this action.
         """,
-        no="""Reject ENTRY, or withdraw your own entry before it counts.
+        no="""Reject a wrong entry about a payment or a bill.
 
-        ENTRY is the first characters of its id, which `moot money list` shows.
+        You can also withdraw an entry that you made yourself, as long as it is still waiting for confirmation.
 
-        JSON: entries, operation.
+        Arguments:
+            ENTRY: The start of the entry's id. `moot money list` shows the ids of the entries that you need to confirm.
+
+        JSON:
+            entries: The ids of the rejected entries.
+            operation: The id of the signed record of this action.
         """,
         pick_entries=_pick_entries,
         sign_answer=_sign_answer,
@@ -351,20 +398,27 @@ add_answer_commands(
 )
 
 
-@command.command("undo", short_help="Undo a payment or a bill that already counts.")
+@command.command("undo", short_help="Undo a recorded payment or bill after it has taken effect.")
 @click.argument("entry")
 @signs_in_council
 def undo(caller: CommandContext, entry: str) -> None:
-    """Undo an ENTRY that already counts. You can undo:
+    """Undo a recorded payment or bill after it has taken effect.
+
+    You can undo:
 
     \b
-    - money that you gave someone, or a whole bill that you paid
-    - a payment to you that you recorded yourself
-    - a payment to you that you never confirmed, but that counted after three days
+    - money that you gave someone
+    - a whole bill that you paid
+    - money that you received, if you recorded it yourself
+    - a payment to you that someone else recorded, if you never confirmed it
 
-    If you undo a payment to you, the payer can object.
+    If you undo a payment that was made to you, the payer can object.
 
-    JSON: entries.
+    Arguments:
+        ENTRY: The start of the id of the payment or bill. `moot money list --json` shows the ids.
+
+    JSON:
+        entries: The ids of the new entries that cancel the old ones.
     """
     from node.features.year.correction_command import sign_reversal
 
@@ -397,15 +451,18 @@ def undo(caller: CommandContext, entry: str) -> None:
 @click.option(
     "--keep",
     is_flag=True,
-    help="Save this list of payments. The list then stays the same, and everyone sees the payments that they have to make.",
+    help="Save the list of payments, so that it no longer changes. Each member then sees the payments that they have to make.",
 )
 @signs_in_council
 def even(caller: CommandContext, keep: bool) -> None:
     """Show how to settle all debts with as few payments as possible.
 
-    You make these payments yourselves, in cash or through your bank. Then record each one with `moot money gave`.
+    You make these payments yourselves, in cash or through your bank. Afterwards, record each payment with `moot money
+    gave`.
 
-    JSON: payments (list of GivenAnswer); with --keep also operations.
+    JSON:
+        payments: A list of GivenAnswer objects.
+        operations: The ids of the signed records of the list. Present only with --keep.
     """
     if keep:
         return _sign_payments(unlock_signer(caller, members_only=True), caller.as_json)
@@ -436,9 +493,7 @@ def _print_payments(payments: Sequence[GivenAnswer], roll: Sequence[MemberAnswer
 
 
 def _sign_payments(signer: Signer, as_json: bool) -> None:
-    """Record the few payments that settle all debts, as the command has shown them, with one signed operation for each
-    currency.
-    """
+    """Record the plan of payments that settles all debts, with one operation for each currency, and print it."""
     from protocol.ids import parse_operation_id as parse_operation
 
     payments = signer.client.get(f"{signer.path}/evens", list[GivenAnswer], fresh=True)

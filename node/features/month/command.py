@@ -28,7 +28,7 @@ _month_option = click.option(
     "--of",
     "month",
     metavar="MONTH",
-    help="The month, such as May or 2027-05.  [default: the month of the current plan, or otherwise next month]",
+    help="The month, such as May or 2027-05. The default is the month that is currently being planned, or otherwise next month.",
 )
 
 
@@ -37,10 +37,10 @@ def command() -> None:
     """Share out a month's tasks according to how much time each member has.
 
     \b
-    1. Add the tasks, such as cooking: moot rota task
-    2. Ask everyone how many hours they can give: moot month ask
-    3. Propose a rota that fits the answers: moot month propose
-    4. After each task, everyone records their hours: moot month did
+    1. Add the tasks, such as cooking:                moot rota task
+    2. Ask everyone how many hours they can give:     moot month ask
+    3. Propose a rota that fits their answers:        moot month propose
+    4. After doing a task, record the hours it took:  moot month did
     """
 
 
@@ -57,7 +57,7 @@ def _get_own_plan(signer: Signer, month: str | None) -> MonthPlanAnswer:
 @_month_option
 @in_council
 def show(caller: CommandContext, month: str | None) -> None:
-    """Show the plan for the month, and the next step.
+    """Show the plan for a month's tasks, and what to do next.
 
     JSON: the MonthPlanAnswer.
     """
@@ -111,11 +111,11 @@ def _suggest_command(client: Client, line: CouncilLine, answer: MonthPlanAnswer)
     "--hours",
     type=click.IntRange(1, 100_000),
     metavar="N",
-    help="How many hours you need in all.  [default: as many as last time]",
+    help="How many hours the month's tasks need in total.  [default: the same as last time]",
 )
-@click.option("--in", "within", metavar="SPAN", help="For how long members can answer, such as 30m or 3d.")
+@click.option("--in", "within", metavar="SPAN", help="How long members have to answer, such as 3d.")
 @click.option(
-    "--deadline", metavar="TIME", help='Until when members can answer, in your local time, such as "Friday 8pm".'
+    "--deadline", metavar="TIME", help='The local time by which members have to answer, such as "Friday 8pm".'
 )
 @council_option
 @wait_options("members can answer")
@@ -132,9 +132,12 @@ def ask(
     wait: bool,
     seconds: float | None,
 ) -> None:
-    """Ask everyone how many hours they can give in a month. Everyone sees the answers.
+    """Ask everyone how many hours they can give in a month.
 
-    TITLE is a name for the plan, such as 'The kitchen in May'.
+    Members answer with `moot ballot cast`, and everyone can see the answers.
+
+    Arguments:
+        TITLE: A name for the month's plan, such as "The kitchen in May".
 
     JSON: the BallotAnswer.
     """
@@ -178,9 +181,14 @@ def ask(
 @_month_option
 @signs_in_council
 def propose(caller: CommandContext, month: str | None) -> None:
-    """Propose a rota for the month, based on the hours that everyone can give. This also records your agreement.
+    """Propose a rota for the month, based on the hours that each member can give.
 
-    JSON: proposal, list, motion.
+    The command also records your own agreement. The rota applies once enough members have agreed.
+
+    JSON:
+        proposal: The id of the proposal.
+        list: The id of the list of shifts.
+        motion: The id of the motion to adopt the rota.
     """
     signer = unlock_signer(caller, members_only=True)
     answer = _get_own_plan(signer, month)
@@ -199,17 +207,20 @@ def propose(caller: CommandContext, month: str | None) -> None:
     return None
 
 
-@command.command("did", short_help="Record your hours for the tasks that you did.")
+@command.command("did", short_help="Record the hours that you spent on your tasks.")
 @click.argument("length", required=False)
-@click.option("--task", metavar="NAME", help="Record only the hours for this task.")
+@click.option("--task", metavar="NAME", help="Record the hours for only one task, such as Cooking.")
 @signs_in_council
 def did(caller: CommandContext, length: str | None, task: str | None) -> None:
-    """Record your hours for the tasks that you did according to the rota.
+    """Record the hours that you spent on your tasks in the rota.
 
-    Each task counts with the time that it usually takes. If you needed more or less time, enter it as LENGTH, such as
-    1h30m.
+    By default, each task is recorded with the time that it usually takes.
 
-    JSON: entries.
+    Arguments:
+        LENGTH: The time that you really needed, such as 1h30m, if it was more or less than usual.
+
+    JSON:
+        entries: The ids of the new entries.
     """
     from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT
     from protocol.council.accounting.units import MINUTES
@@ -245,9 +256,10 @@ def did(caller: CommandContext, length: str | None, task: str | None) -> None:
 @_month_option
 @signs_in_council
 def yes(caller: CommandContext, month: str | None) -> None:
-    """Confirm all the hours that others recorded for the month.
+    """Confirm all the hours that other members have recorded for the month.
 
-    JSON: entries.
+    JSON:
+        entries: The ids of the confirmed entries.
     """
     signer = unlock_signer(caller, members_only=True)
     answer, reader = _get_own_plan(signer, month), terminal_reader(signer.me.membership)

@@ -24,9 +24,10 @@ _EXAMPLES: Final = "'Jam=3' or 'Flour=24 for 26.40'"
 
 
 def parse_order_amount(typed: str, money: str) -> int:
-    """Parse an amount in the currency of an order. Return it in the smallest coin.
+    """Parse an amount such as `4.90`, and return it in the currency's smallest unit, such as cents.
 
-    typed: the amount as typed. money: the currency.
+    typed: the amount as the user typed it.
+    money: the currency of the order. Raise `Refused` if the text names another one.
     """
     found = parse_amount(typed, money)
     if isinstance(found, UnclearAmount):
@@ -36,21 +37,31 @@ def parse_order_amount(typed: str, money: str) -> int:
     return found.amount
 
 
-@click.command("came", short_help="Record missing goods and changed prices in your order.")
+@click.command("came", short_help="Record missing goods and changed prices after a delivery.")
 @click.argument("order")
-@click.argument("what", nargs=-1)
+@click.argument("what", nargs=-1, metavar="[ARTICLE=QUANTITY]...")
 @click.option(
     "--besides",
     metavar="AMOUNT",
-    help="Extra costs on the invoice, such as 4.90 for delivery. Everyone pays a share of them.",
+    help="Extra costs on the invoice, such as 4.90 for delivery. Everyone who ordered pays a share of these costs.",
 )
 @signs_in_council
 def delivered(caller: CommandContext, order: str, what: tuple[str, ...], besides: str | None) -> None:
-    """Record missing goods and changed prices in your order, before you split the bill.
+    """Record missing goods and changed prices after a delivery.
 
-    Write WHAT as Jam=3 if only three arrived, or as 'Flour=24 for 26.40' if 24 arrived and the invoice says 26.40 for
-    them. Everything that you do not name arrived as ordered. If you use the command again, this replaces what you
-    recorded before.
+    Do this before you split the bill. Name only the articles that did not arrive as ordered:
+
+    \b
+      moot order came Wholesaler Jam=3 'Flour=24 for 26.40'
+
+    In this example, only 3 jars of jam and 24 kg of flour arrived. The invoice charges 26.40 for the flour.
+
+    If you use the command again, the new list replaces the old one.
+
+    Arguments:
+        ORDER: A part of the order's title, or the start of its id.
+        ARTICLE=QUANTITY: An article, and how much of it arrived. If the price has changed, add 'for' and the amount on
+            the invoice.
 
     JSON: the OrderAnswer.
     """
@@ -80,14 +91,19 @@ def _parse_delivered(typed: str, found: OrderAnswer) -> tuple[int, tuple[int, in
     return place, (pieces, None if match[2] is None else parse_order_amount(match[2], found.money))
 
 
-@click.command("bill", short_help="Split the bill of your order.")
+@click.command("bill", short_help="Split the bill for an order that you placed.")
 @click.argument("order")
 @signs_in_council
 def bill(caller: CommandContext, order: str) -> None:
-    """Split the bill of your order: record what you paid, and everyone's share.
+    """Split the bill for an order that you placed.
 
-    Each share counts once the person confirms it (`moot money yes`), or after three days if they do not object. You can
-    safely repeat the command: nothing is recorded twice.
+    The command records what you paid, and each person's share. A share counts once the person has confirmed it with
+    `moot money yes`. If they do not respond, it counts after three days.
+
+    You can safely repeat the command, because nothing is recorded twice.
+
+    Arguments:
+        ORDER: A part of the order's title, or the start of its id.
 
     JSON: the OrderAnswer.
     """
@@ -101,9 +117,9 @@ def bill(caller: CommandContext, order: str) -> None:
 
 
 def _sign_bill(signer: Signer, found: OrderAnswer) -> None:
-    """Sign the bill of a group order, and everyone's share of it.
+    """Sign the bill of the group order `found`, and an accounting entry for each member's share.
 
-    What an interrupted attempt has already signed is left out. found: the order.
+    Anything that an interrupted attempt has already signed is skipped.
     """
     from node.parsing.dates import today
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT

@@ -54,8 +54,14 @@ _EXAMPLES: Final = "'Flour=27.49 for 25 kg' or 'Jam=4, at least 4'"
 def command() -> None:
     """Order goods together, in whole packs.
 
-    Everyone says how much they want, and how much they would take at most, so that whole packs can be ordered. At the
-    end, `moot order bill` splits the bill.
+    \b
+    1. One member starts the order:                moot order open
+    2. Everyone says how much they want:           moot order say
+    3. The first member records the purchase:      moot order sent
+    4. That member records any missing goods:      moot order came
+    5. That member splits the bill:                moot order bill
+
+    In step 2, members can also say how much they would take at most. This helps to fill whole packs.
     """
 
 
@@ -70,33 +76,39 @@ command.add_command(bill)
     "articles",
     multiple=True,
     metavar="NAME=PRICE",
-    help="An article and its price per pack, such as 'Flour=27.49 for 25 kg'. 'Jam=4, at least 6' means that a jar costs 4.00, and together you have to order at least 6 jars. Can be repeated.",
+    help="An article and its price per pack, as in the example above. Repeat this option for each article.",
 )
 @click.option(
     "--list",
     "file",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
     metavar="FILE",
-    help="A spreadsheet with a row for each article. The columns can be called: what, price, pack, unit, at least.",
+    help="Read the articles from a spreadsheet that has one row for each article. The columns can have the headings 'what', 'price', 'pack', 'unit' and 'at least'.",
 )
 @click.option(
     "--read-as",
     "way",
     type=click.IntRange(1),
     metavar="NUMBER",
-    help="How to read the prices in the list. If this is unclear, the command shows the possible ways, each with its NUMBER.",
+    help="Choose how to read the prices in the spreadsheet. If the prices are unclear, the command lists the possible readings, each with a NUMBER.",
 )
-@click.option("--like", metavar="ORDER", help="Offer the same articles as in the earlier order ORDER.")
+@click.option(
+    "--like", metavar="ORDER", help="Offer the same articles as in an earlier order. ORDER is that order's title."
+)
 @click.option(
     "--in",
     "within",
     metavar="SPAN",
     default="7d",
     show_default=True,
-    help="For how long members can order, such as 7d.",
+    help="How long members have to say what they want.",
 )
 @click.option(
-    "--money", metavar="EUR", default="EUR", show_default=True, help="The currency of the prices, in three letters."
+    "--money",
+    metavar="CURRENCY",
+    default="EUR",
+    show_default=True,
+    help="The currency of the prices, as a three-letter code.",
 )
 @click.option("--text", metavar="TEXT", help="A note for the others, such as where to collect the goods.")
 @signs_in_council
@@ -111,10 +123,22 @@ def open_(
     money: str,
     text: str | None,
 ) -> None:
-    """Start a group order, which you will place yourself.
+    """Start a group order that you will place with the seller yourself.
 
-    Enter each article with --article, or take them from a spreadsheet with --list. You then see how each row of the
-    spreadsheet was understood, and confirm this.
+    For example:
+
+    \b
+      moot order open Wholesaler --article 'Flour=27.49 for 25 kg' \\
+          --article 'Jam=4, at least 6'
+
+    In this example, flour costs 27.49 for a pack of 25 kg. Jam costs 4.00 a jar, and the group has to order at least 6
+    jars.
+
+    You can also take the articles from a spreadsheet, with --list. The command then shows how it has read each row, and
+    asks you to confirm.
+
+    Arguments:
+        TITLE: A name for the order, such as the name of the seller.
 
     JSON: the OrderAnswer.
     """
@@ -151,7 +175,8 @@ def _read_price_list(data: bytes, money: str, way: int | None) -> list[TypedArti
 
     If the list is ambiguous and no interpretation was chosen, print the possible ones and raise `Refused`.
 
-    money: the currency of the prices. way: the number of the interpretation that the user chose, from 1.
+    money: the currency of the prices.
+    way: the number of the interpretation that the user chose, from 1.
     """
     found, say_ = parse_price_list(data), terminal_reader().language
     if told := messages.describe_skipped_lines(found.skipped_lines, say_):
@@ -189,15 +214,26 @@ def _check_articles(typed: Sequence[TypedArticle], money: str) -> "tuple[str, li
     return found
 
 
-@command.command("say", short_help="Say how much you want, such as Flour=5.")
+@command.command("say", short_help="Say how much you want from a group order.")
 @click.argument("order")
-@click.argument("wants", nargs=-1)
+@click.argument("wants", nargs=-1, metavar="[ARTICLE=QUANTITY]...")
 @signs_in_council
 def say_(caller: CommandContext, order: str, wants: tuple[str, ...]) -> None:
-    """Say how much you want. Example: moot order say Wholesaler Flour=5 Rice=2-4
+    """Say how much you want from a group order.
 
-    If flour is sold by the kilogram, Flour=5 means that you want 5 kg. Flour=5-8 means that you want 5 kg, and would
-    take up to 8 kg to fill the pack. This replaces what you said before. If you name no article, you order nothing.
+    For example:
+
+    \b
+      moot order say Wholesaler Flour=5 Rice=2-4
+
+    In this example, both articles are sold by the kilogram. You want 5 kg of flour. You also want 2 kg of rice, but
+    would take up to 4 kg to fill a pack.
+
+    Your list replaces any list that you gave before. To order nothing, name no articles.
+
+    Arguments:
+        ORDER: A part of the order's title, or the start of its id.
+        ARTICLE=QUANTITY: An article, and how much of it you want. The quantity can be a number or a range.
 
     JSON: the OrderAnswer.
     """
@@ -237,12 +273,24 @@ def _parse_wanted(typed: str, articles: Sequence[ArticleAnswer]) -> tuple[int, i
     return place, few, up_to
 
 
-@command.command("longer", short_help="Keep your order open for longer.")
+@command.command("longer", short_help="Give members more time to join your order.")
 @click.argument("order")
-@click.option("--in", "within", metavar="SPAN", default="7d", show_default=True, help="How much longer, from now on.")
+@click.option(
+    "--in",
+    "within",
+    metavar="SPAN",
+    default="7d",
+    show_default=True,
+    help="How long the order stays open, counted from now.",
+)
 @signs_in_council
 def longer(caller: CommandContext, order: str, within: str) -> None:
-    """Keep your order open for longer, for instance if no pack is full yet.
+    """Give members more time to join an order that you started.
+
+    This is useful if no pack is full yet.
+
+    Arguments:
+        ORDER: A part of the order's title, or the start of its id.
 
     JSON: the OrderAnswer.
     """
@@ -260,13 +308,16 @@ def longer(caller: CommandContext, order: str, within: str) -> None:
     "--besides",
     metavar="AMOUNT",
     default="0",
-    help="Extra costs on the invoice, such as 4.90 for delivery. Everyone pays a share of them.",
+    help="Extra costs on the invoice, such as 4.90 for delivery. Everyone who ordered pays a share of these costs.",
 )
 @signs_in_council
 def sent(caller: CommandContext, order: str, besides: str) -> None:
-    """Record that you have placed the order.
+    """Record that you have placed the order with the seller.
 
-    After that, no one can change what they want, and everyone sees what they get.
+    After that, members can no longer change their quantities, and everyone sees what they will get.
+
+    Arguments:
+        ORDER: A part of the order's title, or the start of its id.
 
     JSON: the OrderAnswer.
     """
@@ -287,6 +338,9 @@ def sent(caller: CommandContext, order: str, besides: str) -> None:
 def back(caller: CommandContext, order: str) -> None:
     """Cancel an order that you started.
 
+    Arguments:
+        ORDER: A part of the order's title, or the start of its id.
+
     JSON: the OrderAnswer.
     """
     signer, found = pick_own_order(caller, caller.council, order)
@@ -302,7 +356,8 @@ def back(caller: CommandContext, order: str) -> None:
 def list_(caller: CommandContext) -> None:
     """List the group orders.
 
-    JSON: orders, a list of OrderAnswer.
+    JSON:
+        orders: A list of OrderAnswer objects.
     """
     client = connect_to_node(caller)
     found = client.get(f"/v1/councils/{pick_council(client, caller.council).council}/orders", list[OrderAnswer])
@@ -329,12 +384,15 @@ def list_(caller: CommandContext) -> None:
     "file",
     type=click.Path(dir_okay=False, path_type=Path),
     metavar="FILE",
-    help="Save a list for the wholesaler, with packs and article numbers, as .xlsx or .csv.",
+    help="Save a list for the seller, with packs and article numbers. The file name has to end in .xlsx or .csv.",
 )
 @force_option
 @in_council
 def show(caller: CommandContext, order: str, file: Path | None) -> None:
-    """Show an order: who gets what, and how much they pay.
+    """Show who gets what from an order, and how much they pay.
+
+    Arguments:
+        ORDER: A part of the order's title, or the start of its id.
 
     JSON: the OrderAnswer.
     """
@@ -347,7 +405,10 @@ def show(caller: CommandContext, order: str, file: Path | None) -> None:
 
 
 def _save_purchase_file(found: OrderAnswer, file: Path) -> None:
-    """Save the list of what to buy as a file, unless one with that name exists. found: the group order."""
+    """Save the list of what to buy for the group order `found`, as .xlsx or .csv.
+
+    Raise `Refused` for another file type, or if the file exists and `--force` was not given.
+    """
     from node.features.order.purchase_messages import FILE_TYPES, build_purchase_file
 
     if file.suffix.casefold() not in FILE_TYPES:

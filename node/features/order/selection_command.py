@@ -14,9 +14,12 @@ from node.features.order.schemas import ArticleAnswer, OrderAnswer
 
 
 def pick_order(client: Client, path: str, given: str) -> OrderAnswer:
-    """Return the order that a part of its title or the beginning of its id refers to.
+    """Return the group order whose title contains `given`, or whose id starts with it.
 
-    Orders that were not placed yet come first. path: the council's address in the API. given: what the user typed.
+    If several match and only one has not been placed yet, return that one. Otherwise raise `Refused`, as when none
+    matches.
+
+    path: the council's path in the API.
     """
     wanted = given.strip().casefold()
     every = client.get(f"{path}/orders", list[OrderAnswer])
@@ -31,18 +34,17 @@ def pick_order(client: Client, path: str, given: str) -> OrderAnswer:
 
 
 def get_order(signer: Signer, id: str) -> OrderAnswer:
-    """Return one order in its current state."""
+    """Fetch the current state of the group order with this id from the node."""
     return signer.client.get(f"{signer.path}/orders/{id}", OrderAnswer)
 
 
 def pick_own_order(
     caller: CommandContext, council: str | None, given: str, *, sent: bool = False
 ) -> tuple[Signer, OrderAnswer]:
-    """Return the member who uses the command, with her keys (the signer), and one of her own group orders. Raises
-    `Refused` if the order is someone else's.
+    """Return the user's `Signer`, and a group order that the user started. Raise `Refused` if it is someone else's.
 
-    given: a part of its title or the beginning of its id. sent: whether the order must have been placed already;
-    otherwise it must still be open.
+    given: a part of the order's title, or the start of its id.
+    sent: True if the order must already have been placed with the seller, False if it must still be open.
     """
     signer = unlock_signer(caller, council, members_only=sent)
     found = pick_order(signer.client, signer.path, given)

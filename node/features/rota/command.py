@@ -28,9 +28,12 @@ _MAX_SHOWN: Final = 20
 def command() -> None:
     """Share out regular tasks, such as cooking and cleaning.
 
-    First add the tasks with `moot rota task`, and let everyone say how hard each task is with `moot rota say`. Then
-    `moot rota propose` makes a rota that gives everyone a fair share. The rota applies once enough members agree. One
-    person's task on one day is called a shift.
+    \b
+    1. Add each task:                          moot rota task
+    2. Everyone says how hard each task is:    moot rota say
+    3. Propose a rota with fair shares:        moot rota propose
+
+    The rota applies once enough members have agreed to it.
     """
 
 
@@ -38,10 +41,12 @@ def _build_rota_path(council: str, me: str) -> str:
     return f"/v1/councils/{council}/rota/{me}"
 
 
-@command.command("list", short_help="Show your next shift, who does what, and the tasks.")
+@command.command("list", short_help="Show the rota, starting with your next shift.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """Show your next shift, who needs a replacement, who does what, and the tasks.
+    """Show the rota, starting with your next shift.
+
+    You also see who is looking for a replacement, and a list of all tasks.
 
     JSON: the RotaAnswer.
     """
@@ -71,9 +76,11 @@ def list_(caller: CommandContext) -> None:
 
 
 def _print_shifts(shifts: Sequence[ShiftAnswer]) -> None:
-    """Print who does a task on a day, and who needs a replacement.
+    """Print who does one task on one day, and any requests for a replacement.
 
-    Also print who does the shifts that the reader wanted to take over, or has handed over.
+    Also tell the user if someone else has taken over their shift, or was quicker to take one that they wanted.
+
+    shifts: all shifts of that task on that day.
     """
     day, task = shifts[0].day, one_line(shifts[0].task, 60)
     names = ["no one yet" if one.who is None else one.who.name for one in shifts]
@@ -92,7 +99,7 @@ def _list_own_shifts(answer: RotaAnswer, me: str) -> list[ShiftAnswer]:
     return [one for one in answer.shifts if one.who is not None and one.who.membership == me]
 
 
-@command.command("task", short_help="Add a TASK, or change the DAYS on which it is done.")
+@command.command("task", short_help="Add, change or remove a regular task.")
 @click.argument("task")
 @click.argument("days", nargs=-1, required=True)
 @click.option(
@@ -104,18 +111,30 @@ def _list_own_shifts(answer: RotaAnswer, me: str) -> list[ShiftAnswer]:
     metavar="WEEKS",
     type=click.IntRange(1, 8),
     default=1,
-    help="Do the task only every second week (2), every third (3), and so on.",
+    help="How often the task is due. For example, 2 means every second week.",
 )
 @click.option(
-    "--from", "since", metavar="DAY", help="With --every: a day in the first of these weeks.  [default: today]"
+    "--from",
+    "since",
+    metavar="DAY",
+    help="If you use --every, name a day in the first week in which the task is due.  [default: today]",
 )
 @signs_in_council
 def task_(caller: CommandContext, task: str, days: Sequence[str], people: int, weeks: int, since: str | None) -> None:
-    """Add a TASK, or change the DAYS on which it is done, such as 'monday thursday' or 'daily'.
+    """Add, change or remove a regular task.
 
-    To remove a task, write 'never' instead of the days.
+    For example:
 
-    JSON: operation.
+    \b
+      moot rota task Cooking monday thursday
+
+    Arguments:
+        TASK: The name of the task.
+        DAYS: The days of the week on which the task is done. For every day, enter `daily`. To remove the task, enter
+            `never`.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     wanted = _parse_days(days)
     counted = (
@@ -149,10 +168,7 @@ def _parse_days(given: Sequence[str]) -> list[int]:
 
 
 def _match_task(signer: Signer, given: str) -> str:
-    """Return a task's name as it is recorded already, ignoring case, or otherwise as it was typed.
-
-    given: the name as typed.
-    """
+    """Return the name of the existing task that equals `given` apart from case, or `given` itself for a new task."""
     written = " ".join(given.split())
     answer = signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer)
     return next((one.task for one in answer.tasks if one.task.casefold() == written.casefold()), written)
@@ -169,14 +185,23 @@ def _print_recorded(caller: CommandContext, operation: str) -> None:
 @click.option(
     "--was",
     type=click.Choice(["heavy", "plain", "pleasant", "leading"]),
-    help="How hard the task is. 'plain' means ordinary. 'leading' is for tasks in which you lead, teach or represent others.",
+    help="How you find the task. Choose 'plain' for an ordinary task. Choose 'leading' for a task in which you lead, teach or represent others.",
 )
 @click.option("--can", type=click.Choice(["yes", "rather-not", "no"]), help="Whether you can do the task.")
 @signs_in_council
 def say_(caller: CommandContext, task: str, was: str | None, can: str | None) -> None:
-    """Say how hard TASK is, and whether you can do it.
+    """Say how hard you find a task, and whether you can do it.
 
-    JSON: operation.
+    For example:
+
+    \b
+      moot rota say Cooking --was heavy --can yes
+
+    Arguments:
+        TASK: The name of the task, as `moot rota list` shows it.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     if was is None and can is None:
         raise click.UsageError("Say how hard the task is, with --was, or whether you can do it, with --can.")
@@ -189,39 +214,55 @@ def say_(caller: CommandContext, task: str, was: str | None, can: str | None) ->
 @click.argument("part", type=click.Choice(list(_QUARTERS)))
 @signs_in_council
 def part_(caller: CommandContext, part: str) -> None:
-    """Say how large a share of the tasks you do. 'whole' means as much as everyone else.
+    """Say how large a share of the regular tasks you do.
 
-    JSON: operation.
+    For example, 'whole' means as much as everyone else, and 'half' means half as much.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     _print_recorded(caller, signer.sign("rota.part", quarters=_QUARTERS[part]))
 
 
-@command.command("never", short_help="Say on which DAYS of the week you are never available.")
+@command.command("never", short_help="Say on which days of the week you are never available.")
 @click.argument("days", nargs=-1, required=True)
 @signs_in_council
 def never_(caller: CommandContext, days: Sequence[str]) -> None:
-    """Say on which DAYS of the week you are never available, such as 'tuesday friday', or 'none' if you always are.
+    """Say on which days of the week you are never available for shifts.
 
-    You still do your full share, on other days.
+    You still do your full share of the tasks, but on other days.
 
-    JSON: operation.
+    Arguments:
+        DAYS: The days of the week, such as `tuesday friday`. If you are available on all days again, enter `none`.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     wanted = [] if list(days) == ["none"] else _parse_days(days)
     _print_recorded(caller, unlock_signer(caller, members_only=True).sign("rota.week", never=wanted))
 
 
-@command.command("away")
+@command.command("away", short_help="Say on which dates you are away.")
 @click.argument("first")
 @click.argument("last")
 @signs_in_council
 def away_(caller: CommandContext, first: str, last: str) -> None:
-    """Say that you are away, from the day FIRST to the day LAST.
+    """Say on which dates you are away, so that new rotas give you no shifts then.
 
-    You get no shifts on these days in rotas that are made after this. To find someone for a shift that you already
-    have, use `moot rota swap`.
+    For example:
 
-    JSON: operation.
+    \b
+      moot rota away "1 March" "14 March"
+
+    You keep any shifts that you already have. To find someone to take over such a shift, use `moot rota swap`.
+
+    Arguments:
+        FIRST: The first day on which you are away.
+        LAST: The last day on which you are away.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     days = parse_future_day(first, now_ms()), parse_future_day(last, now_ms())
     if days[1] < days[0]:
@@ -248,13 +289,18 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
     "--from",
     "first",
     metavar="DAY",
-    help="The first day of the rota.  [default: the day after the last rota, or tomorrow]",
+    help="The first day of the rota. By default, the rota starts on the day after the previous one ends, or otherwise tomorrow.",
 )
 @signs_in_council
 def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
-    """Propose the next rota, with a fair share for everyone. This also records your agreement.
+    """Propose the next rota, with a fair share of the tasks for everyone.
 
-    JSON: proposal, list, motion.
+    The command also records your own agreement. The rota applies once enough members have agreed.
+
+    JSON:
+        proposal: The id of the proposal.
+        list: The id of the list of shifts.
+        motion: The id of the motion to adopt the rota.
     """
     signer = unlock_signer(caller, members_only=True)
     begins = (
@@ -277,16 +323,19 @@ def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
     return None
 
 
-@command.command("swap", short_help="Look for someone to take over your shift.")
+@command.command("swap", short_help="Ask for someone to take over one of your shifts.")
 @click.argument("day", required=False)
 @click.argument("task", required=False)
 @signs_in_council
 def swap(caller: CommandContext, day: str | None, task: str | None) -> None:
-    """Look for someone to take over your shift on DAY. Without DAY, this is your next shift.
+    """Ask for someone to take over one of your shifts.
 
-    If you have several shifts on that day, name the TASK too.
+    Arguments:
+        DAY: The day of the shift, such as Friday. The default is your next shift.
+        TASK: The name of the task. You need this only if you have several shifts on that day.
 
-    JSON: operation.
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     me = signer.me.membership
@@ -300,17 +349,21 @@ def swap(caller: CommandContext, day: str | None, task: str | None) -> None:
     )
 
 
-@command.command("take", short_help="Take over a shift.")
+@command.command("take", short_help="Take over a shift that needs someone.")
 @click.argument("day", required=False)
 @click.argument("task", required=False)
 @signs_in_council
 def take(caller: CommandContext, day: str | None, task: str | None) -> None:
-    """Take over a shift that no one has, or for which someone is looking for a replacement.
+    """Take over a shift that needs someone.
 
-    DAY is the day of the shift. Without DAY, you take over the next such shift. If there are several on one day, name
-    the TASK too.
+    A shift needs someone if no one has it yet, or if the person who has it is looking for a replacement.
 
-    JSON: operation.
+    Arguments:
+        DAY: The day of the shift, such as Friday. The default is the next shift that needs someone.
+        TASK: The name of the task. You need this only if several shifts need someone on that day.
+
+    JSON:
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True)
     one = _pick_shift(signer, day, task, lambda one: one.offer is not None or one.who is None)

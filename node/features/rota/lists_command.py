@@ -16,7 +16,10 @@ class ProposedList(NamedTuple):
 
 
 def propose_list(signer: Signer, found: NextShiftsAnswer) -> ProposedList:
-    """Propose a list of shifts that the node has drafted, and agree with it. found: the draft."""
+    """Propose a rota to the council, and sign the user's agreement to it.
+
+    found: the rota that the node has drafted.
+    """
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id
 

@@ -1,4 +1,4 @@
-"""Ask all member councils the same questions, and see where they agree."""
+"""Survey the people in all member councils of a common council."""
 
 from typing import Any
 
@@ -25,31 +25,41 @@ from node.features.survey.schemas import LocalSurveyVote, SurveyAnswer
 from node.parsing.durations import parse_deadline
 
 
-@click.group("survey", short_help="Ask all member councils the same questions, and see where they agree.")
+@click.group("survey", short_help="Survey the people in all member councils of a common council.")
 def command() -> None:
-    """Ask all member councils the same questions, and see where they agree. This decides nothing.
+    """Survey the people in all member councils of a common council.
 
-    A delegate starts the survey in the common council (`ask`). In each member council, someone puts the questions to
-    its members (`open`). Afterwards, the delegate of each member council sends its result to the common council
-    (`send`). A result shows how many people gave which answer, but not who.
+    A survey shows where the councils agree. It does not decide anything. There are three steps:
+
+    \b
+    1. A delegate starts the survey in the common council, with `moot survey ask`.
+    2. In each member council, someone starts a vote on it, with `moot survey open`.
+    3. Each council's delegate reports the result, with `moot survey send`.
+
+    A reported result says how many people gave each answer, without their names.
     """
 
 
-@command.command("ask", short_help="Ask the members of all councils what they think.")
+@command.command("ask", short_help="Start a survey in a common council.")
 @click.argument("title")
-@click.option("--statement", "statements", multiple=True, metavar="TEXT", help="A statement, such as 'The last bus should wait for the train'. Repeat this for each one, 2 to 12 in all.")  # fmt: skip
+@click.option("--statement", "statements", multiple=True, metavar="TEXT", help="A statement, such as 'The last bus should wait for the train'. Repeat this option for each statement. A survey needs 2 to 12 statements.")  # fmt: skip
 @click.option(
     "--in",
     "within",
     metavar="SPAN",
     default="14d",
     show_default=True,
-    help="For how long member councils can answer, such as 14d.",
+    help="How long the member councils have to answer.",
 )
-@click.option("--text", metavar="TEXT", help="What people should know before they answer.")
+@click.option("--text", metavar="TEXT", help="An explanation that people see before they answer.")
 @signs_in_council
 def ask(caller: CommandContext, title: str, statements: tuple[str, ...], within: str, text: str | None) -> None:
-    """Start a survey: ask the members of all member councils what they think of some statements.
+    """Start a survey in a common council.
+
+    The survey asks the people in all member councils what they think of some statements.
+
+    Arguments:
+        TITLE: A name for the survey.
 
     JSON: the SurveyAnswer.
     """
@@ -64,14 +74,21 @@ def ask(caller: CommandContext, title: str, statements: tuple[str, ...], within:
     )
 
 
-@command.command("open")
+@command.command("open", short_help="Start your own council's vote on a survey.")
 @click.argument("survey")
-@click.option("--in", "within", metavar="SPAN", default="3d", show_default=True, help="How long members can vote.")
+@click.option(
+    "--in", "within", metavar="SPAN", default="3d", show_default=True, help="How long your members have to vote."
+)
 @signs_in_council
 def open_(caller: CommandContext, survey: str, within: str) -> None:
-    """Ask your own council's members the questions of a SURVEY.
+    """Let your council's members vote on a survey from the common council.
 
-    JSON: ballot, survey.
+    Arguments:
+        SURVEY: A part of the survey's title, or the start of its id.
+
+    JSON:
+        ballot: The id of your council's vote.
+        survey: The id of the survey.
     """
     from protocol.ids import parse_operation_id
     from protocol.light_client.survey_sums import SurveyStatements, build_survey_question
@@ -96,14 +113,17 @@ def open_(caller: CommandContext, survey: str, within: str) -> None:
     )
 
 
-@command.command("send", short_help="Send your council's result to the common council.")
+@command.command("send", short_help="Send your council's survey result to the common council.")
 @click.argument("survey")
 @signs_in_council
 def send(caller: CommandContext, survey: str) -> None:
-    """Send your council's result to the common council.
+    """Send your council's survey result to the common council.
 
-    A result is sent only if at least five people voted. If this computer has the data of several member councils, all
-    their results are sent.
+    A result is sent only if at least five people voted. If this computer has the data of several member councils, the
+    command sends the results of all of them.
+
+    Arguments:
+        SURVEY: A part of the survey's title, or the start of its id.
 
     JSON: the SurveyAnswer.
     """
@@ -133,7 +153,10 @@ def send(caller: CommandContext, survey: str) -> None:
 @click.argument("survey")
 @in_council
 def show(caller: CommandContext, survey: str) -> None:
-    """Show where all member councils agree, and where they differ.
+    """Show where the member councils agree in a survey, and where they differ.
+
+    Arguments:
+        SURVEY: A part of the survey's title, or the start of its id.
 
     JSON: the SurveyAnswer.
     """
@@ -145,9 +168,10 @@ def show(caller: CommandContext, survey: str) -> None:
 @command.command("list")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the surveys, the latest first.
+    """List the surveys, starting with the newest.
 
-    JSON: surveys, a list of SurveyAnswer.
+    JSON:
+        surveys: A list of SurveyAnswer objects.
     """
     client = connect_to_node(caller)
     found = client.get(f"/v1/councils/{pick_council(client, caller.council).council}/surveys", list[SurveyAnswer])
@@ -164,7 +188,10 @@ def list_(caller: CommandContext) -> None:
 @click.option("--back", is_flag=True, help="Withdraw the survey instead, so that no one sees it any more.")
 @signs_in_council
 def end(caller: CommandContext, survey: str, back: bool) -> None:
-    """End your survey.
+    """End a survey that you started.
+
+    Arguments:
+        SURVEY: A part of the survey's title, or the start of its id.
 
     JSON: the SurveyAnswer.
     """
@@ -176,9 +203,12 @@ def end(caller: CommandContext, survey: str, back: bool) -> None:
 
 
 def _pick_survey(client: Client, path: str, given: str, **query: str) -> SurveyAnswer:
-    """Return the survey that a part of its title or the beginning of its id refers to.
+    """Return the survey whose title contains `given`, or whose id starts with it.
 
-    path: the council's address in the API. given: what the user typed.
+    Raise `Refused` if no survey matches, or several do.
+
+    path: the council's path in the API.
+    query: further parameters for the request that lists the surveys.
     """
     wanted = given.strip().casefold()
     every = client.get(f"{path}/surveys", list[SurveyAnswer], **query)

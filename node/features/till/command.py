@@ -1,4 +1,4 @@
-"""Record purchases for everyone, and what is in the common fund."""
+"""Keep track of the council's common fund, and of purchases for everyone."""
 
 import sys
 from collections.abc import Sequence
@@ -27,29 +27,33 @@ _MAX_LINES = 20
 _DECISIONS = ("proposal.open", "proposal.amend", "ballot.open")
 
 receipt_option = click.option(
-    "--receipt", "receipts", type=click.Path(), multiple=True, metavar="FILE", help="A photo or PDF of the receipt. All members can see it. Can be repeated."
+    "--receipt", "receipts", type=click.Path(), multiple=True, metavar="FILE", help="Attach a photo or PDF of the receipt, which all members can see. Can be repeated."
 )  # fmt: skip
 on_option = click.option(
-    "--decision", metavar="TITLE", help="The proposal or the vote in which you decided this, by its title."
+    "--decision", metavar="TITLE", help="The title of the proposal or vote in which the council decided on this money."
 )
 
 
-@click.group("till", short_help="Record purchases for everyone, and what is in the common fund.")
+@click.group("till", short_help="Keep track of the council's common fund, and of purchases for everyone.")
 def command() -> None:
-    """Record purchases for everyone, and what is in the common fund.
+    """Keep track of the council's common fund, and of purchases for everyone.
 
-    The common fund is the money that belongs to all of you. If you buy something for everyone, the treasurer pays you
-    back from the fund. Until you choose a treasurer, the person who started the council has this role.
+    The common fund is the money that belongs to the whole council. If you buy something for everyone, the treasurer
+    pays you back from this fund. Each purchase or payment is recorded as an entry.
+
+    Until your council chooses a treasurer, the person who started the council has this role.
     """
 
 
 add_surplus_commands(command)
 
 
-@command.command("list", short_help="Show the common fund, and what you are asked to confirm.")
+@command.command("list", short_help="Show how much is in the common fund, and the latest entries.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """Show what is in the common fund, what you are asked to confirm, and the latest entries.
+    """Show how much is in the common fund, and the latest entries.
+
+    You also see the entries that you need to confirm.
 
     JSON: the TillAnswer.
     """
@@ -100,11 +104,13 @@ def _format_entry(one: MoveAnswer, me: str) -> str:
     "--for",
     "pot",
     default="",
-    metavar="NAME",
-    help="The purpose, such as kitchen. You can then see how much was spent on it.",
+    metavar="PURPOSE",
+    help="The purpose of the purchase, such as kitchen. `moot till list` shows how much was spent on each purpose.",
 )
 @click.option(
-    "--from-till", is_flag=True, help="Say that you paid with money from the common fund. Only treasurers can do this."
+    "--from-till",
+    is_flag=True,
+    help="Record that you paid with money from the common fund, and not with your own. Only treasurers can use this option.",
 )
 @on_option
 @receipt_option
@@ -118,9 +124,16 @@ def bought(
     decision: str | None,
     receipts: Sequence[str],
 ) -> None:
-    """Record that you bought WHAT for everyone. The treasurer pays AMOUNT back to you.
+    """Record that you bought something for everyone.
 
-    JSON: entry.
+    The treasurer then pays you back from the common fund.
+
+    Arguments:
+        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        WHAT: What you bought.
+
+    JSON:
+        entry: The id of the new entry.
     """
     from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 
@@ -137,9 +150,14 @@ def bought(
 @click.argument("what", required=False)
 @signs_in_council
 def put(caller: CommandContext, amount: str, what: str | None) -> None:
-    """Record that you paid AMOUNT into the common fund.
+    """Record that you paid money into the common fund.
 
-    JSON: entry.
+    Arguments:
+        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        WHAT: A few words that say what the payment is for.
+
+    JSON:
+        entry: The id of the new entry.
     """
     from protocol.council.accounting.accounts import COMMON_ACCOUNT as OURS
     from protocol.council.accounting.accounts import PLACE_ACCOUNT as PLACE
@@ -152,15 +170,20 @@ def put(caller: CommandContext, amount: str, what: str | None) -> None:
 
 @command.command("apart", short_help="Set money aside for a purpose, such as seeds.")
 @click.argument("amount")
-@click.argument("name")
+@click.argument("name", metavar="PURPOSE")
 @on_option
 @signs_in_council
 def apart(caller: CommandContext, amount: str, name: str, decision: str | None) -> None:
-    """Set AMOUNT aside in the common fund for the purpose NAME, such as seeds.
+    """Set money aside in the common fund for a purpose, such as seeds.
 
     Afterwards, `moot till list` shows how much of this money has been spent.
 
-    JSON: entry.
+    Arguments:
+        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        PURPOSE: What the money is for.
+
+    JSON:
+        entry: The id of the new entry.
     """
     from protocol.council.accounting.accounts import COMMON_ACCOUNT as OURS
 
@@ -175,15 +198,21 @@ def apart(caller: CommandContext, amount: str, name: str, decision: str | None) 
 @command.command("count", short_help="Record how much money you counted in the common fund.")
 @click.argument("amount")
 @click.option(
-    "--sure", is_flag=True, help="If the amount is not as expected, record the difference without asking you."
+    "--sure",
+    is_flag=True,
+    help="If the amount differs from the recorded balance, record the difference without asking for confirmation.",
 )
 @signs_in_council
 def count(caller: CommandContext, amount: str, sure: bool) -> None:
-    """Record that you counted the money in the common fund, and that it is AMOUNT.
+    """Record how much money you counted in the common fund.
 
-    The first time, this is the amount with which you start.
+    The first count sets the fund's starting balance.
 
-    JSON: entry (null if the amount is as expected).
+    Arguments:
+        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+
+    JSON:
+        entry: The id of the new entry, or null if the amount matches the recorded balance.
     """
     from node.accounting.common_fund import COUNT_HEADING
     from protocol.council.accounting.accounts import COMMON_ACCOUNT as OURS
@@ -209,13 +238,19 @@ def count(caller: CommandContext, amount: str, sure: bool) -> None:
     return None
 
 
-@command.command("back", short_help="Record that the common fund has paid someone back.")
+@command.command("back", short_help="Record that the common fund has paid a member back for a purchase.")
 @click.argument("entry")
 @signs_in_council
 def back(caller: CommandContext, entry: str) -> None:
-    """Record that the common fund has paid back what someone spent for everyone. This also confirms their ENTRY.
+    """Record that the common fund has paid a member back for a purchase.
 
-    JSON: entry.
+    This also confirms that the member's entry for the purchase is correct.
+
+    Arguments:
+        ENTRY: The start of the purchase's id, which `moot till list` shows.
+
+    JSON:
+        entry: The id of the new entry for the repayment.
     """
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT as MEMBER
     from protocol.council.accounting.accounts import PLACE_ACCOUNT as PLACE
@@ -253,18 +288,27 @@ def _sign_answer(signer: Signer, entries: Sequence[str], no: bool) -> str:
 add_answer_commands(
     command,
     AnswerCommands(
-        yes="""Confirm that ENTRY is correct.
+        yes="""Confirm that an entry in the accounts of the common fund is correct.
 
-        ENTRY is the first characters of its id, which `moot till list` shows. If ENTRY is a
-        payment to you, you confirm that you have received the money.
+        If the entry is a payment to you, you confirm that you have received the money.
 
-        JSON: entry, operation.
+        Arguments:
+            ENTRY: The start of the entry's id. `moot till list` shows the ids of the entries that you need to confirm.
+
+        JSON:
+            entry: The id of the confirmed entry.
+            operation: The id of the signed record of this action.
         """,
-        no="""Reject ENTRY, or withdraw your own entry before it counts.
+        no="""Reject a wrong entry in the accounts of the common fund.
 
-        ENTRY is the first characters of its id, which `moot till list` shows.
+        You can also withdraw an entry that you made yourself, as long as it is still waiting for confirmation.
 
-        JSON: entry, operation.
+        Arguments:
+            ENTRY: The start of the entry's id. `moot till list` shows the ids of the entries that you need to confirm.
+
+        JSON:
+            entry: The id of the rejected entry.
+            operation: The id of the signed record of this action.
         """,
         pick_entries=_pick_entries,
         show_status=lambda voice, entries: _print_entry(voice, entries[0], as_json=False),
@@ -279,9 +323,17 @@ add_answer_commands(
 @click.argument("file", type=click.Path())
 @signs_in_council
 def receipt(caller: CommandContext, entry: str, file: str) -> None:
-    """Add the receipt in FILE to ENTRY. Any member can do this at any time.
+    """Attach a receipt to a purchase.
 
-    JSON: entry, operation.
+    Any member can attach a receipt at any time.
+
+    Arguments:
+        ENTRY: The start of the purchase's id. `moot till list --json` shows the ids.
+        FILE: A photo or PDF of the receipt.
+
+    JSON:
+        entry: The id of the purchase.
+        operation: The id of the signed record of this action.
     """
     signer = unlock_signer(caller, members_only=True, about=entry)
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id
@@ -291,15 +343,26 @@ def receipt(caller: CommandContext, entry: str, file: str) -> None:
 
 @command.command("receipts")
 @click.argument("file", type=click.Path(dir_okay=False))
-@click.option("--year", type=click.IntRange(1000, 9999), metavar="YEAR", help="The year.  [default: the current one]")
+@click.option(
+    "--year",
+    type=click.IntRange(1000, 9999),
+    metavar="YEAR",
+    help="Which year's receipts to save.  [default: this year]",
+)
 @force_option
 @in_council
 def receipts_(caller: CommandContext, file: str, year: int | None) -> None:
-    """Save all receipts of a year to FILE, a ZIP file.
+    """Save all the receipts of a year in a ZIP file.
 
-    On a treasurer's computer, the file also contains receipts that members have since deleted.
+    If you use this command on a treasurer's computer, the file also contains receipts that members have deleted.
 
-    JSON: council, file, bytes.
+    Arguments:
+        FILE: The ZIP file to create.
+
+    JSON:
+        council: The council's id.
+        file: The path of the file.
+        bytes: The size of the file.
     """
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
@@ -335,8 +398,10 @@ def _sign_typed_entry(
 ) -> str:
     """Sign an accounting entry that moves an amount, as someone typed it, between two accounts. Return the entry's id.
 
-    up, down: the type and name of the account whose balance rises, and of the one whose balance falls. what: a
-    description. decision: the decision that it belongs to. receipts: paths of files.
+    up, down: the type and name of the account whose balance rises, and of the one whose balance falls.
+    what: a description.
+    decision: the decision that it belongs to.
+    receipts: paths of files.
     """
     amount, unit = read_amount(signer, typed, _get_common_fund(signer).unit)
     on = None if decision is None else pick_operation(signer.client, decision, signer.council.council, _DECISIONS).id
@@ -354,7 +419,7 @@ def _sign_entry(
 
 
 def _copy_receipts(signer: Signer, entry: str) -> None:
-    """Store a copy of the receipts on this computer, since the people who attached them can erase them from the log."""
+    """Let this node keep its own copy of an entry's receipts, since their authors can erase them from the log."""
     signer.client.post(f"{signer.path}/receipts/{entry}", None, Accepted)
 
 

@@ -26,42 +26,51 @@ def add_surplus_commands(group: click.Group) -> None:
     group.add_command(pay)
 
 
-@click.command("share", short_help="Share out a surplus by hours worked, and how hard the work was.")
+@click.command("share", short_help="Share out a surplus among the members who worked for everyone.")
 @click.argument("vote")
 @click.argument("amount")
 @click.option(
     "--since",
     type=click.DateTime(["%Y-%m-%d"]),
     metavar="DAY",
-    help="The first day whose hours count.  [default: the day after the last surplus that you shared out]",
+    help="Count the hours from this day on, such as 2027-01-01. By default, counting starts where the previous share-out ended.",
 )
 @click.option(
     "--until",
     type=click.DateTime(["%Y-%m-%d"]),
     metavar="DAY",
-    help="The last day whose hours count.  [default: today]",
+    help="Count the hours up to and including this day.  [default: today]",
 )
 @click.option(
     "--write",
     is_flag=True,
-    help="Propose these shares to the council, and agree to them yourself. Without this, you only see them.",
+    help="Propose the shares to the council, and record your own agreement. Without this option, the command only shows the shares.",
 )
 @signs_in_council
 def share(caller: CommandContext, vote: str, amount: str, since: date | None, until: date | None, write: bool) -> None:
-    """Share out AMOUNT among those who worked for everyone. More hours and harder tasks earn a larger share.
+    """Share out a surplus among the members who worked for everyone.
 
-    For example, to share out 300 for cooking and clearing snow:
+    More hours and harder tasks earn a larger share. For example, to share out 300 for cooking and for clearing snow:
 
     \b
     1. Members record their hours:
          moot hours gave 2h --for-us cooking
-    2. You all vote on how hard each task is. Set --seats to the number of tasks:
+    2. The council votes on how hard each task is.
+       Set --seats to the number of tasks:
          moot ballot open "How hard is it?" --rule majority-judgement \\
              --setting best=5 --option cooking --option snow --seats 2
-    3. When the vote has ended, use its title as VOTE:
+    3. When the vote has ended, calculate the shares:
          moot till share "How hard is it?" 300
+    4. To propose these shares to the council, repeat step 3 with --write.
 
-    JSON: share, the ShareAnswer; proposal, motion: null without --write.
+    Arguments:
+        VOTE: The title of the vote on how hard each task is.
+        AMOUNT: The amount of money to share out.
+
+    JSON:
+        share: The shares, as one ShareAnswer object.
+        proposal: The id of the proposal, or null without --write.
+        motion: The id of the motion to adopt the proposal, or null without --write.
     """
     signer = unlock_signer(caller, members_only=True)
     reader, day = terminal_reader(signer.me.membership), today(now_ms())
@@ -111,18 +120,23 @@ def _propose_share(signer: Signer, drawn: ShareAnswer) -> tuple[str, str]:
     return proposal, propose_motion(signer, Adopt(raw, raw), [proposal])
 
 
-@click.command("pay", short_help="Record that the surplus has been paid out.")
-@click.argument("text", required=False)
+@click.command("pay", short_help="Record that members have been paid their shares of a surplus.")
+@click.argument("text", required=False, metavar="[PROPOSAL]")
 @signs_in_council
 def pay(caller: CommandContext, text: str | None) -> None:
-    """Record that the common fund has paid everyone their share of a surplus. Only treasurers can do this.
+    """Record that the common fund has paid members their shares of a surplus.
 
-    Each member then confirms that they got their share. Your own share has to be recorded by another treasurer.
+    First propose the shares with `moot till share`, and wait until the council has adopted them.
 
-    The amounts come from the latest proposal that you adopted after `moot till share`. To use an earlier one, enter its
-    title as TEXT, or the first characters of its id.
+    Only treasurers can use this command. A treasurer cannot record the payment of their own share, so another treasurer
+    has to do that. Afterwards, each member confirms that they got their share.
 
-    JSON: entries.
+    Arguments:
+        PROPOSAL: The title of the proposal that lists the shares, or the start of its id. The default is the one that
+            the council adopted most recently.
+
+    JSON:
+        entries: The ids of the new entries.
     """
     signer = unlock_signer(caller, members_only=True)
     found = signer.client.get(f"{signer.path}/effort", EffortAnswer).agreed
@@ -150,9 +164,11 @@ def pay(caller: CommandContext, text: str | None) -> None:
 
 
 def _sign_payments(signer: Signer, agreed: AgreedAnswer) -> list[str]:
-    """Sign what each person gets according to the adopted text, and that the fund has paid it.
+    """Record each member's share of a surplus, and its payment from the common fund. Return the new entries' ids.
 
-    Shares and payments that were recorded before are left as they are. agreed: the shares in that text.
+    Shares and payments that are already recorded are skipped, and so is the payment to the signer.
+
+    agreed: the shares that the council has adopted.
     """
     from node.accounting.common_fund import TILL, make_entry_lines
     from node.accounting.surplus_sharing import PAY_HEADING

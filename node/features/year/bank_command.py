@@ -20,43 +20,47 @@ from node.features.year.payer_command import LineShare, parse_payer_accounts, sp
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option(
     "--unit",
-    metavar="EUR",
-    help="The currency, in three letters. You need this only if the file does not name it.  [default: that of your accounts]",
+    metavar="CURRENCY",
+    help="The currency, as a three-letter code such as EUR. You need this option only if the file does not name the currency. The default is the currency of your accounts.",
 )
 @click.option(
     "--place",
     metavar="NAME",
     default="bank",
     show_default=True,
-    help="A name for this bank account. You need this only if you have several.",
+    help="A name for the bank account that the statement is from. You need this option only if the council has several bank accounts.",
 )
 @click.option(
     "--is",
     "whose",
-    metavar="PAYER=ACCOUNT",
+    metavar="PAYER=CATEGORY",
     multiple=True,
-    help="Which account a payer's payments belong to, such as 'N. Novak=home:flat 07'. "
-    "Can be repeated. docs/guides/book.md explains how to split a payment.",
+    help="Choose the category for a payer's payments, as in the example above. Can be repeated. To split one payment between categories, see docs/guides/book.md.",
 )
 @click.option(
     "--by-name",
     is_flag=True,
-    help="Accept all suggested accounts. For example, a payment that mentions 'flat 07' goes to home:flat 07.",
+    help="Accept all the categories that the command suggests. For example, it suggests home:flat 07 for a payment that mentions 'flat 07'.",
 )
 @click.option(
     "--read-as",
     "way",
     type=click.IntRange(1),
     metavar="NUMBER",
-    help="How to read the file. If this is unclear, the command shows the possible ways, each with its NUMBER.",
+    help="Choose how to read the file. If the format is unclear, the command lists the possible readings, each with a NUMBER.",
 )
-@click.option("--ask", "anew", is_flag=True, help="Ask you again how to read this bank's files.")
+@click.option(
+    "--ask",
+    "anew",
+    is_flag=True,
+    help="Ignore your earlier choice of how to read this bank's files, and list the possible readings again.",
+)
 @click.option(
     "--before",
     metavar="AMOUNT",
-    help="The bank account's balance before the first payment, if the file does not contain it.",
+    help="The balance of the bank account before the first payment in the file. You need this option only if the file does not contain that balance.",
 )
-@click.option("--write", is_flag=True, help="Record the payments.")
+@click.option("--write", is_flag=True, help="Record the payments, instead of only showing them.")
 @signs_in_council
 def bank(
     caller: CommandContext,
@@ -72,19 +76,27 @@ def bank(
 ) -> None:
     """Import payments from a bank statement.
 
-    FILE is a bank statement as CSV, CAMT.053, MT940, OFX or QIF, or a ZIP file with several of them. Without --write,
-    you only see what would be recorded. No payment is recorded twice, even if it is in two files.
+    At first, the command only shows what it would record. To record the payments, add --write. No payment is recorded
+    twice, even if it appears in two files.
 
-    The first time that a payer appears, say what their payments are for, as in --is 'N. Novak=home:flat 07'. In later
-    statements, their payments are assigned automatically. The part after = is the ACCOUNT, a category in your
-    bookkeeping:
+    Each payment belongs to a category in your bookkeeping. When a payer appears for the first time, choose their
+    category with --is:
 
     \b
-    home:flat 07   contributions from the household "flat 07"
-    held:flat 07   that household's deposit, which you will have to pay back
-    ours:repairs   the council's own income or spending, here under "repairs"
-    ana            payments from or to the member Ana
-    later          you will decide later
+      moot year bank may.csv --is 'N. Novak=home:flat 07'
+
+    In later statements, that payer's payments get the same category automatically. These are examples of categories:
+
+    \b
+      home:flat 07   Contributions from the household "flat 07".
+      held:flat 07   A deposit from that household, which the council has to pay back.
+      ours:repairs   The council's own income or spending, under the heading "repairs".
+      ana            Payments from or to the member Ana.
+      later          Payments that you do not want to record yet.
+
+    Arguments:
+        FILE: A bank statement in the format CSV, CAMT.053, MT940, OFX or QIF. You can also enter a ZIP file that
+            contains several statements.
 
     JSON: the BankAnswer.
     """
@@ -118,7 +130,8 @@ def bank(
 def _sign_opening_balance(signer: Signer, place: str, day: str, unit: str, amount: int) -> None:
     """Record the balance that a bank account had before the first payment in a bank's file.
 
-    place: the account for the bank's money. day: the date of that payment.
+    place: the account for the bank's money.
+    day: the date of that payment.
     """
     from node.accounting.common_fund import COUNT_HEADING
     from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT
@@ -131,10 +144,14 @@ def _sign_opening_balance(signer: Signer, place: str, day: str, unit: str, amoun
 def _sign_bank_line(
     signer: Signer, one: BankLineAnswer, whose: Sequence[LineShare], place: str, nameless: Sequence[str]
 ) -> None:
-    """Record one line of a bank's file as an entry. If there is an entry already, link it to the line and confirm it.
+    """Record one payment from a bank statement as an accounting entry.
 
-    whose: the accounts that the line belongs to. place: the account for the bank's money. nameless: households for
-    which the payer's name is not recorded.
+    If the payment already has an entry, link that entry to the statement and confirm it instead.
+
+    one: the payment.
+    whose: the accounts to which the payment is booked. If there are none, no entry is created.
+    place: the name of the bank account.
+    nameless: the households for which the payer's name must not be recorded.
     """
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT
     from protocol.council.accounting.accounts import PLACE_ACCOUNT as PLACE

@@ -13,18 +13,27 @@ from node.errors import Refused
 from node.features.year.messages import format_proposal_text, format_report
 
 
-@click.command("close", short_help="Propose the report to the council, and close the accounts.")
+@click.command("close", short_help="Propose the financial report to the council, to close the accounts.")
 @click.argument("title")
-@click.option("--unit", metavar="EUR", help="The currency, if there are several.")
+@click.option(
+    "--unit",
+    metavar="CURRENCY",
+    help="The currency, such as EUR. You need this option only if the accounts use several currencies.",
+)
 @signs_in_council
 def close(caller: CommandContext, title: str, unit: str | None) -> None:
-    """Close the accounts: propose the report to the council under TITLE, such as "2027".
+    """Propose the financial report to the council, to close the accounts.
 
-    The report covers everything since the last one that the council adopted, up to now. Once the council adopts the new
-    report, no one can change these entries any more. If you find a mistake later, you can still correct it with a new
-    entry.
+    The report covers the time from the last adopted report until now. Once the council has adopted the new report, no
+    one can change the entries that it covers. If you find a mistake later, you can still correct it with a new entry.
 
-    JSON: proposal, close, entries.
+    Arguments:
+        TITLE: A title for the report, such as "2027".
+
+    JSON:
+        proposal: The id of the proposal that contains the report.
+        close: The id of the signed record that closes the accounts.
+        entries: How many entries the report covers.
     """
     if not title.strip():
         raise Refused("title", "The report needs a title, such as 2027.")

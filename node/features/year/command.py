@@ -1,4 +1,4 @@
-"""Manage the money: bank statements, contributions and the yearly report."""
+"""Keep the council's accounts: bank statements, contributions and reports."""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -33,20 +33,25 @@ from node.features.year.correction_command import undo
 from node.features.year.messages import format_report as told
 from node.parsing.dates import today
 
-_unit_option = click.option("--unit", metavar="EUR", help="The currency, if there are several.")
+_unit_option = click.option(
+    "--unit",
+    metavar="CURRENCY",
+    help="The currency, such as EUR. You need this option only if the accounts use several currencies.",
+)
 _since_option = click.option(
     "--since",
     metavar="DAY",
     type=click.DateTime(["%Y-%m-%d"]),
-    help="The first day, such as 2027-01-01.  [default: all]",
+    help="Include only entries from this day on, such as 2027-01-01. By default, all entries are included.",
 )
 
 
-@click.group("year", short_help="Manage the money: bank statements, contributions and the yearly report.")
+@click.group("year", short_help="Keep the council's accounts: bank statements, contributions and reports.")
 def command() -> None:
-    """Manage the money: bank statements, contributions and the yearly report.
+    """Keep the council's accounts: bank statements, contributions and the yearly report.
 
-    These commands are for treasurers. Until you choose a treasurer, the person who started the council has this role.
+    These commands are for treasurers. Until your council chooses a treasurer, the person who started the council has
+    this role.
     """
 
 
@@ -55,30 +60,39 @@ command.add_command(close)
 command.add_command(undo)
 
 
-@command.command("due", short_help="Ask all households for this month's contributions.")
+@command.command("due", short_help="Record the contribution that each household owes for this month.")
 @click.argument("file", required=False, type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option(
-    "--gone", metavar="HOUSEHOLD", multiple=True, help="A household that no longer contributes. Can be repeated."
-)
+@click.option("--gone", metavar="HOUSEHOLD", multiple=True, help="Stop charging this household. Can be repeated.")
 @click.option(
     "--for",
     "towards",
-    metavar="NAME",
-    help="The purpose of the contributions, such as repairs.  [default: as last time]",
+    metavar="PURPOSE",
+    help="The purpose of the contributions, such as repairs.  [default: the same as last time]",
 )
 @_unit_option
-@click.option("--write", is_flag=True, help="Record the contributions, as one entry for all households.")
+@click.option(
+    "--write",
+    is_flag=True,
+    help="Record the contributions, instead of only showing them. They form one entry for all households.",
+)
 @signs_in_council
 def due(
     caller: CommandContext, file: Path | None, gone: Sequence[str], towards: str | None, unit: str | None, write: bool
 ) -> None:
-    """Ask all households for this month's contributions. The amounts are the same as last month, unless you change
-    them.
+    """Record the contribution that each household owes for this month.
 
-    FILE is a spreadsheet with two columns: the household, and its monthly contribution. The headings can be: home, EUR.
-    You need FILE only the first time, and for changes. Without --write, you only see what would be recorded.
+    Each household owes the same amount as last month, unless you change the amount in FILE.
 
-    JSON: unit, homes, entry.
+    At first, the command only shows what it would record. To record the contributions, add --write.
+
+    Arguments:
+        FILE: A spreadsheet with two columns: the household, and its monthly contribution. The columns can have the
+            headings 'home' and 'EUR'. You need FILE only the first time, and when amounts change.
+
+    JSON:
+        unit: The currency.
+        homes: The households, each with the keys name and amount.
+        entry: The id of the new entry, or null without --write.
     """
     signer = unlock_signer(caller, members_only=True)
     last = signer.client.get(f"{signer.path}/year/due", DueAnswer)
@@ -132,7 +146,10 @@ def due(
 
 
 _until_option = click.option(
-    "--until", metavar="DAY", type=click.DateTime(["%Y-%m-%d"]), help="The last day, such as 2027-12-31."
+    "--until",
+    metavar="DAY",
+    type=click.DateTime(["%Y-%m-%d"]),
+    help="Include only entries up to this day, such as 2027-12-31.",
 )
 
 
@@ -142,10 +159,10 @@ _until_option = click.option(
 @_unit_option
 @in_council
 def report(caller: CommandContext, since: datetime | None, until: datetime | None, unit: str | None) -> None:
-    """Print the report: income, spending, and where the money is.
+    """Show the financial report: income, spending, and where the money is.
 
-    The report shows only totals, and no one's personal account. To propose the report to the council, use `moot year
-    close`.
+    The report contains only totals, and no figures for individual members. To propose the report to the council, use
+    `moot year close`.
 
     JSON: the YearAnswer.
     """
@@ -172,7 +189,7 @@ def report(caller: CommandContext, since: datetime | None, until: datetime | Non
     "--lot",
     metavar="TEXT",
     required=True,
-    help="The text on which the random choice depends, such as winning lottery numbers.",
+    help="The text from which the selection is calculated, such as the latest winning lottery numbers.",
 )
 @_since_option
 @_until_option
@@ -181,13 +198,19 @@ def report(caller: CommandContext, since: datetime | None, until: datetime | Non
 def sample(
     caller: CommandContext, count: int, lot: str, since: datetime | None, until: datetime | None, unit: str | None
 ) -> None:
-    """Choose about COUNT payments at random, to check the accounts.
+    """Pick payments at random, for a spot check of the accounts.
 
-    Larger payments are more likely to be chosen. The choice depends on the text after --lot. With the same text, every
-    computer chooses the same payments, so everyone can check that the choice was fair. So use a text that no one could
-    know before, such as the latest winning lottery numbers.
+    Larger payments are more likely to be picked.
 
-    JSON: entries.
+    The selection is calculated from a text that you enter with --lot. The same text gives the same selection on every
+    computer, so everyone can check that it was fair. Choose a text that no one could have known in advance, such as the
+    latest winning lottery numbers.
+
+    Arguments:
+        COUNT: Roughly how many payments to pick.
+
+    JSON:
+        entries: The payments that were picked.
     """
     client = connect_to_node(caller)
     line = pick_council(client, caller.council)
@@ -213,15 +236,18 @@ def sample(
     return None
 
 
-@command.command("sheet", short_help="Print the totals of a MONTH for the notice board.")
+@command.command("sheet", short_help="Show one month's totals, to print for the notice board.")
 @click.argument("month", required=False, type=click.DateTime(["%Y-%m"]), metavar="[MONTH]")
 @_unit_option
 @in_council
 def sheet(caller: CommandContext, month: datetime | None, unit: str | None) -> None:
-    """Print the totals of a MONTH, such as 2027-03, for the notice board or a folder.
+    """Show one month's totals, to print for the notice board or for your files.
 
-    Without MONTH, this is the last full month. The sheet shows no one's personal account. On the council's pages, it is
-    under *Yearly accounts*.
+    The sheet contains no figures for individual members. You can also find it on the council's web pages, under "Yearly
+    accounts".
+
+    Arguments:
+        MONTH: The month, such as 2027-03. The default is the last full month.
 
     JSON: the YearAnswer.
     """

@@ -32,17 +32,23 @@ def sign_reversal(signer: Signer, entry: str) -> str:
 @click.option(
     "--twice",
     is_flag=True,
-    help="Use this instead of ENTRY if two of you recorded the same payments: all duplicates are undone.",
+    help="Undo all duplicate entries. Use this instead of ENTRY if two people have recorded the same payments.",
 )
 @signs_in_council
 def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
-    """Undo ENTRY, because it was wrong.
+    """Undo a wrong entry in the accounts.
 
-    Folkmoot cancels ENTRY with a second entry, dated today. Neither appears in the report.
+    Folkmoot cancels the wrong entry with a second entry, dated today. Neither entry appears in the report.
 
-    Afterwards, record the payment correctly. If it came from a bank statement, import that statement again.
+    Afterwards, record the payment correctly. If the payment came from a bank statement, import that statement again.
 
-    JSON: entry; with --twice entries.
+    Arguments:
+        ENTRY: The start of the wrong entry's id.
+
+    JSON:
+        entry: The id of the new entry that cancels the wrong one.
+    With --twice, the only key is:
+        entries: The ids of the new entries that cancel the duplicates.
     """
     if twice == (entry is not None):
         raise click.UsageError("Name the wrong entry, or use --twice to undo all duplicates.")

@@ -23,9 +23,10 @@ _SHARE_SEPARATOR: Final = re.compile(r"\s\+\s")
 
 
 class LineShare(NamedTuple):
-    """An account to which a line of a bank's file belongs, and its part of the amount.
+    """The part of a payment in a bank statement that is booked to one account.
 
-    amount: None for an equal share of what is left after all stated amounts.
+    sort, name: the account, such as `home` and `flat 07`.
+    amount: the part, or None for an equal share of what is left after all stated amounts.
     """
 
     sort: str
@@ -43,8 +44,10 @@ Names are in lower case, without accents and punctuation.
 def parse_payer_accounts(signer: Signer, whose: Sequence[str], lines: Sequence[BankLineAnswer]) -> PayerAccounts:
     """Parse the values of `--is`, which name the accounts for the payments of a payer.
 
-    Examples are `N. Novak=home:flat 1`, `2027-05-03 N. Novak=home:flat 1 + home:flat 2=20`, and `Sure=later`. whose:
-    the values. lines: the payments in the file.
+    Examples are `N. Novak=home:flat 1`, `2027-05-03 N. Novak=home:flat 1 + home:flat 2=20`, and `Sure=later`.
+
+    whose: the values of `--is`.
+    lines: the payments in the file.
     """
     found = dict[tuple[str, str], Sequence[LineShare]]()
     for given in whose:
@@ -95,8 +98,8 @@ def _parse_share(signer: Signer, typed: str, unit: str) -> LineShare:
 def split_bank_line(one: BankLineAnswer, told: PayerAccounts, *, by_name: bool = False) -> list[LineShare]:
     """Return the accounts to which a bank payment is booked, each with its amount. Empty if none is known.
 
-    told: payer -> the accounts that the user has named for their payments. by_name: fall back to the account whose name
-    appears in the payment's description.
+    told: payer -> the accounts that the user has named for their payments.
+    by_name: fall back to the account whose name appears in the payment's description.
     """
     given = next((told[key] for key in _list_keys(one) if key in told), None)
     if given is None:

@@ -1,0 +1,156 @@
+"""Lay out the help page of a command from its docstring.
+
+The docstring begins with the description. Two sections can follow, in this order, with one indented note per line:
+
+    Arguments:
+        ENTRY: The id of the entry.
+
+    JSON:
+        entry: The id of the new entry.
+
+Under `JSON:`, a line that is not indented introduces the keys below it, such as `With --all, the keys are:`. A command
+that prints one of the API's types only names that type: `JSON: the MotionAnswer.`
+"""
+
+import inspect
+import re
+from typing import Final, NamedTuple
+
+import click
+
+_TERMS: Final = {
+    "charter": "The rules that a council has set for itself, such as how many members have to agree to a decision.",
+    "common council": "A council whose members are other councils.",
+    "common fund": "The money that belongs to the whole council.",
+    "counting computer": "A computer that counts a council's votes, and puts its decisions into effect.",
+    "delegate": "The person who represents a council in a common council, and votes for it there.",
+    "gate": "A server on the internet through which phones reach a council's web pages.",
+    "hall": "The web pages on which members take part in a council. One computer serves these pages.",
+    "member council": "A council that belongs to a common council.",
+    "motion": "A request to decide something. A motion takes effect once enough members have agreed to it.",
+    "node": "The part of Folkmoot that runs in the background, and stores a council's data on a computer.",
+    "rota": "The plan that says who does which task on which day.",
+    "shift": "One person's task on one day.",
+    "SPAN": "A length of time, such as 30m (minutes), 2h (hours) or 3d (days).",
+}
+"""Words that a newcomer does not know -> their definitions. Each page defines the words that it uses."""
+
+_COMMON_OPTIONS: Final = frozenset({"--council", "--alone", "--passphrase-fd", "--offline", "--json", "--help"})
+"""Options that mean the same in many commands. A page lists them after the command's own options."""
+
+_COMMAND_OR_OPTION: Final = re.compile(r"`[^`]*`|^ *moot .*$|--[\w-]+", re.MULTILINE)
+_TYPE_NAME: Final = re.compile(r"\b([A-Z]\w+) objects?\b")
+_ARTICLES: Final = frozenset({"An", "One", "Each", "The"})
+
+_Rows = list[tuple[str, str]]
+
+
+class JsonPart(NamedTuple):
+    """One form of the output of `--json`: a sentence that introduces it, and each key with its description."""
+
+    introduction: str
+    keys: _Rows
+
+
+def format_help_page(ctx: click.Context) -> str:
+    """Return the help page of the command that `ctx` belongs to."""
+    command, formatter = ctx.command, ctx.make_formatter()
+    description, arguments, _ = _split_docstring(command)
+    own, common = _list_options(ctx)
+    command.format_usage(ctx, formatter)
+    formatter.write_paragraph()
+    with formatter.indentation():
+        formatter.write_text(description)
+    _write_section(formatter, "Arguments", arguments)
+    subcommands = _list_subcommands(command)
+    texts = [description, *(text for _, text in (*arguments, *subcommands)), *(" ".join(row) for row in own)]
+    _write_section(formatter, "Terms", _find_terms("\n".join(texts)))
+    _write_section(formatter, "Commands", subcommands)
+    _write_section(formatter, "Options", own)
+    _write_section(formatter, "Common options" if own else "Options", common)
+    _write_json_section(formatter, describe_json_output(command))
+    return formatter.getvalue().rstrip("\n")
+
+
+def describe_json_output(command: click.Command) -> list[JsonPart]:
+    """Return what a command prints with `--json`, according to its docstring. Empty if the docstring does not say."""
+    first, *lines = _split_docstring(command)[2].split("\n")
+    parts = []
+    if found := re.fullmatch(r" the (\w+)\.", first):
+        parts.append(JsonPart(f"One {found[1]} object.", []))
+    elif first:
+        parts.append(JsonPart(f"One object with these keys:{first}", []))
+    for block in re.split(r"\n(?=\S)", "\n".join(lines)) if lines else ():
+        if block.startswith(" "):
+            parts.append(JsonPart("One object with these keys:", _parse_notes(block)))
+        else:
+            introduction, _, notes = block.partition("\n")
+            parts.append(JsonPart(introduction, _parse_notes(notes)))
+    return parts
+
+
+def _split_docstring(command: click.Command) -> tuple[str, _Rows, str]:
+    """Return the description of a command, the notes on its arguments, and the text after `JSON:`."""
+    rest, _, output = inspect.cleandoc(command.help or "").partition("\n\nJSON:")
+    description, _, arguments = rest.partition("\n\nArguments:\n")
+    return description, _parse_notes(arguments), output
+
+
+def _parse_notes(text: str) -> _Rows:
+    """Parse lines of the form `name: text` that are indented by four. A line with more indentation continues a note."""
+    notes = [" ".join(note.split()).partition(": ") for note in re.split(r"\n(?= {4}\S)", text) if note.strip()]
+    return [(name, note) for name, _, note in notes]
+
+
+def _list_options(ctx: click.Context) -> tuple[_Rows, _Rows]:
+    """Return the help of a command's own options, and the help of the options that many commands share."""
+    own, common = _Rows(), _Rows()
+    for option in ctx.command.get_params(ctx):
+        if isinstance(option, click.Option) and (row := option.get_help_record(ctx)) is not None:
+            (own if _COMMON_OPTIONS.isdisjoint(option.opts) else common).append((row[0], _reword_range(row[1])))
+    return own, common
+
+
+def _reword_range(text: str) -> str:
+    """Replace click's "1<=x<=50" in the help of an option with "1 to 50", and drop ranges that have no upper end."""
+    bounded = re.sub(r"  \[x>=?\d+\]|x>=?\d+; |; x>=?\d+", "", text)
+    return re.sub(r"(\d+)<=x<=(\d+)", r"\1 to \2", bounded).replace("]  [", "; ")
+
+
+def _list_subcommands(command: click.Command) -> _Rows:
+    """Return the name and the summary of each visible subcommand, in alphabetical order."""
+    inner = command.commands if isinstance(command, click.Group) else {}
+    return [(name, one.get_short_help_str(limit=100)) for name, one in sorted(inner.items()) if not one.hidden]
+
+
+def _find_terms(text: str) -> _Rows:
+    """Return the definitions of the terms that `text` uses, unless the text defines them, as in "A motion is ..."."""
+    prose = " ".join(_COMMAND_OR_OPTION.sub("", text).split())
+    used = {term for term in _TERMS if re.search(rf"\b{term}s?\b", prose)}
+    # A definition can use another term.
+    used |= {other for term in used for other in _TERMS if re.search(rf"\b{other}\b", _TERMS[term])}
+    defined = {term for term in used if re.search(rf"\b(A|The) {term} is (a|the|one) ", prose)}
+    return [(term, definition) for term, definition in _TERMS.items() if term in used - defined]
+
+
+def _write_section(formatter: click.HelpFormatter, heading: str, rows: _Rows) -> None:
+    if rows:
+        with formatter.section(heading):
+            formatter.write_dl(rows)
+
+
+def _write_json_section(formatter: click.HelpFormatter, parts: list[JsonPart]) -> None:
+    """Write what a command prints with `--json`, and where to look up the types that this mentions."""
+    if not parts:
+        return
+    texts = [text for part in parts for text in (part.introduction, *(note for _, note in part.keys))]
+    types = {name for text in texts for name in _TYPE_NAME.findall(text)} - _ARTICLES
+    with formatter.section("Output with --json"):
+        for part in parts:
+            formatter.write_text(part.introduction)
+            if part.keys:
+                with formatter.indentation():
+                    formatter.write_dl(part.keys)
+        if types:
+            which = f"{min(types)} objects" if len(types) == 1 else "each type of object"
+            formatter.write_text(f"For the keys of {which}, see docs/reference/json.md.")

@@ -1,0 +1,63 @@
+"""Tests: the help page of a command explains its arguments, its terms and its JSON output."""
+
+import re
+from collections.abc import Iterator
+
+import click
+
+import cli
+from node.cli.terminal.help_pages import JsonPart, describe_json_output
+
+
+def list_contexts(command: click.Command, name: str, parent: click.Context | None = None) -> Iterator[click.Context]:
+    ctx = command.context_class(command, info_name=name, parent=parent, terminal_width=200)
+    yield ctx
+    if isinstance(command, click.Group):
+        for child in command.list_commands(ctx):
+            inner = command.get_command(ctx, child)
+            assert inner is not None
+            yield from list_contexts(inner, child, ctx)
+
+
+def get_page(path: str) -> str:
+    return next(ctx for ctx in list_contexts(cli.moot, "moot") if ctx.command_path == path).get_help()
+
+
+def test_every_argument_is_explained() -> None:
+    for ctx in list_contexts(cli.moot, "moot"):
+        below_usage = ctx.get_help().partition("\n\n")[2]
+        for parameter in ctx.command.params:
+            if isinstance(parameter, click.Argument) and not isinstance(parameter.type, click.Choice):
+                name = re.findall(r"[A-Z][A-Z-]*", parameter.make_metavar(ctx))[0]
+                assert re.search(rf"(?m)^  {name}\b|the {name}\b", below_usage), f"{ctx.command_path} {name}"
+
+
+def test_a_page_defines_only_the_terms_that_it_uses() -> None:
+    terms = get_page("moot mandate stand").partition("\nTerms:\n")[2].partition("\n\n")[0]
+    assert [line.split("  ")[1] for line in terms.splitlines()] == ["common council", "delegate"]
+    assert "Terms:" not in get_page("moot node")  # its description defines "node"
+
+
+def test_common_options_follow_the_commands_own() -> None:
+    own, _, common = get_page("moot invite").partition("\nOptions:\n")[2].partition("\nCommon options:\n")
+    assert "--uses N" in own
+    assert "[default: 1; 1 to 50]" in own
+    assert "--council" not in own
+    assert "--council" in common
+
+
+def test_a_page_says_where_its_json_type_is_described() -> None:
+    assert get_page("moot remove").endswith(
+        "Output with --json:\n  One MotionAnswer object.\n  For the keys of MotionAnswer objects, see docs/reference/json.md."
+    )
+
+
+def test_json_keys_are_read_from_the_docstring() -> None:
+    text = "Do it.\n\nJSON:\n    one: A note\n        on two lines.\nWith --all, the keys are:\n    two: Such as a: b."
+    assert describe_json_output(click.Command("do", help=text)) == [
+        JsonPart("One object with these keys:", [("one", "A note on two lines.")]),
+        JsonPart("With --all, the keys are:", [("two", "Such as a: b.")]),
+    ]
+    short = click.Command("do", help="Do it.\n\nJSON: one, two.")
+    assert describe_json_output(short) == [JsonPart("One object with these keys: one, two.", [])]
+    assert describe_json_output(click.Command("do", help="Do it.")) == []
