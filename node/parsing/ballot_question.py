@@ -225,12 +225,9 @@ def describe_answer_format(question: BallotQuestion, people: int = _DEFAULT_PEOP
         return "nothing: lots are drawn"
     names = list(map(_format_option, question.options[:2], count(1), repeat(question.options)))
     if rule.takes is RankedElection:
-        ranking = f'"{" > ".join(names)}", best first'
-        if ends_at_equals(rule):
-            return ranking
-        return (
-            f"{ranking}, = between equals{'; those that you do not name come last' if has_unnamed_last(rule) else ''}"
-        )
+        ties = "" if ends_at_equals(rule) else "; use = for a tie"
+        unnamed = "; options that you leave out come last" if ties and has_unnamed_last(rule) else ""
+        return f'"{" > ".join(names)}" (best first{ties}{unnamed})'
     if rule.takes is ApprovalElection:
         return f'"{", ".join(names)}" for everything that you agree with, or none'
     if rule.takes is BudgetElection and "points" not in rule.name:

@@ -232,7 +232,7 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
         print_lines(
             "  Its log is not here yet. It arrives once the council has a seat there."
             if parent.way
-            else "  The addresses of its computers are missing. To add them: moot seat join WAY"
+            else "  The addresses of its computers are missing. To add them: moot seat join INVITATION"
         )
     elif parent.reviews:
         print_lines("  It reviews what is adopted there, and does not vote: moot review list")

@@ -57,7 +57,7 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
     there = {content.index: content.state for content in answer.contents if content.sort == "attachment"}
     wanted = set(attachments) or set(there)
     if not wanted or wanted - set(there):
-        raise Refused("erase-nothing", "There is no such attachment. To see what there is: moot show OPERATION --raw")
+        raise Refused("erase-nothing", "There is no such attachment. To see what there is: moot show ITEM --raw")
     if all(there[index] == "erased" for index in wanted):
         raise Refused("erased", "That has already been deleted.")
     if picked.kind in PROPOSAL_KINDS:

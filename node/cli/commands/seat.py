@@ -190,7 +190,7 @@ def apply(caller: CommandContext, file: str | None) -> None:
     if not parents:
         raise Refused(
             "apply-early",
-            f"{line.name} has not decided to join a common council yet. To propose it: moot seat join WAY",
+            f"{line.name} has not decided to join a common council yet. To propose it: moot seat join INVITATION",
         )
     data = b"".join(client.read(f"/v1/councils/{line.council}/application"))
     text = format_application(data)

@@ -192,7 +192,7 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         proved.append(
             f"The {len(certificate.votes)} votes in the file are those that were opened together, without names."
         )
-    whose = "That the council's own counting computers signed this result. Ask a member whom you trust."
+    whose = "That the computers that signed this result belong to this council. Ask a member whom you trust."
     if isinstance(charter, UnknownRules):
         unknown = f"That the votes add up to this result: they follow rules that this program does not support ({charter}). Install the latest version to count them again."
         return CertificateFindings(tuple(proved), (*([whose] if known is None else []), unknown))

@@ -186,7 +186,7 @@ def test_a_certificate_is_verified_without_a_node(proofs: Path, tmp_path: Path, 
         shown = elsewhere.moot("certificate", "verify", str(proofs / name)).out
         assert shown.startswith("Heat the hall?\n  Adopted. 2-0; 2 of 3 voted.\n")
         assert "counted again, with the same result." in shown
-        assert "That the council's own counting computers signed this result" in shown
+        assert "That the computers that signed this result belong to this council" in shown
     bare = elsewhere.moot("certificate", "verify", str(proofs / "bare.cbor"), "--json").json
     assert (bare["ok"], bare["refusal"], bare["reads"]["casts"]) == (True, None, None)
     assert "That the votes add up to this result, because they are not in the file." in bare["unproved"]
@@ -199,7 +199,7 @@ def test_a_certificate_is_verified_without_a_node(proofs: Path, tmp_path: Path, 
     teller = hall.look("council", "show", "--json").json["tellers"][0]["key"]
     known = elsewhere.moot("certificate", "verify", str(proofs / "full.cbor"), "--tellers", teller)
     assert "The counting computers, by the keys that you entered:" in known.out
-    assert "That the council's own counting computers" not in known.out
+    assert "belong to this council" not in known.out
 
 
 def test_a_certificate_of_other_tellers_proves_nothing(proofs: Path, hall: Hall, tmp_path: Path) -> None:

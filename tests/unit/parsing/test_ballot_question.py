@@ -122,8 +122,8 @@ def test_an_impossible_question_is_refused(
 @pytest.mark.parametrize(
     ("rule", "settings", "said"),
     [
-        ("irv", [], '"Ana", best first, = between equals'),
-        ("stv-scottish", [], '"Ana", best first'),
+        ("irv", [], '"Ana" (best first; use = for a tie)'),
+        ("stv-scottish", [], '"Ana" (best first)'),
         ("approval", [], '"Ana" for everything that you agree with, or none'),
         ("score", ["best=5"], '"Ana=5"'),
     ],

@@ -60,7 +60,7 @@ def test_a_choice_is_parsed_and_formatted(asked: str, text: str, choice: Any, wo
         ("yes or no", "", "Answer one of"),
         ("consent", "a", "Answer one of agree, abstain"),
         ("irv", "Gas", "is not an option. Choose from: 1. Oil stove, 2. Wood stove, 3. Nothing"),
-        ("irv", "wood, oil", 'For example: "Oil stove > Wood stove", best first'),
+        ("irv", "wood, oil", 'For example: "Oil stove > Wood stove" (best first'),
         ("stv", "wood > oil = nothing", "two options cannot share a place. Put one after the other. Write: "),
         ("irv", "4", "is not an option"),
         ("irv", "wood > wood", "twice"),

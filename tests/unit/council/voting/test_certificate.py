@@ -109,7 +109,7 @@ def test_a_certificate_lists_what_it_proves_and_what_not(scene: Scene, good: Cer
     assert [words.split(":")[0] for words in full.unproved] == ["That the voters in the file are the council's members"]
     assert len(bare.proved) == 1
     assert [words.split(":")[0] for words in bare.unproved] == [
-        "That the council's own counting computers signed this result. Ask a member whom you trust.",
+        "That the computers that signed this result belong to this council. Ask a member whom you trust.",
         "That the votes add up to this result, because they are not in the file.",
     ]
 
