@@ -18,7 +18,7 @@ from node.errors import Refused
 _OF = click.option(
     "--of",
     metavar="MEMBER",
-    help="Give the same answer for all of MEMBER's entries that are waiting for you. With this option, leave out ENTRY.",
+    help="Apply the command to all of MEMBER's entries that are waiting for you. With this option, leave out ENTRY.",
 )
 
 

@@ -198,7 +198,7 @@ def found(
     return None
 
 
-@click.command("nonce", short_help="Print a code (a nonce) that lets another computer count for a new council.")
+@click.command("nonce", short_help="Print a code (a nonce) that another computer needs to count your votes.")
 @json_option
 @pass_command_context
 def nonce(caller: CommandContext) -> None:

@@ -312,8 +312,8 @@ def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
 def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
     """Propose that the council adopt a proposal's text.
 
-    If another member has already proposed this, the command adds your agreement to their proposal. `moot assent
-    PROPOSAL` has the same effect.
+    If another member has already made a motion to adopt the text, the command adds your agreement to that motion.
+    `moot assent PROPOSAL` has the same effect.
 
     Arguments:
         PROPOSAL: The title of the proposal, or the start of its id. To choose a particular version, enter the start of

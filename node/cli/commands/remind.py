@@ -34,11 +34,11 @@ from node.client import Client
 from node.parsing.durations import ZONED_TIME_FORMAT, format_local_time
 
 
-@click.command("remind", short_help="Show who has not voted yet, with a reminder that you can send them.")
+@click.command("remind", short_help="Show who has not voted yet, and draft a reminder for them.")
 @click.argument("ballot", required=False)
 @in_council
 def command(caller: CommandContext, ballot: str | None) -> None:
-    """Show who has not voted yet, with a reminder that you can send them.
+    """Show who has not voted yet, and draft a reminder for them.
 
     After the open votes, the command lists everything else that is waiting for you, such as motions and requests to
     join. By default, it covers all your councils.

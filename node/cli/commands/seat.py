@@ -51,10 +51,10 @@ def command() -> None:
     """
 
 
-@command.command("list", short_help="List your council's member councils, applicants and common councils.")
+@command.command("list", short_help="List the councils above and below yours.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List your council's member councils, applicants and common councils.
+    """List the councils above and below yours.
 
     If your council is a common council, you see the councils that belong to it or have applied. You also see the common
     councils to which your council belongs.

@@ -159,7 +159,7 @@ def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, 
     4. Save the token in /etc/folkmoot/dns, as a line such as DESEC_TOKEN=...
     5. Type `moot service hall DOMAIN --mail ADDRESS`.
 
-    The pages do not change until the certificate has been issued.
+    The pages keep their old address until the certificate has been issued.
 
     Arguments:
         DOMAIN: The domain name for the pages, such as hall.example.org.

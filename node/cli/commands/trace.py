@@ -66,7 +66,7 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
     JSON:
         steps: One object for each council's decision. Its keys are council, name, ballot, title, words, figures, voted,
             people, answers, said, delegate, signed, tellers, sole and replaced.
-        choice: The answer of the person at the end of the trace, or null.
+        choice: The answer that the traced person gave in the vote, or null.
         device: The public key of the device that signed this answer, or null.
         mine: Whether this answer is yours.
         claims: The statements that the trace does not prove.

@@ -17,7 +17,7 @@ may_be_off_option = click.option(
     "--may-be-off",
     type=click.IntRange(min=0),
     metavar="N",
-    help="If there are three counting computers, say how many may be switched off: 0 or 1. With 0, all three have to be on, but none can falsify a result alone. With 1, any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0, unless the council already has three counting computers. Such a council keeps its setting.",
+    help="If there are three counting computers, say how many may be switched off: 0 or 1. With 0, all three have to be on, but none can falsify a result alone. With 1, any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0. When you replace three counting computers with three others, the default is the current setting.",
 )
 
 parent_option = click.option(

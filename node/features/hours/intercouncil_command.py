@@ -97,10 +97,10 @@ def _print_parent_hours(above: AboveHours, reader: Reader) -> None:
         print_lines(clean_text(words.describe_differences(above, reader)))
 
 
-@click.command("carry", short_help="Report help between councils to the common council.")
+@click.command("carry", short_help="Tell the common council how many hours one council gave another.")
 @signs_in_council
 def carry(caller: CommandContext) -> None:
-    """Report help between councils to the common council.
+    """Tell the common council how many hours one council gave another.
 
     The common council keeps its own record of the hours that its member councils give each other. Only your council's
     delegate can add to this record.
