@@ -130,7 +130,7 @@ class FaultCounter:
 class IsolatedNursery:
     """Runs tasks so that an exception in one of them does not end the others.
 
-    part: the part of the node to which they belong, for the log and the metrics.
+    part: the name of the subsystem that runs them, such as `relay`, for the log and the metrics.
     """
 
     FIRST_DELAY = 2.0

@@ -247,7 +247,7 @@ def _open_folder(folder: Path) -> Iterator[int]:
 def find_unused_path(folder: Path, pattern: str) -> Path:
     """Return a path in `folder` that does not exist.
 
-    pattern: its name, with `*` for the first free number.
+    pattern: the file name, in which `*` is replaced with the lowest unused number from 1 on.
     """
     places = (folder / pattern.replace("*", str(number)) for number in count(1))
     return next(place for place in places if not place.exists())

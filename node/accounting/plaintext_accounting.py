@@ -87,7 +87,9 @@ def _format_entries(
 def _find_income_account(
     item: NamedEntry, line: NamedLine, entries_by_id: Mapping[str, NamedEntry], part: Callable[[str], str]
 ) -> str | None:
-    """Return the income or expense account for a line of the common account, or None if it is neither.
+    """Return the journal account, such as `Expenses:All:Food`, for one `line` of the accounting entry `item`.
+
+    None unless the line changes the council's own money and the entry has a heading (a category).
 
     A correction goes to the same account as the entry that it corrects.
 

@@ -48,7 +48,7 @@ class ArchiveEntry(msgspec.Struct, frozen=True, omit_defaults=True):
 
     @property
     def day(self) -> str | None:
-        """The day on which the entry began, or None if that is unknown."""
+        """The day on which the archived discussion or document began, or None if that is unknown."""
         return next((post.time[:10] for post in self.posts if post.time), None)
 
 

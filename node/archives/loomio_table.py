@@ -1,4 +1,4 @@
-"""Read the CSV export of Loomio: the tables of its database below each other, each under a title such as `Comments (12)`."""
+"""Read Loomio's CSV export, which lists several database tables in one file, under titles such as `Comments (12)`."""
 
 import csv
 import re
@@ -18,7 +18,7 @@ _REFERENCES: Final = frozenset(("author", "discussion", "group", "participant", 
 
 
 def is_loomio_table(lines: Sequence[str]) -> bool:
-    """Return whether a text is the CSV export of a group."""
+    """Return whether these lines are the CSV export of a group in Loomio."""
     return any(line.strip('",; \t').startswith("Discussions (") for line in lines) and any(map(_HEADINGS.match, lines))
 
 

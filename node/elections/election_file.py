@@ -39,17 +39,17 @@ class ElectionFile:
 
 
 def cut_at_gaps(election: RankedElection, written: Sequence[tuple[Weight, Ranking]]) -> RankedElection | None:
-    """Return ``election`` for `ElectionFile.until_gap`, with each ballot cut at its first skipped place.
+    """Return ``election`` with each ranking cut off at the first rank that its voter skipped, or None if no one did.
 
-    ``written`` has the ballots as in the file, with an empty tier for a skipped place. Returns None if there is none.
+    written: the ballots as in the file, with an empty tuple for a skipped rank.
     """
     ended = tuple((weight, ranking[: ranking.index(())] if () in ranking else ranking) for weight, ranking in written)
     return replace(election, ballots=ended) if ended != election.ballots else None
 
 
 def skip_gaps(written: Sequence[tuple[Weight, Ranking]]) -> tuple[tuple[Weight, Ranking], ...]:
-    """Return the ballots without the places that their voters skipped.
+    """Return ranked ballots without the ranks that their voters skipped: choices 1 and 3 become choices 1 and 2.
 
-    written: the ballots as in the file, with an empty tier for a skipped place.
+    written: the ballots as in the file, with an empty tuple for a skipped rank.
     """
     return tuple((weight, tuple(filter(None, ranking)) if () in ranking else ranking) for weight, ranking in written)

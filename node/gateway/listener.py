@@ -1,4 +1,4 @@
-"""Accept phones at a gateway: its ports, and a limit on connections that have sent nothing yet."""
+"""Accept phones' connections at a gateway: open its ports, and limit the connections that have sent nothing yet."""
 
 import contextlib
 import errno
@@ -81,7 +81,7 @@ class PhoneAcceptor:
 
 
 def open_listening_sockets(host: str, port: int) -> list[socket.socket]:
-    """Return a socket that listens at an address, or no socket if this computer has no addresses of that IP version.
+    """Return a list with one socket that listens at `host` and `port`, or `[]` if that IP version is unavailable.
 
     Raises `Refused` if the address cannot be used.
     """

@@ -72,8 +72,9 @@ class Backup:
     bytes: the size of the file.
     node: whether it has the node's keys.
     people: the names of the people whose keys it has.
-    restored_operations: how many operations were missing in the data folder, or None if everything was restored.
-    restored_notes: how many names, addresses and signatures of the teller were missing there.
+    councils, operations, receipts: how many of each it contains.
+    restored_operations: how many missing operations were added to the database, or None if everything was restored.
+    restored_notes: how many other missing records were added: names, addresses, and the teller's signatures.
     keys: the key files that were restored.
     earlier: where the previous backup is kept, if it was made before the database was repaired and this one replaced
         it.

@@ -13,10 +13,10 @@ _AGAIN = "This computer tries again automatically."
 
 
 def examine_gate_connection(seen: LookAnswer, ip: str = "") -> Iterator[Finding]:
-    """Yield the problems that keep phones from reaching this node's pages through their public gateway, with advice.
+    """Yield findings, with advice, on whether phones can reach this node's pages through their public gateway.
 
-    seen: the state of the pages at the gateway.
-    ip: this computer's address in its own network, if it has one.
+    seen: the result of checking how phones reach the pages.
+    ip: this computer's address in the local network, if it has one.
     """
     if not seen.name:
         yield build_problem_finding("gate", seen.trouble)
@@ -78,11 +78,10 @@ def examine_gate_connection(seen: LookAnswer, ip: str = "") -> Iterator[Finding]
 
 
 def _examine_indoor_phones(status: LookAnswer, ip: str) -> Iterator[Finding]:
-    """Yield a finding about whether phones in this computer's own Wi-Fi can open the group's pages without the
-    internet.
+    """Yield a finding about whether phones on the local Wi-Fi can open the group's pages while the internet is down.
 
-    status: the state of the pages at the gateway.
-    ip: this computer's address in its own network, or empty.
+    status: the result of checking how phones reach the pages.
+    ip: this computer's address in the local network, or empty.
     """
     host = status.name.partition(":")[0]
     if status.led and status.indoors:

@@ -75,7 +75,8 @@ class Unit:
     """The systemd unit that runs a node.
 
     home: the node's data folder.
-    command: the command that runs the node. `user`: the system user who runs it, or None for the user who installs it.
+    command: the command that runs the node.
+    user: the system user who runs it, or None for the user who installs it.
     """
 
     home: Path
@@ -275,7 +276,7 @@ def format_start_command(home: Path, *, anew: bool = False) -> str:
 
 
 def get_node_command() -> tuple[str, ...]:
-    """Return the command that runs a node with the program that is running now."""
+    """Return the command line that starts a node with this installation of Folkmoot, such as `moot node run`."""
     here = shutil.which("moot", path=f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', '')}")
     if here is not None:
         return (here, "node", "run")

@@ -520,7 +520,7 @@ class PeerConnections:
     def _is_commune_teller(self, peer: bytes) -> bool:
         """Return whether this node and a peer are tellers of councils that are members of the same parent council.
 
-        No roll (list of members and their nodes) on this node has the addresses of such a peer.
+        The addresses of such a peer are not in any list of members that this node has.
         """
         return any(peer in _list_commune_tellers(one, self._host.peer) for one in self._service.councils.values())
 
@@ -587,14 +587,13 @@ class PeerConnections:
 
 
 def _list_commune_tellers(council: Council, node: bytes) -> frozenset[bytes]:
-    """Return the node keys of the tellers of all member councils of `council`, or an empty set if `node` is not one of
-    them.
+    """Return the node keys of the tellers of all member councils of `council`, or an empty set unless `node` is one.
 
-    These tellers connect to each other, so a council of councils continues when the node through which they all met
-    leaves, or is offline.
+    These tellers connect to each other directly, so that `council` keeps working if the node that introduced them
+    leaves or is offline.
     """
-    halls = frozenset(other for link in council.head.seats.values() for _, other in link.tellers)
-    return halls if node in halls else frozenset()
+    teller_nodes = frozenset(other for link in council.head.seats.values() for _, other in link.tellers)
+    return teller_nodes if node in teller_nodes else frozenset()
 
 
 def _strip_peer_id(text: str) -> str:

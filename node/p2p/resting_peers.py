@@ -1,7 +1,7 @@
-"""Peers that end their process while they have nothing to do: the councils that servers host.
+"""Track peers that exit when idle, which are the councils that servers host.
 
-A connection starts such a process again. So nodes connect to these peers only when one of them has operations that the
-other lacks. Each node knows that from the number of operations in a log when both had the same ones.
+A connection restarts such a peer's process, so a node only connects if one side may have operations that the other
+lacks. To detect that, it remembers how many operations each log had when the two were last in sync.
 """
 
 import math
@@ -91,7 +91,7 @@ class RestingPeers:
     def note_end(self, peer: bytes) -> None:
         """Record that a connection to a peer has ended, or could not be made.
 
-        This counts the failures in a row, unless both nodes have the same operations.
+        If the peer exits when idle and is still out of sync, this counts as a failure, which delays the next attempt.
         """
         record = self._get_record(peer)
         if record.rests:
@@ -127,7 +127,7 @@ class RestingPeers:
     def compute_pause(self, peer: bytes) -> float:
         """Return how many seconds to wait before connecting to a peer. 0 or less means now.
 
-        The result is infinite if the peer ends its process while it has nothing to do, and neither node lacks anything.
+        The result is infinite if the peer exits when idle and is in sync with this node, since it need not be woken.
         """
         record = self._get_record(peer)
         if not record.rests:

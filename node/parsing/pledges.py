@@ -1,6 +1,7 @@
-"""Pledge rounds: members say how much they can give towards something that is needed.
-Each vote has three amounts: what is easy, what if that is not enough, and the most. The first of the three whose sum is
-enough counts.
+"""Pledge rounds: ballots in which members say how much money or time they can give towards a shared need.
+
+Each vote has three amounts: one that is easy to give, a higher one in case that is not enough, and a maximum. Everyone
+gives the first of the three whose total covers the need.
 
 A round is an ordinary ballot whose marks are added up (`score/1`), so nodes of any version accept it, and tellers sign
 its sums. The amount needed and the value of a mark are in the settings `budget` and `costs`, which that rule ignores.
@@ -59,7 +60,7 @@ class Need(NamedTuple):
     def example(self, people: int) -> list[int]:
         """Return three rising amounts to show as an example of a pledge, such as 80, 100 and 120.
 
-        The middle one is an equal share for this number of people, since people follow the example.
+        The middle one covers the need if all `people` give it, since members tend to copy the example.
         """
         each = self.each(people)
         step = max(each // self.worth // 5, 1) * self.worth
@@ -91,9 +92,9 @@ class PledgeQuestion(NamedTuple):
         ]
 
     def to_amounts(self, marks: Sequence[Any]) -> list[list[int]]:
-        """Convert the marks of a vote, or the sums of many votes, into three amounts for each need.
+        """Convert the marks (scores) that a vote stores, or their sums, into the three pledged amounts for each need.
 
-        Missing marks add nothing.
+        Marks are increases: 60, 15 and 5 become `[60, 75, 80]` if a mark is worth 1. A mark of None counts as 0.
         """
         added = [0 if mark is None else int(Fraction(mark)) for mark in marks]
         parts = [added[place : place + _AMOUNTS_PER_NEED] for place in range(0, len(added), _AMOUNTS_PER_NEED)]
@@ -115,7 +116,7 @@ class PledgeTotal(NamedTuple):
 
     @property
     def short(self) -> int:
-        """The amount that is missing even if all give the most that they can."""
+        """The amount that is still missing even if every member gives the maximum that they pledged."""
         return max(self.need - self.sums[-1], 0)
 
     @property
@@ -125,7 +126,7 @@ class PledgeTotal(NamedTuple):
 
     @property
     def counted_sum(self) -> int:
-        """The first total that covers the need, or the largest if none does."""
+        """The total that members have to give: the lowest of `sums` that covers the need, or else the highest."""
         return self.shown_sums[-1]
 
 
@@ -264,7 +265,7 @@ def read_pledge_question(question: QuestionLike) -> PledgeQuestion | None:
 
 
 def restore_question(asked: QuestionLike) -> BallotQuestion:
-    """Rebuild the question of a ballot from the API's answer about it."""
+    """Convert a ballot's question from its form in the API back into a `BallotQuestion` or `PledgeRound`."""
     kind = BallotQuestion if read_pledge_question(asked) is None else PledgeRound
     return kind(asked.rule, list(asked.options), asked.seats, dict(asked.settings))
 
@@ -309,12 +310,12 @@ def _build_total(name: str, need: int, sums: Sequence[int]) -> PledgeTotal:
 def list_gaps_without_largest(
     question: QuestionLike, came: Sequence[PledgeTotal], votes: Sequence[Sequence[Any]]
 ) -> list[int]:
-    """Return, for each need of a pledge round, how much would be missing without the largest pledge.
+    """Return, for each thing that members pledged for, how much would be missing without the largest single pledge.
 
-    It is 0 unless that pledge is at least half of the need, or four times the average.
+    The result is 0 unless that pledge is at least half of the need, or four times an equal share of it.
 
-    came: the total for each need.
-    votes: the marks of each vote, as `PledgeQuestion.to_marks` returns them.
+    came: the totals of the pledges for each thing.
+    votes: the marks (scores) of each vote, as `PledgeQuestion.to_marks` returns them.
     """
     asked = read_pledge_question(question)
     assert asked is not None

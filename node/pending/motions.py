@@ -1,4 +1,7 @@
-"""Motions about members and rules, and who is asked to agree. Texts and new members have modules of their own."""
+"""Pending items (inbox entries) that ask members to agree to motions about members and rules.
+
+Motions that adopt texts or admit new members are handled in other modules.
+"""
 
 from collections.abc import Iterator
 from typing import Final
@@ -63,9 +66,9 @@ def _get_remaining_assents(count: MotionCount) -> tuple[int, int]:
 
 
 def _list_possible_supporters(snapshot: CouncilSnapshot, motion: Motion, count: MotionCount) -> MemberSet:
-    """Return who could still support the motion: all members, as long as someone supports it.
+    """Return the members who are asked to support a motion: normally all of them.
 
-    Once no one does, these are only the members whose consent no longer counts although they did not withdraw it.
+    If the motion has lost all support, only those whose assent stopped counting because of a later decision or vote.
     """
     # the council that asked for a seat is still waiting, even if no one supports it now
     if count.yes or isinstance(motion.effect, SeatChild):

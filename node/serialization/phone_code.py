@@ -1,7 +1,7 @@
 """Compute the digits that identify a new phone on the computer that enrolls it.
 
-They follow from the phone's key. So if the hall (a group's web server), which passes them on, wanted to replace the
-phone with another one, it would have to find a key with the same digits among 10^12 while someone types them.
+The digits are derived from the phone's key. To substitute another phone, a dishonest web server would have to find a
+key with the same digits, out of 10^12 possibilities, in the time that it takes someone to type them.
 """
 
 from hashlib import sha256

@@ -1,4 +1,4 @@
-"""Read amounts in the cells of a table. Other cells of the table decide what is ambiguous."""
+"""Parse amounts of money in the cells of a table. Other cells show how to read an ambiguous one such as `1.234`."""
 
 import re
 from collections.abc import Iterable

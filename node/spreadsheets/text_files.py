@@ -252,7 +252,7 @@ def parse_money(text: str, point: str | None = None) -> int | Fraction | None:
 
 
 def find_decimal_point(texts: Iterable[str]) -> str | None:
-    """Return the decimal separator of a table's amounts, or None if they show none, or two."""
+    """Return the decimal separator, `.` or `,`, of the amounts in `texts`. None if it is unclear or both are used."""
     found = set()
     for text in texts:
         match = _MONEY.fullmatch(" ".join(normalize_digits(text).split()).lstrip("+-\u2212( "))

@@ -116,7 +116,7 @@ class _SheetExtent:
         self._cell = (0, 0)
 
     def measure(self, content: bytes) -> None:
-        """Raise `Malformed` if a sheet is too large, or has a document type, which no spreadsheet contains.
+        """Raise `Malformed` if a sheet is too large, or its XML has a DOCTYPE, which real spreadsheets never have.
 
         content: the XML of the sheet.
         """

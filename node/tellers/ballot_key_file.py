@@ -34,7 +34,7 @@ class _Kept(msgspec.Struct):
 class BallotKeyFile:
     """The file with a teller's keys for secret ballots. Every change is on disk when the call returns.
 
-    Raise `Refused` if the file cannot be read or written.
+    The constructor and the methods raise `Refused` if the file cannot be read or written.
     """
 
     chance: RandomBelow = staticmethod(secrets.randbelow)

@@ -27,10 +27,10 @@ _EVER: Final = float("inf")
 
 
 class RecoveryTimeouts(NamedTuple):
-    """The longest time, in seconds, that a teller waits after a start until other nodes have said what it signed last.
+    """The timeouts, in seconds, of a restarted teller that waits for peers to send it what it signed last.
 
-    ended: if the node was stopped normally.
-    cut_off: if it was interrupted, or was off for so long that the members may have let others count in its place.
+    ended: the limit if the node was stopped normally.
+    cut_off: the limit if the node crashed, or was off for so long that the members may have replaced the teller.
     """
 
     ended: float = 0.0
@@ -76,11 +76,13 @@ class TellerRecovery:
     ) -> None:
         """Stop this node's teller from signing in a council until other nodes have sent it what it signed last.
 
-        restored: whether the database is older than something that the teller has signed.
-        cut_off: whether the database may be that old, because the node was not stopped normally.
-        away: whether this node was off for so long that the members may have let others count in its place.
-        coming: whether only the beginning of the log has arrived, and the rest will show which other nodes there are.
-        known: whether another node is sending the log.
+        The wait ends after a short timeout, and is skipped if no other node can have missing operations.
+
+        restored: the database is older than something that the teller has signed, so wait without a timeout.
+        cut_off: the node was not stopped normally and the database may be that old, so use a longer timeout.
+        away: the node was off for so long that the teller may have been replaced, so use the longer timeout too.
+        coming: only the beginning of the log has arrived, so wait even if it lists no other node yet.
+        known: another node is sending the log, so wait even if the log lists no other node.
         """
         noted = self._store.load_fact(_fact(council))
         restored |= noted == _RESTORED
@@ -131,9 +133,9 @@ class TellerRecovery:
         return self._steady() < self._deadlines.get(council, 0.0) or self._store.load_fact(_fact(council)) == _RESTORED
 
     def describe_wait(self, council: bytes, named: Callable[[bytes], str]) -> str | None:
-        """Return a clause which says for which nodes the teller waits, and why.
+        """Return a clause that tells the user why this node's teller does not sign yet, and which nodes it waits for.
 
-        Return None if nothing suggests that the database is a copy, since the teller then only waits for seconds.
+        Return None if it is not waiting, or only waits for a few seconds after a normal start.
 
         named: returns the name of a node.
         """
@@ -178,7 +180,7 @@ class TellerRecovery:
         return self.is_waiting(council) and self._store.load_fact(_fact(council)) != _RESTORED
 
     def handle_answered(self, council: bytes, peer: bytes) -> None:
-        """Sync with a peer that has just synced with this node, if the teller is waiting for its answer."""
+        """Handle a sync that `peer` started: sync in return, if the teller still waits for that peer's operations."""
         if self.is_waiting(council) and peer not in self._synced_peers.get(council, ()):
             self.request_sync(council, peer)
 

@@ -104,11 +104,11 @@ class Succession:
         return outcome if isinstance(outcome, ComposedEpoch) and outcome.previous == head.digest else None
 
     def record(self, basis: Sequence[bytes]) -> ComposedEpoch | None:
-        """Return the record of the next epoch (a numbered, signed state of the council), or None while there is nothing
-        for it to decide.
+        """Compose the council's next epoch (a numbered, signed state). Return None if it would have nothing to record.
 
-        basis: the operations on which it builds. The result is cached, because a teller's own record arrives next and
-        is compared with it.
+        The result is cached, because a teller's own record arrives next and is compared with it.
+
+        basis: the ids of the operations on which the epoch builds.
         """
         head, named, facts = self._branch.head, tuple(sorted(basis)), self._fold.fresh(basis)
         before, its, taken, _ = self._composed

@@ -38,13 +38,17 @@ class EpochRecord(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     @property
     def by_members(self) -> bool:
-        """True if this is a record that two thirds of the members sign in place of the tellers."""
+        """True if this epoch only replaces the tellers, and two thirds of the members sign it in their place."""
         first = self.effects[0] if len(self.effects) == 1 else {}
         return (first.get("kind"), first.get("by")) == ("tellers", "members")
 
 
 class TellerShown(msgspec.Struct, frozen=True):
-    """A teller, as it is named by the operation that founds a council or by a decision that replaces the tellers."""
+    """A teller (a node that counts votes), as listed when a council is founded or its tellers are replaced.
+
+    key, node: the teller's public key, and that of the node on which it runs.
+    possession: a signature by `key`, which proves that the teller has this key.
+    """
 
     key: Bytes32
     node: Bytes32

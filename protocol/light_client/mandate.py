@@ -33,7 +33,7 @@ def delegate_message(child: bytes, parent: bytes, person: bytes, device: bytes) 
     She signs with her person's key and `ENROLMENT_DOMAIN`, and with her device's key and `POSSESSION_DOMAIN`.
 
     child: the id of the council that she represents.
-    parent: that of the other one.
+    parent: the id of the council in which she represents it.
     person, device: her public keys.
     """
     return encode([child + parent, person, device])
@@ -56,7 +56,7 @@ class Delegate(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         and of the device's key.
 
         child: the id of the council that she represents.
-        parent: that of the other one.
+        parent: the id of the council in which she represents it.
         """
         message = delegate_message(child, parent, self.person, self.device)
         return verify(self.person, ENROLMENT_DOMAIN, message, self.grant) and verify(
@@ -115,9 +115,9 @@ def read_mandate(child: bytes, effect: dict[str, Any]) -> tuple[bytes, Mandate] 
 
 
 def remove_delegate(mandates: dict[bytes, Mandate], parent: object, person: object) -> None:
-    """Remove a person from the delegates in one parent council, if she is one of them. The next delegate then votes.
+    """Remove `person` from a council's delegates to the council `parent`, if she is one. Her substitute then votes.
 
-    mandates: parent council -> the right of the delegates to vote there. This mapping is changed.
+    mandates: the id of each parent council -> the delegates there and their term. It is changed in place.
     """
     if type(parent) is bytes and type(person) is bytes and parent in mandates:
         left = mandates[parent].without(person)

@@ -136,10 +136,10 @@ class _Record(msgspec.Struct, frozen=True):
 
 
 def _read_sums(record: Any, statements: int) -> tuple[tuple[int, int, int], ...] | None:
-    """Return for each statement how many voters gave each grade, or None if the record does not contain this.
+    """Return the totals `(no, if need be, yes)` for each statement of a survey, or None if `record` lacks them.
 
-    record: a ballot's result.
-    statements: their number.
+    record: the signed result of the ballot in which members answered.
+    statements: the number of statements in the survey.
     """
     try:
         rounds = msgspec.convert(record, _Record, strict=True, builtin_types=(bytes,)).result.rounds

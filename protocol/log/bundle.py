@@ -66,10 +66,7 @@ class LargeAttachment:
 
 
 def pack_header(head: BundleHeader) -> bytes:
-    """Return the first item of a bundle, a file with a council's operations, as bytes.
-
-    head: what it says about the file.
-    """
+    """Encode the header with which a bundle (a file with a council's operations) begins."""
     return _pack(
         {
             "format": _FORMAT,

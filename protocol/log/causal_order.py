@@ -63,11 +63,11 @@ class CausalOrder:
         return sorted(self._rows, key=lambda row: (heard[row], row not in first, dag.depth[row], dag.ids[row]))
 
     def settled(self, rows: Iterable[int]) -> int:
-        """Return the depth in the log up to which a new operation could still change the order of these operations.
+        """Return the greatest depth in the log at which a new operation could still change the order of `rows`.
 
-        Call `order` first.
+        Operations that are deeper (later in the graph) cannot. Call `order` first.
 
-        rows: their numbers in the log.
+        rows: operations, by their numbers in the log.
         """
         return max([self._noticed_depth[row] for row in rows], default=-1)
 
@@ -104,9 +104,7 @@ class CausalOrder:
 
 
 def _select_first_two(pairs: list[tuple[int, Hashable]]) -> list[tuple[int, Hashable]]:
-    """Return the two `(depth, member)` pairs with the smallest depths and different members, or fewer if there are not
-    two members.
-    """
+    """Keep each member's `(depth, member)` pair with the smallest depth, and return the lowest two of these pairs."""
     first: dict[Hashable, int] = {}
     for depth, who in pairs:
         if depth < first.get(who, _NEVER):

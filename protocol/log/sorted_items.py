@@ -74,14 +74,17 @@ def encode_varint(number: int) -> bytes:
 
 
 def encode_item_key(timestamp: int, id: bytes) -> bytes:
-    """Return the 40-byte key of an item. Raises `Misuse` unless 0 <= timestamp < 2^64 - 1 and the id has 32 bytes."""
+    """Return the 40-byte sort key of a `(timestamp, id)` pair: the timestamp in 8 big-endian bytes, then the id.
+
+    Raises `Misuse` unless 0 <= timestamp < 2^64 - 1 and the id has 32 bytes.
+    """
     if not 0 <= timestamp < INFINITY or len(id) != ID_SIZE:
         raise Misuse(f"an item is a timestamp from 0 to 2^64 - 2 and a 32-byte id, not {timestamp}, {len(id)} bytes")
     return timestamp.to_bytes(8, "big") + id
 
 
 def decode_item_key(key: bytes) -> tuple[int, bytes]:
-    """Return the `(timestamp, id)` of a key."""
+    """Split a 40-byte key from `encode_item_key` into `(timestamp, id)`."""
     return int.from_bytes(key[:8], "big"), key[8:]
 
 
@@ -109,10 +112,9 @@ def _unpack_keys(packed: bytes) -> tuple[bytes, ...]:
 
 
 def _merge_keys(packed: bytes, keys: Sequence[bytes]) -> bytes:
-    """Return packed keys together with `keys`, in order and without duplicates.
+    """Insert `keys` into `packed`, a concatenation of 40-byte keys, and return the result without duplicates.
 
-    packed: the old keys, one after the other, ascending.
-    keys: the new ones, ascending.
+    Both have to be in ascending order, and so is the result.
     """
     old = _unpack_keys(packed)
     pieces: list[bytes] = []
@@ -128,10 +130,9 @@ def _merge_keys(packed: bytes, keys: Sequence[bytes]) -> bytes:
 
 
 def _remove_keys(packed: bytes, keys: Sequence[bytes]) -> bytes:
-    """Return packed keys without those in `keys`.
+    """Return `packed`, a concatenation of 40-byte keys, without the keys in `keys`.
 
-    packed: 40-byte keys, one after the other.
-    keys: in any order, whether they are in it or not.
+    keys: in any order. Those that are not in `packed` are ignored.
     """
     gone = set(keys)
     return b"".join([key for key in _unpack_keys(packed) if key not in gone])
@@ -343,8 +344,9 @@ class SortedItems:
         return self._count - before
 
     def _replace_block(self, at: int, packed: bytes) -> None:
-        """Replace the block of keys with the index `at` by these packed keys: as one block, as several, or joined with
-        the next one.
+        """Replace the block of keys at index `at` with the concatenated keys in `packed`.
+
+        If there are too many keys for one block, they are split. If there are too few, they join the next block.
         """
         del self._starts[at + 1 :], self._totals[at + 1 :]
         self._latest = 0, 0

@@ -2,7 +2,7 @@
 list of these votes, which is called its close.
 
 A vote counts if more closes list it than there may be dishonest tellers, among the closes on which the tellers agreed.
-So every vote that all honest attending tellers had on time is counted, and no vote that no honest teller had on time
+So every vote that all honest, online tellers had on time is counted, and no vote that no honest teller had on time
 is. (With n tellers, of whom q are a quorum and f may be dishonest, `n - q + f + 1` honest closes that list it are
 enough, whatever the dishonest tellers do.)
 """
@@ -81,14 +81,14 @@ class CastVote:
 
 @dataclass(frozen=True, slots=True)
 class ExtendedBallot:
-    """The outcome of a ballot if too few tellers attended its end: it continues until `deadline` (ms)."""
+    """The outcome if too few tellers were online when a ballot ended: voting continues until `deadline` (ms)."""
 
     deadline: int
 
 
 @dataclass(frozen=True, slots=True)
 class LapsedBallot:
-    """The outcome of a ballot if too few tellers attended its end and it cannot be extended any more."""
+    """The outcome if too few tellers were online when a ballot ended, and no extension is left: it is not counted."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,12 +102,12 @@ class CountedCasts:
 
 
 def compute_cast_limit(people: int, hidden: bool) -> int:
-    """Return how many votes of one voter fit into a close, which is a teller's list of votes, given the number of
-    people who may vote.
+    """Return the maximum number of votes by one voter that a teller's list of timely votes (its close) may contain.
 
-    Everyone has the same share of the room, so no one can crowd out another.
+    The list has a size limit, which is divided equally among the voters, so that no one can crowd out another.
 
-    hidden: whether the votes are hidden until the close, which then has to publish their content too.
+    people: the number of people who may vote.
+    hidden: whether the votes are hidden until the ballot ends. The list then has to include their content too.
     """
     each = _LISTED_SIZE + _OPENED_SIZE if hidden else _LISTED_SIZE
     return min(_MAX_CASTS, MAX_LIST_BYTES // (max(1, people) * each))
@@ -177,8 +177,8 @@ def determine_outcome(
 def choose_casts(casts: Iterable[CastVote], holds: Callable[[bytes], bool] = lambda cast: True) -> list[CastVote]:
     """Return the vote that counts for each voter, sorted by voter.
 
-    It is the one with the highest revision, then the latest, then the one with the lowest id. The choice makes no
-    difference. Two votes of one revision are from devices that had not seen each other's vote, or from a dishonest one.
+    It is the one with the highest revision, then the latest, then the one with the lowest id, regardless of what it is
+    for. A voter only has two votes of one revision if her devices had not seen each other's vote, or one is dishonest.
 
     holds: returns whether the vote with this id can be counted. If not, the voter's next one is considered.
     """

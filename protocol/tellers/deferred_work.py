@@ -1,4 +1,4 @@
-"""Computations that take seconds and only need bytes, so that a program can run them elsewhere."""
+"""Slow, self-contained computations that the protocol hands to its caller, which can run them in another thread."""
 
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -36,9 +36,11 @@ class OpeningDebt(NamedTuple):
 
 
 def find_member_by_name(name: str, known: Mapping[str, str]) -> str | None:
-    """Return the membership of the person with a name, or None if it is not clear who that is.
+    """Return the membership id of the member called `name`, or None if no member or several members match.
 
-    known: names and their memberships. A full match counts more than a first name that only one person has.
+    A match of the full name takes precedence over a match of the first name.
+
+    known: each member's name -> their membership id.
     """
     asked = name.casefold().split()
     called = {one: other.casefold().split() for other, one in known.items()}

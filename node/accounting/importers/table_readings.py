@@ -95,9 +95,9 @@ def _remove_signs(amounts: Sequence[int]) -> Sequence[int]:
 
 
 def is_incoming_word(words: Iterable[str], plus: str) -> bool | None:
-    """Return whether `plus` is the word for incoming payments among the two `words` of a column.
+    """Return whether `plus` marks incoming payments in a column that contains two `words`, such as credit and debit.
 
-    Returns None if neither word is known, or if both mean the same.
+    Returns None if neither word is known, or if both indicate the same direction.
     """
     others = set(words) - {plus}
     came, went = (
@@ -193,7 +193,12 @@ def measure_balance_fit(grid: PaymentGrid, way: AmountLayout) -> float:
 
 
 def _measure_columns(grid: PaymentGrid, way: AmountLayout) -> dict[int, float]:
-    """Return, for each column that could hold balances, the fraction of payments that lead from one to the next."""
+    """Map each column that could hold the running balance to how well it matches the payments, from 0 to about 1.
+
+    The score is the fraction of payments whose amount is the difference between their row's balance and another row's.
+
+    way: the columns that have the amounts.
+    """
     values, fits = compute_amounts(grid, way), {}
     for balance, sums in grid.figures.items():
         rows = _list_balance_rows(grid, balance)
@@ -233,7 +238,10 @@ def find_closing_balance(grid: PaymentGrid, way: AmountLayout, rows: Sequence[in
 
 
 def _list_balance_rows(grid: PaymentGrid, balance: int) -> list[int]:
-    """Return the rows that have a balance. Pending payments have none."""
+    """Return the indexes of the rows with a number in the column `balance`. Pending payments have none.
+
+    Empty if the column's heading shows that it contains payments or fees, not balances.
+    """
     if any(grid.has_heading(balance, sort) for sort in ("amount", "in", "out", "fee")):
         return []
     return [
@@ -246,8 +254,9 @@ def _list_balance_rows(grid: PaymentGrid, balance: int) -> list[int]:
 def _prove_by_running_balance(
     grid: PaymentGrid, layout: AmountLayout, balance_column: int, before: bool = False
 ) -> Proof | None:
-    """Return a proof that `layout` reads the amounts correctly, from balances that lead from each payment to the next,
-    or None.
+    """Check a guess about a bank table's amount columns (`layout`) against a column with the running balance.
+
+    Return a `Proof` if each balance is the previous one plus the row's payment, otherwise None.
 
     before: whether the balances are those before each payment, as some Dutch banks state them.
     """
@@ -295,11 +304,12 @@ def _list_closing_balances(balances: Sequence[int], amounts: Sequence[int], befo
 def _find_last_balance(
     grid: PaymentGrid, rows: Sequence[int], values: Sequence[int], balances: Sequence[int]
 ) -> int | None:
-    """Return the balance after the last payment, or None if the payments do not form a chain.
+    """Return the balance after the last payment in `rows`, or None if the balances do not match the payments.
 
-    They do if each payment begins with the balance after another one. Payments of one day can be in any order.
+    They match if each payment but the first starts from the balance that another one left. Payments of one day can be
+    in any order.
 
-    balances: the balance after each payment.
+    values, balances: the amount in each row of the table, and the balance after it.
     """
     before = Counter(balances[place] - values[place] for place in rows)
     after = Counter(balances[place] for place in rows)
@@ -316,7 +326,10 @@ def _find_last_balance(
 
 
 def _group_by_account(grid: PaymentGrid, rows: Sequence[int]) -> Iterator[list[list[int]]]:
-    """Yield every way to divide the rows by account or currency, if a file has several: the rows for each of them."""
+    """Yield the indexes in `rows` grouped by bank account or currency, once for each column that seems to name one.
+
+    Yields nothing if the table covers a single account.
+    """
     for column in range(min((len(grid.rows[place][1]) for place in rows), default=0)):
         parts: dict[str, list[int]] = {}
         for place in rows:
@@ -330,10 +343,12 @@ def _group_by_account(grid: PaymentGrid, rows: Sequence[int]) -> Iterator[list[l
 
 
 def _add_closing_balances(grid: PaymentGrid, parts: Sequence[Sequence[int]], ends: Sequence[int]) -> int:
-    """Return the sum of the accounts' closing balances. Accounts in another currency than the first are left out.
+    """Return the total closing balance of a statement that covers one or more bank accounts.
 
-    parts: the rows of each account.
-    ends: its closing balance.
+    Accounts whose currency differs from that of the first are left out.
+
+    parts: the row indexes of each account.
+    ends: the closing balance of each account.
     """
     monies = [{cell for cell in grid.rows[part[0]][1] if is_money(cell)} for part in parts]
     return sum(end for end, money in zip(ends, monies, strict=True) if money == monies[0])
@@ -373,9 +388,10 @@ def _has_clear_direction(grid: PaymentGrid, layout: AmountLayout) -> bool:
 
 
 def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> Proof | None:
-    """Return a proof that `layout` reads the amounts correctly, from balances in the first and last rows, or None.
+    """Check a guess about a bank table's amount columns (`layout`) against balances in its first and last rows.
 
-    There can also be rows with totals.
+    Return a `Proof` if the opening balance plus all payments equals the closing balance, otherwise None. The first and
+    last rows may also include totals.
     """
     values = compute_amounts(grid, layout)
     everything = list(range(len(values)))
@@ -410,7 +426,10 @@ def _split_edge_rows(grid: PaymentGrid, rows: Sequence[int], values: Sequence[in
 
 
 def _has_distinct_column(grid: PaymentGrid, inner: Sequence[int], outer: Sequence[int]) -> bool:
-    """Return whether some column is empty in all rows of `outer`, and filled in all rows of `inner`."""
+    """Return whether some column is empty in all rows of `outer`, and filled in all rows of `inner`.
+
+    Such a column distinguishes a bank table's payments (`inner`) from the balance rows around them (`outer`).
+    """
 
     def cell(place: int, column: int) -> str:
         row = grid.rows[place][1]
@@ -421,8 +440,9 @@ def _has_distinct_column(grid: PaymentGrid, inner: Sequence[int], outer: Sequenc
 
 
 def _prove_by_surrounding_balances(grid: PaymentGrid, layout: AmountLayout) -> Proof | None:
-    """Return a proof that `layout` reads the amounts correctly, from the opening and closing balance around the table,
-    or None.
+    """Check a guess about a bank table's amount columns (`layout`) against the balances above and below the table.
+
+    Return a `Proof` if the opening balance plus all payments equals the closing balance, otherwise None.
     """
     values = compute_amounts(grid, layout)
     before = [amount for words, amount in grid.surrounding_amounts if _mentions_heading(words, "before")]

@@ -1,4 +1,7 @@
-"""Read payments from tables of unknown banks: as their balances prove, or as the user chooses from a preview."""
+"""Read payments from bank statements in unknown table formats.
+
+The meaning of the columns is inferred from the balances in the table. Failing that, the user chooses from a preview.
+"""
 
 import csv
 import re
@@ -357,7 +360,10 @@ def _is_sum(grid: PaymentGrid, place: int, values: Sequence[int]) -> bool:
 
 
 def _list_pending(grid: PaymentGrid) -> list[bool]:
-    """Return which rows are pending: a column says so, or they have no booking date while others have one."""
+    """Return, for each row, whether the bank has yet to book its payment.
+
+    A row is pending if a status column says so, or if its cell for the booking date is empty.
+    """
     states = [one for one, head in enumerate(grid.header) if normalize_words(head) in COLUMN_HEADINGS["state"]]
     booked = [
         one

@@ -133,9 +133,9 @@ def _describe_reviewer(names: PeopleNames, check: Any) -> str:
 
 
 def _describe_class_change(names: PeopleNames, data: Any) -> str | None:
-    """Describe a charter's classes of voters. None if it has none.
+    """Describe the classes (groups that vote separately) into which a charter divides the members, or return None.
 
-    They may be malformed, because members can propose anything.
+    data: the charter's field with the classes, or None. It may be malformed, because members can propose anything.
     """
     try:
         return None if data is None else describe_classes(data, lambda member: format_member_name(names, member))

@@ -76,9 +76,9 @@ ERROR_TEXTS: Final = {
 
 
 def describe_file_error(fault: Malformed, language: Language, own: Mapping[str, str] = MappingProxyType({})) -> str:
-    """Describe an error of the readers in `node.accounting` and `node.spreadsheets`, with its line if it has one.
+    """Explain to the user why a spreadsheet or bank statement cannot be read, with the line number if there is one.
 
-    own: the `rule` of an error -> the sentence to use for it, for errors that `ERROR_TEXTS` does not contain.
+    own: sentences by error code (`fault.rule`), which take precedence over those in `ERROR_TEXTS`.
     """
     words = language.gettext(
         own.get(fault.rule) or ERROR_TEXTS.get(fault.rule, _TABLE),

@@ -9,10 +9,10 @@ from node.i18n.languages import Language
 
 
 def format_inbox_headline(name: str, waits: int, language: Language) -> str:
-    """Say how many votes, questions and tasks a member is asked about.
+    """Return the headline of a member's inbox, such as `Ana, 3 things are waiting for you.`
 
     name: the member's name.
-    waits: their number.
+    waits: the number of votes, questions and tasks that wait for the member.
     """
     if not waits:
         return language.gettext("Nothing is waiting for you, %(name)s.", name=name)

@@ -71,7 +71,10 @@ def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = Fal
 
 
 def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
-    """Describe a council's vote in its parent council if only the delegate can choose it, because votes are hidden."""
+    """Describe a council's vote in a parent council's ballot whose votes are hidden until it ends.
+
+    In such a ballot the council cannot instruct its delegate, who decides alone.
+    """
     if answer.delegate is None:
         return language.gettext("No one can vote for us there, and we cannot answer here, so our vote will be missing.")
     words = language.gettext(

@@ -94,7 +94,7 @@ def _describe_total(one: GivenLine, language: Language) -> str:
 
 
 def describe_pledge_details(given: Sequence[GivenLine], voted: int, people: int, language: Language) -> list[str]:
-    """Return sentences that say which of their three pledged amounts all members give, and what lower ones would lack.
+    """Return sentences that explain the result of a pledge round: which amounts apply, and how much is missing.
 
     In a pledge round, each member names an easy amount, a higher one, and the most that they can give.
 
@@ -215,9 +215,9 @@ def is_nearly_enough(given: Sequence[GivenLine]) -> bool:
 
 
 def _is_lower_amount_nearly_enough(pledges: GivenLine) -> bool:
-    """Return whether the level of pledges just below the sufficient one would almost cover the need.
+    """Return whether the need would almost be covered if everyone gave the next lower of their pledged amounts.
 
-    Each member pledges three increasing amounts. `pledges.enough` is the first level whose sum covers the need.
+    Each member pledges three increasing amounts. `pledges.enough` is the index of the first whose total is enough.
     """
     return (
         pledges.enough is not None

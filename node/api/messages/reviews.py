@@ -32,9 +32,11 @@ def describe_subject(service: CouncilService, council: Council | None, subject: 
 
 
 def describe_question(council: Council, subject: bytes, question: bytes, language: Language) -> str:
-    """Return the text of a question that the reviewing council asked. `a question` if it is not known.
+    """Return the text of a question that another council asked while reviewing one of this council's adopted texts.
 
-    subject: the version or charter that is reviewed.
+    Return `a question` if it is not known.
+
+    subject: the id of the proposal version, or the digest of the charter, that is reviewed.
     question: the question's id.
     """
     asked = get_review(council.head, subject).questions
@@ -83,11 +85,12 @@ def describe_review_motion(service: CouncilService, council: Council, names: Peo
 def describe_new_questions(
     service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]
 ) -> str:
-    """Describe the questions that the reviewing council has newly asked about this council's texts.
+    """Describe the new questions about this council's adopted texts from the council that has the task to review them.
 
-    The result is a suffix for the description of `effect`, and is empty if there are no new questions.
+    The result, such as `; they ask about ...`, is a suffix for the description of `effect`. It is empty if there are no
+    new questions.
 
-    effect: the change by which this council took in a new signed state of the reviewing council.
+    effect: the change by which this council recorded a new signed state of that other council.
     """
     ruled = council.charter.check
     if ruled is None or ruled.id != effect["child"] or effect["left"]:
@@ -115,7 +118,12 @@ def describe_new_questions(
 def describe_review_effect(
     service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]
 ) -> str:
-    """Describe a change (`effect`) to the review of a text by another council, as a sentence without its full stop."""
+    """Describe one step in a review, in which one council examines a text that another has adopted.
+
+    The result is a sentence without its full stop.
+
+    effect: the step as plain data, such as a question, an answer, or a demand to reconsider the text.
+    """
     language, kind = names.language, effect["kind"]
     if kind == "ask":
         there, what = _name_review_subject(service, names, effect["parent"], effect["subject"])

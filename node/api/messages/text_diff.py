@@ -97,9 +97,11 @@ def _count_common_words(old: list[str], new: list[str]) -> int:
 def _align_in_parts(
     old: Sequence[str], new: Sequence[str], before: tuple[int, int], after: tuple[int, int]
 ) -> Iterator[tuple[int | None, int | None]]:
-    """Align two long texts in parts, so that the work grows only linearly with their lengths.
+    """Yield pairs of matching positions in two long lists of words, with None on the side that lacks a word.
 
-    before, after: the positions in both texts between which they are aligned.
+    The lists are compared in chunks, so that the work grows only linearly with their lengths.
+
+    before, after: the `(start, end)` ranges of `old` and of `new` to compare.
     """
     (left, until), (right, then) = before, after
     while left < until or right < then:
@@ -115,7 +117,7 @@ def _align_in_parts(
 
 
 def _find_lines(words: Sequence[str]) -> list[tuple[int, int]]:
-    """Return where each line of a text begins and ends. A line end is an empty word."""
+    """Return the `(start, end)` range of each line in a list of words, in which an empty string marks a line break."""
     ends = [place + 1 for place, word in enumerate(words) if not word]
     return [(start, end) for start, end in zip([0, *ends], [*ends, len(words)], strict=True) if start < end]
 

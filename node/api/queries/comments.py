@@ -55,12 +55,12 @@ def list_comments(
 
 
 def _find_informed_replies(council: Council, replies: Mapping[bytes, bytes]) -> set[bytes]:
-    """Return the ids of the replies whose authors could have seen a certain edit of the comment that they answer.
+    """Return the ids of the replies that were written after their authors had received an edit of the parent comment.
 
     These replies are descendants of the edit in the log's graph. Timestamps prove nothing, since each author sets their
     own.
 
-    replies: the id of each reply -> the id of the edit.
+    replies: the id of each reply -> the id of the edit to check for.
     """
     dag = council.dag
     rows = {dag.rows[id]: dag.rows[edit] for id, edit in replies.items()}
@@ -89,6 +89,9 @@ def get_comment_subject(council: Council, operation: bytes) -> bytes:
 
 
 def is_withdrawn_question(council: Council, about: bytes) -> bool:
-    """Return whether `about` is a question that was withdrawn or erased, so that its discussion is hidden too."""
+    """Return whether `about` is the id of a quick question or idea question that was withdrawn or erased.
+
+    The comments on such a question are hidden too.
+    """
     asked = council.quick.question(about) or council.ideas.question(about)
     return asked is not None and (asked.back or asked.asked.title in council.erased(about))

@@ -1,7 +1,7 @@
 """The votes of all member councils in one ballot: how each instructed its delegate, and what the delegate did.
 
-Only the common council's own log is read. So the answer is the same on every computer, and has nothing that a member
-council is still discussing.
+Only the log of the council that holds the ballot is read. So the answer is the same on every computer, and reveals
+nothing that a member council is still discussing.
 """
 
 from collections.abc import Iterable, Mapping
@@ -174,9 +174,9 @@ def _find_counted_vote(votes: _BallotVotes, seat: Membership, device: bytes | No
 
 
 def _find_latest_state(council: Council, seat: Membership) -> EpochLink | None:
-    """Return a member council's latest signed state that is in this log, even if no teller has recorded it yet.
+    """Return the latest signed state (epoch) of the member council `seat` that was copied into `council`'s log.
 
-    None if the council has left.
+    This includes states that the tellers of `council` have yet to record. None if the member council has left.
     """
     recorded, pool = council.head.seats.get(seat), council.pending().carried.get(seat)
     if recorded is None or pool is None:
@@ -192,7 +192,7 @@ def _find_undelivered(ballot: Ballot, state: EpochLink, obeys: InstructionCompli
     undivided answer and the instruction gives none.
 
     state: the member council's signed state, from which the instruction is read.
-    obeys: has the latest instruction that the ballot has received; None if it has received none.
+    obeys: the ballot's record of the latest instruction from that council; None if it has received none.
     """
     instruction = state.instructions.get((ballot.council, ballot.id))
     if instruction is None or ballot.body.hidden or (obeys is not None and instruction.number <= obeys.point.number):
@@ -202,7 +202,10 @@ def _find_undelivered(ballot: Ballot, state: EpochLink, obeys: InstructionCompli
 
 
 def _get_delegate(council: Council, state: EpochLink | None) -> bytes | None:
-    """Return the person who is a member council's delegate here in one of its signed states, or None."""
+    """Return the public key of the person who represents a member council in `council`, or None if no one does.
+
+    state: the member council's signed state (epoch), from which the delegate is read.
+    """
     mandate = None if state is None else state.mandates.get(council.id)
     return None if mandate is None else mandate.delegates[0][0]
 

@@ -1,6 +1,6 @@
-"""Open motions that have become pointless.
+"""Detect open motions that have become pointless.
 
-The same was decided already, or its subject was changed in another way.
+An example is a motion whose change was already made, or whose subject has since been changed in another way.
 """
 
 from collections.abc import Iterator
@@ -86,8 +86,8 @@ def _find_unreachable_reason(council: Council, motion: Motion) -> str | None:
 def predict_lapse_reason(council: Council, effect: object, *, by_vote: bool) -> str | None:
     """Return why a proposed change (`effect`) would not happen if it were decided now. None if it would.
 
-    by_vote: whether a ballot decides on it, and not a motion. Under the rules `folkmoot/3` and newer ones, no one can
-    withdraw a text that is being voted on.
+    by_vote: whether a ballot decides on it, and not a motion. Withdrawals are then ignored under the rules `folkmoot/3`
+        and newer ones, since no one can withdraw a text that is being voted on.
     """
     state = _get_coming_state(council)
     if by_vote and council.charter.in_turn:

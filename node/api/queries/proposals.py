@@ -234,10 +234,11 @@ def _build_version(
 
 
 def _select_newest_comments(council: Council, roots: list[bytes], number: int) -> set[bytes]:
-    """Return the latest comments about a proposal in the order of the log, with those that they reply to.
+    """Return the ids of the `number` latest comments on a proposal, plus those of the comments that they reply to.
 
-    roots: the ids of the operations that are commented on.
-    number: how many comments.
+    "Latest" refers to the order of the log.
+
+    roots: the ids of the operations whose comments are considered.
     """
     remarks = council.talk.remarks
     latest = nlargest(number, ((remarks[id].depth, id) for id in list_comment_ids(council, roots)))

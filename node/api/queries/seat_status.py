@@ -1,4 +1,4 @@
-"""List how a council votes in ballots of the councils above it, and whether each delegate votes as instructed."""
+"""List a council's votes in the ballots of its parent councils, and whether its delegates voted as it instructed."""
 
 from collections.abc import Iterator
 

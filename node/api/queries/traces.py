@@ -1,4 +1,4 @@
-"""Decisions of parent councils, and of their parents, with the path from each down to a person's vote."""
+"""Traces: the paths from a parent council's decision, through the councils below it, down to one person's vote."""
 
 from node.api.schemas.traces import AboveLine
 from node.councils.council_service import CouncilService

@@ -119,9 +119,9 @@ def _get_reason(service: CouncilService, council: Council, envelope: Envelope) -
 
 
 def list_revoked_devices(council: Council, ballot: Ballot) -> set[tuple[bytes, bytes]]:
-    """Return the voters whose votes tellers leave out, each with the device that signed the vote.
+    """Return the `(voter, device key)` pairs whose votes in a ballot the tellers do not count.
 
-    Tellers do so if, before the deadline, the device was revoked, or its voter got new keys or left.
+    A pair is included if, before the deadline, the device was revoked, or the voter got new keys or left the council.
     """
     casting = {(cast.voter, cast.device) for cast in ballot.casts.values()}
     # Members who returned with their own recovery words keep the vote that they gave before.

@@ -242,7 +242,7 @@ class StandingAnswer(Answer, frozen=True):
 
 
 class ProposalLine(Answer, frozen=True):
-    """The short form of a proposal, as in lists."""
+    """A summary of a proposal for lists: its title, author, state and number of versions."""
 
     proposal: str
     title: str | None
@@ -256,7 +256,10 @@ class ProposalLine(Answer, frozen=True):
 
 
 class RipeAnswer(Answer, frozen=True):
-    """The time from which a proposal can be put to a vote."""
+    """The time from which a proposal can be put to a vote, because its period of discussion is over.
+
+    at: that time, in ms since 1970.
+    """
 
     at: int
     sure: bool

@@ -1,4 +1,4 @@
-"""The API's requests and answers about the pages for members."""
+"""The API's requests and answers about the web pages for members: their addresses, and signing in to them."""
 
 import msgspec
 
@@ -6,7 +6,7 @@ from node.api.schemas.base import Answer
 
 
 class HallAnswer(Answer, frozen=True):
-    """The addresses of the pages for members."""
+    """The URLs of this node's web pages for members, and any problems with sending mail or posting to chats."""
 
     url: str
     """The address at which phones open the pages. It only works on this computer while there is no certificate."""
@@ -19,7 +19,7 @@ class HallAnswer(Answer, frozen=True):
 
 
 class DoorAsked(Answer, frozen=True):
-    """A request for an address with which a browser can sign in as a person whose key is on this node."""
+    """A request for a link with which a browser can sign in as a person whose key is on this node."""
 
     person: str
     name: str
@@ -29,7 +29,7 @@ class DoorAsked(Answer, frozen=True):
 
 
 class DoorAnswer(Answer, frozen=True):
-    """The address with which a browser can sign in. It is valid for a quarter of an hour."""
+    """A sign-in link for a browser. It is valid for a quarter of an hour."""
 
     url: str
 

@@ -22,7 +22,7 @@ class JoinAsked(Answer, frozen=True):
 
 
 class ReturnAsked(Answer, frozen=True):
-    """A request to submit the signed operation that ends a member's absence on a later day.
+    """A request to end a member's absence at a later time, by submitting an operation that was signed in advance.
 
     The node does not submit it if the member returns earlier.
 
@@ -63,7 +63,7 @@ class JoinAnswer(Answer, frozen=True):
 
 
 class NameAnswer(Answer, frozen=True):
-    """The name that a new member will have, with a question to ask them if someone has that name already."""
+    """The name that a new member will have. If it is already taken, also a question that helps to make it unique."""
 
     name: str
     """The full name, such as `Ana from flat 4`."""

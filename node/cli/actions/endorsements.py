@@ -75,9 +75,10 @@ def _bare(title: str) -> str:
 
 
 def _get_only_text(found: Sequence[EndorsementAnswer], given: str) -> EndorsementAnswer:
-    """Return the only text in `found`. Raise `Refused` if there are several.
+    """Return the first search result in `found`. Raise `Refused` if the results have different titles.
 
-    given: what the user typed.
+    found: the adopted texts that match the search.
+    given: the search term that the user typed, for the error message.
     """
     several = {text.title: text for text in found}
     if len(several) > 1:
@@ -86,11 +87,11 @@ def _get_only_text(found: Sequence[EndorsementAnswer], given: str) -> Endorsemen
 
 
 def pick_endorsement(client: Client, council: str | None, given: str) -> EndorsementAnswer:
-    """Return the state of a text's endorsement by member councils, with the text.
+    """Find the adopted text that the user names, and return it with the state of its endorsement by member councils.
 
-    The text may still wait for them, or be in force already.
+    The text may still need their consent, or be in force already.
 
-    given: words of its title, or the beginning of its id.
+    given: words of the text's title, or the beginning of its id.
     """
 
     there = list_endorsements(client, council)
@@ -112,9 +113,10 @@ def pick_endorsement(client: Client, council: str | None, given: str) -> Endorse
 
 
 def pick_text_to_ask(client: Client, council: str | None, given: str) -> EndorsementAnswer | AskedAnswer:
-    """Return a text about which the member councils can be asked: one's own, or one that a parent council passes on.
+    """Find the adopted text that the user wants the member councils to endorse. Raise `Refused` if there is none.
 
-    If the teller has already asked them by itself, return that text too.
+    Return an `EndorsementAnswer` for a text of the user's own council, or an `AskedAnswer` for one from a parent
+    council. A text is also returned if the teller has already opened the ballot on it automatically.
 
     given: words of the text's title, or the beginning of its id.
     """
@@ -277,10 +279,11 @@ def _sign_ballot(
 
 
 def _compute_deadline(options: dict[str, Any], notice: int, parent_deadline: int | None, parent_name: str) -> int:
-    """Return the deadline for the member councils, in ms.
+    """Return the time, in ms, by which member councils have to say whether they endorse a text.
 
+    options: the command's options, of which `within` and `deadline` override the default.
     notice: the shortest time that the charter allows, in seconds.
-    parent_deadline, parent_name: those of the parent council, if it asks.
+    parent_deadline, parent_name: the deadline and name of the parent council, if the text comes from one.
     """
 
     start = now_ms()

@@ -14,7 +14,12 @@ __all__ = ["MAX_MEMBERS", "ask_group_size", "compute_minimum_size", "set_size_de
 
 
 def set_size_defaults(asked: dict[str, Any], people: int) -> None:
-    """Set the size options in `asked` for a new council of this number of people, unless they were given."""
+    """Fill in the unset options `smallest`, `largest` and `reason` for founding a council of this many `people`.
+
+    Raise `Refused` if that is more than the largest allowed size.
+
+    asked: the command's options, which are changed in place.
+    """
     if people > (asked["largest"] or MAX_MEMBERS):
         raise Refused(
             "people",
@@ -34,7 +39,7 @@ def ask_group_size() -> int | None:
 
 
 def _parse_group_size(text: str) -> int:
-    """Parse the number that was typed. `UsageError` makes the prompt ask again."""
+    """Parse the number of people that the user typed at the prompt. Raise `UsageError`, so that click asks again."""
     if not text.strip().isdecimal() or not 0 < int(text) <= MAX_MEMBERS:
         raise click.UsageError(f"Type a number from 1 to {MAX_MEMBERS}, such as 12.")
     return int(text)

@@ -46,7 +46,7 @@ def get_reader(caller: CommandContext, people: Iterable[PersonAnswer | MemberAns
 def get_voter_reader(caller: CommandContext, client: Client, answer: BallotAnswer) -> Reader:
     """Return the `Reader` for printing a ballot, so that texts can address the local voter as "you".
 
-    That is a member who votes for herself, or else a council's delegate.
+    The local voter is a member with a key on this computer, or else a member council whose delegate has one.
     """
     reader = get_reader(caller, [vote.voter for vote in answer.votes])
     if reader.me is not None or (not answer.voiceless and all(vote.seat is None for vote in answer.votes)):

@@ -1,7 +1,7 @@
-"""The overview that `moot` prints without a command: what waits for members and what is new, with commands.
+"""The overview that `moot` prints when run without a command: members' open tasks and news, with suggested commands.
 
-`here` is what `list_relevant_councils` yields. For each council, it has three parts: the council, its members who have
-a key on this computer (the id of the membership -> the name), and the option that names the council in a command.
+Arguments named `councils` list `(council, local members, council option)`. The local members are those with a key on
+this computer, as membership id -> name. The option, such as ` -c 1a2b3c`, selects the council in a command.
 """
 
 from collections.abc import Sequence
@@ -39,27 +39,27 @@ _WEEK: Final = 7 * 24 * _HOUR
 def show_overview(caller: CommandContext, people: "Sequence[Person]") -> None:
     """Print the pending items and news for `people`, who all have keys in this node's data folder."""
     client, config = Client(caller.config()), caller.config()
-    here = list(list_relevant_councils(client, people))
+    councils = list(list_relevant_councils(client, people))
     since, before = _update_last_seen(config)
     language = terminal_language()
-    for line, _, where in here:
+    for line, _, where in councils:
         if line.forming or line.stray:
             _show_council_problem(
                 client.get(f"/v1/councils/{line.council}", CouncilAnswer, digest="false"), where, language
             )
-    _show_absent_people(client, here)
+    _show_absent_people(client, councils)
     for place, person in enumerate(people):
         if place:
             print_lines("")
-        waits = _list_pending_items(client, here, person.name, since)
+        waits = _list_pending_items(client, councils, person.name, since)
         print_lines(clean_text(status.format_inbox_headline(person.name, len(waits), language)))
         for turn, where in waits[:_MAX_PENDING]:
-            _show_pending_item(client, turn, where, several=len(here) > 1)
+            _show_pending_item(client, turn, where, several=len(councils) > 1)
         if len(waits) > _MAX_PENDING:
             print_lines(f"And {len(waits) - _MAX_PENDING} more: moot remind")
-    for line, _, where in here:
+    for line, _, where in councils:
         _show_uncounted_ballots(client, line, where)
-    _show_news(client, here, since, _since(since if before else None, language))
+    _show_news(client, councils, since, _since(since if before else None, language))
 
 
 def _show_absent_people(client: Client, councils: list[tuple[CouncilLine, dict[str, str], str]]) -> None:
@@ -67,7 +67,7 @@ def _show_absent_people(client: Client, councils: list[tuple[CouncilLine, dict[s
 
     This can be a surprise: their return may have been signed by a phone that has since been revoked.
 
-    councils: what `list_relevant_councils` yields.
+    councils: `(council, local members' names by membership id, option that selects the council in a command)`.
     """
     for line, speaks, where in councils:
         for member in client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]):
@@ -128,7 +128,7 @@ def _list_pending_items(
 
     The council option, such as ` -c 1a2b3c`, selects the item's council in a command.
 
-    councils: what `list_relevant_councils` yields.
+    councils: `(council, local members' names by membership id, council option)`.
     name: the person's name.
     since: when she last looked, in ms.
     """
@@ -158,7 +158,7 @@ def _show_news(client: Client, councils: list[tuple[CouncilLine, dict[str, str],
 
     Each item is printed once, even if it concerns several people at this computer.
 
-    councils: what `list_relevant_councils` yields.
+    councils: `(council, local members' names by membership id, option that selects the council in a command)`.
     """
     reader = terminal_reader()
     told: dict[str, str] = {}
@@ -215,9 +215,10 @@ class _LastSeen(msgspec.Struct):
 
 
 def _update_last_seen(config: "Config") -> tuple[int, bool]:
-    """Return the time since which items are new, in ms, and whether the overview was opened before.
+    """Record that the user views the overview now, and return `(since, whether it was viewed before)`.
 
-    Also store that it is open now. If it is opened again within an hour, the same items are shown again.
+    `since` is the time, in ms, from which items count as news: that of the previous visit, or a week ago for the first.
+    Within an hour of the previous visit, the result stays the same, so that the same news is shown again.
     """
     try:
         last = msgspec.json.decode(config.seen_path.read_bytes(), type=_LastSeen)

@@ -36,7 +36,7 @@ def describe_vote_start(proposal: ProposalAnswer) -> str | None:
 
 
 def get_latest_version(proposal: ProposalAnswer) -> VersionAnswer:
-    """Return the latest version. Raise `Refused` if people amended the same version at the same time."""
+    """Return the latest version of a proposal. Raise `Refused` if concurrent amendments have left several."""
 
     latest = [version for version in proposal.versions if version.latest]
     if len(latest) > 1:

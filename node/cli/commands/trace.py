@@ -117,10 +117,10 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
 
 
 def _find_reader(caller: CommandContext) -> tuple[str | None, set[str]]:
-    """Return the `did:key` of the person whose vote a trace should lead to, and their device keys on this computer.
+    """Return `(person's did:key, device keys)` for the voter to whom a trace of a decision should lead.
 
-    Without `--as`, the person is None unless this computer has exactly one person's key. The device keys are then those
-    of everyone here.
+    The voter is the person whom `--as` names, or the only person with a key on this computer. If there is no such
+    person, return None and the device keys of everyone on this computer.
     """
     keystore = caller.keystore()
     people = keystore.people()
@@ -154,10 +154,11 @@ def _ask(caller: CommandContext, decision: str, council: str | None, person: str
 def _load_local_details(
     caller: CommandContext, told: "TraceSummary", person: str | None
 ) -> tuple[dict[str, str], list[str]]:
-    """Return details for a trace (the path from a result down to one vote) that only this node's logs have.
+    """Return `(names, notes)` to print with a trace (the path from a result down to one vote), from this node's logs.
 
-    The first value maps each `did:key` in the trace's last council to a name. The second has a sentence for each answer
-    that `person` wanted that council to give in its parent council, but that was not decided.
+    `names` maps the `did:key` of each member of the trace's lowest council to their name. `notes` has a sentence such
+    as `You wanted Oakfield to vote yes. ...` for each motion on that council's vote that `person` supported, but that
+    did not pass.
 
     told: the trace in readable form.
     """

@@ -44,7 +44,7 @@ def clean_lines(text: str) -> str:
 
 
 def one_line(text: str, longest: int = 72) -> str:
-    """Return `text` cleaned, on one line, and cut with an ellipsis if it is too long."""
+    """Return `text` on one line without terminal control characters, cut with an ellipsis to `longest` characters."""
     flat = " ".join(clean_text(text).split())
     return flat if len(flat) <= longest else flat[: longest - 1] + "…"
 
@@ -120,7 +120,7 @@ def separate_groups(things: Sequence[_T], by: Callable[[_T], object]) -> Iterato
 
 
 def indent(text: str, by: int = 4) -> str:
-    """Clean `text` and indent each line by `by` spaces."""
+    """Remove terminal control characters from `text`, and indent each line by `by` spaces."""
     return "\n".join((" " * by + line).rstrip() for line in clean_lines(text).splitlines())
 
 

@@ -72,9 +72,11 @@ def read_passphrases(descriptor: int, names: Sequence[str]) -> list[bytes]:
 
 
 def is_passphrase_piped(descriptor: int | None) -> bool:
-    """Return whether the passphrase follows another answer on stdin. `click.prompt` would then read both lines.
+    """Return whether the passphrase is piped to stdin.
 
-    descriptor: the one from which the passphrase is read.
+    Callers must then not use `click.prompt` for an earlier answer, since it would consume the passphrase too.
+
+    descriptor: the file descriptor from which the passphrase is read.
     """
     return descriptor == 0 and not os.isatty(descriptor)
 

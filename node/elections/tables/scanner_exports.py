@@ -21,10 +21,10 @@ _MAX_HEADING_ROWS = 6
 
 
 class _Box(NamedTuple):
-    """A box on the paper that a voter can mark: the column with its marks, and what a mark means.
+    """A box that a voter can mark on a paper ballot, as one column of a scanner's export.
 
     contest: the office or question.
-    place: the preference that a mark gives to the candidate `name`.
+    place: the rank that a mark in this box gives to the candidate `name`.
     most: how many boxes a voter can mark in this contest, or 0 if unknown.
     """
 

@@ -1,4 +1,4 @@
-"""Assemblies for members' calendars."""
+"""Provide a council's assemblies as events for members' calendars."""
 
 from collections.abc import Iterator
 

@@ -44,7 +44,7 @@ ORDINARY, SPECIAL = "ordinary", "special"
 class SuggestedRules(NamedTuple):
     """The suggested assembly rules for one kind of group.
 
-    name, hint: marked with `gettext_noop`.
+    name, hint: the label and the explanation that the pages show for this suggestion, not yet translated.
     notice: the notice period, in days.
     quorum: the share of members who have to take part.
     again: the quorum of a second vote half an hour later, or None if there is none.

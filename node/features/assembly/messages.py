@@ -34,12 +34,15 @@ class ResultText(NamedTuple):
 
 
 def build_paper_reader(at: int, language: Language) -> Reader:
-    """Return the `Reader` for printed sheets, whose dates have their year, since people read them on any day."""
+    """Return the `Reader` (formatting context) for printed sheets, which makes dates include their year.
+
+    at: a time near the dates to print, in ms. The reader's clock is set two years after it.
+    """
     return Reader(at + 2 * _YEAR, None, language)
 
 
 def format_time(at: int, reader: Reader) -> str:
-    """Format a time as `Tuesday 12 January, 7 pm`, in the hall's time zone."""
+    """Format the time `at` (ms) as `Tuesday 12 January, 7 pm`, in the time zone of the council's web pages."""
     language = reader.language
     day = language.format_weekday_date(today(at, language.zone).isoformat(), reader.now)
     return language.gettext("%(day)s, %(hour)s", day=day, hour=language.hour(at))

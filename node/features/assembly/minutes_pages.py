@@ -32,12 +32,12 @@ from protocol.ids import Membership, format_did_key, format_operation_id, parse_
 
 
 class CountedVote(NamedTuple):
-    """A counted vote, as the minutes list it.
+    """A counted vote on an agenda item, as the minutes of an assembly list it.
 
-    id: the voter's membership, as text.
-    signer: the member who cast the vote.
+    id, member: the voter's membership, as text and as bytes.
+    signer: the member who cast the vote: the voter or their proxy.
     proxy: the signer's name, if that was not the voter.
-    choice: as in the operation.
+    choice, words: what was voted for, as stored in the log and as text for the reader.
     """
 
     id: str
@@ -52,6 +52,7 @@ class CountedVote(NamedTuple):
 class ItemMinutes(NamedTuple):
     """The entry for one agenda item in the minutes.
 
+    needs: how the item is decided, such as `More than half of the votes`.
     result: None if there was no vote.
     earlier: the results of earlier votes on the item.
     changed: a sentence about who amended the text since the invitation.
@@ -217,10 +218,10 @@ def show_minutes(
     item: FromQuery[int | None] = None,
     without: FromQuery[list[str] | None] = None,
 ) -> Response[str]:
-    """Show the minutes, also while the assembly is in progress.
+    """Show the minutes of an assembly, even while it is in progress.
 
-    item, without: the position of an agenda item, and the members who are excluded from voting on it, such as the board
-    on the approval of its own work.
+    item: the position of an agenda item whose result is also given without the votes of some members.
+    without: the ids of these members, such as the board in the vote on approving its own work.
     """
     found = queries.get_assembly(visit.council, parse_operation_id(assembly))
     left = frozenset(parse_operation_id(one) for one in without or ()) & visit.council.head.members.keys()

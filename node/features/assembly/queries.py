@@ -54,6 +54,7 @@ class Notice(NamedTuple):
 class ItemStatus(NamedTuple):
     """An agenda item with the votes on it, the oldest first.
 
+    place: the item's position in the agenda, from 0.
     shown: the vote that the pages show, which is the one with a result, or else the latest.
     again: the certificate of a vote that missed the quorum, if the item can be put to a second vote with a lower
         quorum.

@@ -16,7 +16,7 @@ from protocol.ids import parse_operation_id
 
 @get("/c/{council:str}/assembly/{assembly:str}/wall", sync_to_thread=False)
 def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
-    """Show the vote that ends first, or the latest result."""
+    """Show the page for the big screen at an assembly: the open vote that ends first, or else the latest result."""
     found, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
     items = queries.list_items(visit.service, visit.council, found)
     votes, place = list_open_votes(visit, found, items), visit.hall.public_address

@@ -1,4 +1,4 @@
-"""The page about hours with other communes that have the same parent council."""
+"""The time bank page for hours of help between communes (councils) that belong to the same parent council."""
 
 from typing import Any
 
@@ -14,7 +14,10 @@ from node.web.visits import Visit, VisitDependency
 
 @get("/c/{council:str}/hours/others", sync_to_thread=False)
 def show_intercouncil_hours(visit: VisitDependency) -> Response[str]:
-    """Show what other communes and ours have given each other, and which entries only one side has."""
+    """Show the hours of help exchanged between the reader's council and others with the same parent council.
+
+    The page also lists entries that are missing from the accounts of either the reader's council or its parent.
+    """
     language = get_reader(visit).language
     return render_page(
         visit,

@@ -108,7 +108,11 @@ def list_hours_entries(
 
 
 class _EntryIndex(NamedTuple):
-    """All entries about hours that members gave each other, those of each member, and the years that have any."""
+    """A council's time bank entries (hours of help), indexed for quick lookup.
+
+    by_member: a membership id -> the entries that involve that member.
+    years: the years that have entries.
+    """
 
     entries: list[SignedEntry[Entry]]
     by_member: dict[bytes, list[SignedEntry[Entry]]]

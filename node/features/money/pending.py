@@ -1,4 +1,4 @@
-"""Pending items for shared costs, which ask members to confirm shares and payments, and the list of debts."""
+"""Pending items (inbox entries) that ask members to confirm shares of bills and payments, and the list of debts."""
 
 from collections.abc import Iterator
 from functools import partial

@@ -140,7 +140,10 @@ def _summarize_book(council: Council) -> _BookSummary:
 
 
 def _sum_months(council: Council, bills: Iterable[SignedEntry[Bill]]) -> list[MonthAnswer]:
-    """Return the full amounts that were paid for several people in each month. Repayments are not included."""
+    """Return the total of the bills (expenses shared by several people) for each month and currency, the latest first.
+
+    A bill is included in full once at least one share of it counts. Repayments are not included.
+    """
     wrong, sums = list_corrected_entries(council), Counter[tuple[str, str]]()
     paid = {bill for bill, part in _list_confirmed_parts(council) if part not in wrong}
     for bill in bills:
@@ -153,7 +156,10 @@ def _sum_months(council: Council, bills: Iterable[SignedEntry[Bill]]) -> list[Mo
 
 @cached_by_entry
 def _list_confirmed_parts(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, bytes] | None:
-    """Return (bill id, entry id) if the entry is a share of a bill and counts, otherwise None."""
+    """Return (bill id, entry id) if the entry is a share of a bill and counts, otherwise None.
+
+    The decorator turns this into a function that takes a council, and returns these pairs for all of its entries.
+    """
     bill = book.bill_of(entry)
     return (bill.id, entry.id) if bill is not None and book.counts(entry.id) else None
 

@@ -74,7 +74,7 @@ class BillAnswer(Answer, frozen=True):
 
 
 class OwedAnswer(Answer, frozen=True):
-    """An amount that one person has to pay back to another."""
+    """A debt between two members: `who` owes `whom` the `amount`, in the smallest coin of the currency `unit`."""
 
     who: PersonAnswer
     whom: PersonAnswer
@@ -120,14 +120,14 @@ class MonthAnswer(Answer, frozen=True):
 
 
 class UncountedAnswer(Answer, frozen=True):
-    """The amount in one currency that others will owe a member, once they have confirmed what they received."""
+    """The total in one currency that a member has paid to or for others, and that they have not confirmed yet."""
 
     unit: str
     amount: int
 
 
 class MoneyAnswer(Answer, frozen=True, omit_defaults=True):
-    """The payments between members, as one member sees them, the newest first."""
+    """One member's view of shared costs: their debts, the entries to confirm, and the latest bills and payments."""
 
     unit: str | None
     """The currency of amounts that do not name one. Null before the first entry."""

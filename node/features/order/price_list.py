@@ -101,7 +101,7 @@ def _format_pack(size: PackSize) -> tuple[str, str]:
 
 
 def _parse_without_headings(rows: Sequence[Row]) -> list[TypedArticle]:
-    """Read columns without headings, in the order in which articles are typed."""
+    """Parse a price list without headings. Its columns are name, price, pieces in a pack, unit and minimum order."""
     _check_headings(rows)
     found, empty = list[TypedArticle](), dict.fromkeys(HEADINGS, "")
     for _, row in rows:

@@ -50,9 +50,9 @@ def get_order(service: CouncilService, council: Council, id: bytes) -> OrderAnsw
 
 
 def list_active_orders(council: Council) -> list[Order]:
-    """Return all orders that were not cancelled.
+    """Return all group orders that were not cancelled.
 
-    If an order was not placed yet, what former members wanted is left out.
+    In orders that have not been placed yet, the requests of former members are left out.
     """
     return [
         _drop_former_members(council, _restore_returned_members(council, one))
@@ -74,9 +74,9 @@ def _is_empty(one: Order) -> bool:
 
 
 def _restore_returned_members(council: Council, order: Order) -> Order:
-    """Return the order with the shares of members who left and rejoined moved to their current memberships.
+    """Return a group order in which members who left and rejoined appear under their current membership ids.
 
-    This only applies to orders that have been placed.
+    An order that has not been placed yet is returned unchanged.
     """
     back = list_returned_members(council)
     if order.sent is None or back.keys().isdisjoint({order.by, *order.wants}):
@@ -228,10 +228,10 @@ class _OrderBill(NamedTuple):
 
 
 def _find_bill(council: Council, order: Order, total_price: int) -> _OrderBill:
-    """Return the first bill for an order that its organizer has recorded and not undone.
+    """Return the first bill that a group order's organizer has recorded and not undone, with each member's share.
 
-    If there is none, return a bill without shares that an interrupted attempt left behind, so that the next attempt can
-    complete it.
+    If there is none, the result has no shares. Its `bill` is then None, or a bill for `total_price` whose recording was
+    interrupted, so that the next attempt can complete it.
     """
     book, found, broken = council.book, list[tuple[SignedEntry[Bill], list[SignedEntry[Entry]]]](), None
     back = list_returned_members(council)

@@ -1,1 +1,1 @@
-"""Quick questions: answered with one press, and deciding nothing."""
+"""Quick questions: informal polls that members answer with one press, and that decide nothing."""

@@ -150,7 +150,10 @@ def build_list_title(first: date, last: date, reader: Reader) -> str:
 
 
 def _format_people(names: Sequence[str | None], language: Language) -> str:
-    """Format who does a task together. None stands for a place that no one has taken yet."""
+    """Join the names of the people who share a shift, such as `Ana, Ben and 1 more needed`.
+
+    names: one item for each person who is needed; None if no one is assigned yet.
+    """
     here = [name for name in names if name is not None]
     if not here:
         return language.gettext("no one yet")

@@ -1,4 +1,4 @@
-"""The page on which a common council asks all communes, each of them answers, and everyone sees where they agree."""
+"""The survey page: a parent council asks its member councils about statements, and everyone sees where they agree."""
 
 from collections.abc import Iterator, Mapping
 from functools import partial
@@ -39,7 +39,7 @@ class _SurveyPart(NamedTuple):
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield the row for surveys on the page "Us".
+    """Yield the link to the surveys for the council's overview page, which is called "Us".
 
     It appears if this council consists of other councils, or if it or a parent council has had a survey.
     """

@@ -45,9 +45,9 @@ record any number.
 def build_common_fund(
     service: CouncilService, council: Council, names: PeopleNames, me: Membership, most: int | None = None
 ) -> TillAnswer:
-    """Return the common fund as the membership `me` sees it.
+    """Return the common fund as the member `me` sees it: balances, entries to confirm, unpaid claims and payments.
 
-    most: the maximum number of latest entries about it.
+    most: how many of the latest entries to list; None for all.
     """
     book, reader, ours, waits = (
         council.book,
@@ -295,9 +295,10 @@ class _AnswerBuilder:
         )
 
     def get_refund_state(self, written: SignedEntry[Entry]) -> Literal["owed", "given", "done"] | None:
-        """Return whether someone was paid for what they bought or did for everyone.
+        """Return whether a member was reimbursed for the purchase or work in the accounting entry `written`.
 
-        None if the accounting entry is about something else.
+        The result is `owed`, `given` (paid, but not confirmed yet) or `done`. It is None if the entry is about
+        something else, does not count, or was corrected.
         """
         found = find_movement(written.body)
         if found is None or found.sort not in ("bought", "earned") or not self._book.counts(written.id):

@@ -1,6 +1,6 @@
-"""A surplus that is shared out by hours and by how hard the work was.
+"""Queries for sharing out a council's surplus money among its members, by hours worked and by how hard the work was.
 
-This covers the votes, a draft of the proposal, and the payments for adopted ones.
+They cover the ballots that rate the tasks, a draft of the proposal, and the payments that follow its adoption.
 """
 
 import re
@@ -70,7 +70,7 @@ def build_effort(service: CouncilService, council: Council, names: PeopleNames) 
         votes=[
             found
             for one in _list_votes(council)
-            if (found := _find_marks(service, council, one)) is not None
+            if (found := _find_task_ratings(service, council, one)) is not None
             and any(normalize_name(task) in called for task in found.marks)
         ][:_MAX_LATEST],
         since=since.isoformat(),
@@ -84,8 +84,8 @@ def _list_votes(council: Council) -> list[Ballot]:
     ]
 
 
-def _find_marks(service: CouncilService, council: Council, ballot: Ballot) -> HeavyAnswer | None:
-    """Return how hard members rated each task in a ballot, or None if it has no result."""
+def _find_task_ratings(service: CouncilService, council: Council, ballot: Ballot) -> HeavyAnswer | None:
+    """Return each task's median rating from a ballot on how hard the tasks are, or None if it has no such result."""
     came = build_ballot_result(service, council, ballot)
     if came is None or came.outcome != "decided" or came.result is None or ballot.withdrawn():
         return None
@@ -100,7 +100,7 @@ def _find_marks(service: CouncilService, council: Council, ballot: Ballot) -> He
 
 
 def _list_done_tasks(service: CouncilService, council: Council) -> Iterator[tuple[Membership, str, int, str]]:
-    """Yield the work for everyone that counts: who did it, the task, the minutes and the day."""
+    """Yield `(member, task, minutes, day)` for each valid time bank entry about work for the whole council."""
     wrong = list_corrected_entries(council)
     for entry, member, minutes in _list_communal_work(council):
         if entry.id in wrong:
@@ -144,7 +144,9 @@ def draft_share(
     days: the first and the last day whose hours count.
     """
     found = council.box.ballots.get(parse_operation_id(ballot))
-    marks = None if found is None or found.body.question.rule != VOTE_RULE else _find_marks(service, council, found)
+    marks = (
+        None if found is None or found.body.question.rule != VOTE_RULE else _find_task_ratings(service, council, found)
+    )
     if marks is None:
         raise Refused("effort-vote", "That is not a vote on how hard each task is, or it has not ended.")
     if amount < 1:
@@ -214,9 +216,9 @@ These are nearly all, and a text never changes.
 
 
 def _list_agreed_shares(service: CouncilService, council: Council, names: PeopleNames) -> Iterator[AgreedAnswer]:
-    """Yield the texts in force that share out a surplus.
+    """Yield the adopted proposals that share out surplus money, the latest first, each with the members' shares.
 
-    Everyone's share is read from the text that members adopted.
+    The shares are parsed from the adopted text.
     """
     dag, have, others = council.dag, _group_payments(council), _TEXTS_WITHOUT_VOTE.setdefault(council, set())
     for proposal, adopted in sorted(council.head.adopted.items(), key=lambda one: (-one[1].epoch, one[0])):

@@ -138,7 +138,7 @@ def closed(local: NodeDependency, council: FromPath[str]) -> ClosingAnswer:
 
 @get("/v1/councils/{council:str}/year/due", sync_to_thread=False)
 def asked(local: NodeDependency, council: FromPath[str]) -> DueAnswer:
-    """Return the latest contributions that households were asked for."""
+    """Return the monthly contributions that households were last asked to pay, as a template for the next request."""
     found = local.get_council(council)
     return get_next_contributions(found, PeopleNames(local.service, found))
 
@@ -166,7 +166,7 @@ def drawn(
 
 @get("/v1/councils/{council:str}/year/undo/{entry:str}", sync_to_thread=False)
 def undo(local: NodeDependency, council: FromPath[str], entry: FromPath[str]) -> UndoAnswer:
-    """Return the reversal of an accounting entry, and whether someone has recorded one already."""
+    """Return the lines of a new accounting entry that would reverse `entry`, and whether one was recorded already."""
     return build_reversal(local.get_council(council), parse_operation_id(entry))
 
 

@@ -4,7 +4,7 @@ from node.api.schemas.base import Answer
 
 
 class UndoAnswer(Answer, frozen=True):
-    """The reversal of an entry about money: another entry with the opposite amounts."""
+    """The data for undoing an accounting entry about money: the lines of a new entry with the opposite amounts."""
 
     entry: str
     unit: str

@@ -53,8 +53,9 @@ class Erasures:
         return own | {index for target, index in self._branch.head.erased if target == operation}
 
     def told(self, operation: bytes) -> Iterator[AttachmentsErased]:
-        """Yield the events that tell a node to delete the erased attachments of an operation. If the operation is a
-        version of a text without a title, those of the version whose title it uses are included.
+        """Yield the events that tell a node to delete the erased attachments of an operation.
+
+        If the operation is a proposal version that inherits its title from an earlier one, that one is covered too.
         """
         for words in self._list_title_versions(operation):
             if indices := self.erased(words):
@@ -86,11 +87,12 @@ class Erasures:
         )
 
     def _list_announced_attachments(self, operation: bytes) -> dict[int, int]:
-        """Return the attachments of a text's version that its author cannot erase because the text is on an assembly's
-        agenda.
+        """Map the index of each attachment that an assembly's agenda protects from erasure to when that ends, in ms.
 
-        The result maps the position of an attachment to the time until which this applies, ms. The author chooses the time
-        of an erasure, so there is no limit until an epoch shows that the item is over.
+        Authors choose the timestamps of their erasures, so the protection has no end until a signed state of the
+        council (epoch) shows that the agenda item is over.
+
+        operation: the id of a proposal version.
         """
         found: dict[int, int] = {}
         for assembly, place, version in self._list_announced_versions():
@@ -124,10 +126,11 @@ class Erasures:
         return is_later or any(item[:2] == (assembly.id, place) for item in state.items)
 
     def list_released_versions(self, before: EpochState) -> list[bytes]:
-        """Return the ids of the texts (versions of proposals) whose agenda items ended with the latest epoch, so that
-        the assembly no longer keeps them from being erased.
+        """Return the ids of the proposal versions whose protection from erasure ended with the latest epoch.
 
-        before: the state of the epoch before the latest.
+        A text cannot be erased while it is on an assembly's agenda and its item is not over.
+
+        before: the council's signed state (epoch) before the latest.
         """
         return [
             version

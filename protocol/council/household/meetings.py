@@ -214,7 +214,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
         return self._list_operations(b"")
 
     def noted(self) -> dict[bytes, set[bytes]]:
-        """Return what was discussed at meetings: the id of a topic or text -> the meetings that discussed it."""
+        """Map the id of each topic or proposal that minutes mention to the ids of the meetings that discussed it."""
         found = dict[bytes, set[bytes]]()
         for operation in self.said.values():
             if isinstance(operation.body, Note) and operation.body.about is not None:

@@ -1,4 +1,4 @@
-"""Draft the next list of shifts from what the members said, and check whether an existing list is as good."""
+"""Draft the next list of shifts from members' availability and preferences, and check existing lists against them."""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -73,7 +73,7 @@ class RotaDraft:
     def body(self, on: bytes) -> dict[str, Any]:
         """Return the body of the `rota.list` operation for this draft.
 
-        on: the version of a text with which the list is adopted.
+        on: the id of the proposal version whose adoption puts the list into effect.
         """
         return {
             "on": on,
@@ -123,10 +123,12 @@ def draft_rota(council: Council, first: date, days: int, promised: PromisedWork 
 def prepare_rota_draft(
     council: Council, first: date, days: int, promised: PromisedWork | None = None
 ) -> Callable[[], RotaDraft]:
-    """Read what the members said, and return a function that computes a shift list from it. It can run in any thread.
+    """Read the members' availability and preferences, and return a function that drafts a shift list from them.
+
+    The returned function can run in any thread.
 
     first: the first day of the list.
-    days: their number.
+    days: how many days the list covers.
     promised: the work that members promised for these days, if they were asked.
     """
     tasks = council.rota.tasks()
@@ -195,10 +197,10 @@ def find_shift_list_issues(
 def _list_people(
     council: Council, first: date, days: int, promised: PromisedWork | None = None
 ) -> list[tuple[Membership, int]]:
-    """Return the people among whom the shifts of a list are divided, each with her share.
+    """Return `(member, weight)` for everyone among whom the shifts of a list are divided.
 
-    A share is what a member promised. If no one was asked for promises, it is the number of days on which she is not
-    away, multiplied by the quarters of a full share that she does.
+    The weight is proportional to the work that the member `promised`. Without promises, it is the number of days on
+    which she is not away, multiplied by her workload in quarters (4 for a full share).
     """
     if promised is not None:
         gives = council.head.members.keys() & promised.parts.keys()

@@ -139,7 +139,7 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
         self._replaced: dict[bytes, int] = {}  # a former teller's key -> the first epoch without it
 
     def note_epoch(self) -> None:
-        """Update the lists after a new epoch became the latest, since it may have replaced tellers."""
+        """Update the sign-up lists after the council got a new signed state (epoch), which may replace its tellers."""
         before, now = ({teller.key for teller in link.tellers} for link in self._branch.links[-2:])
         if before != now:
             replaced = self._replaced | dict.fromkeys(before, self._branch.head.number)
@@ -154,7 +154,7 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
         exist, or None if it is valid.
 
         deps: the ids of the operations on which it directly builds.
-        owner: the author of the offer.
+        owner: the member who created the list. Only she may change it.
         """
         if isinstance(body, SignupOffer):
             return None if _is_day(body.day) else Refusal("signup-day", "that date does not exist.")

@@ -39,7 +39,12 @@ def is_valid_date(text: str) -> bool:
 
 
 class Touch(Body, frozen=True):
-    """`talk.touch`: a member says that a text or a ballot strongly affects her, or no longer does."""
+    """`talk.touch`: a member says that a proposal or a ballot strongly affects her, or no longer does.
+
+    on: the id of the proposal or ballot.
+    touched: whether it affects her.
+    text: the index of the attachment with her explanation, if any.
+    """
 
     on: Bytes32
     touched: bool
@@ -70,12 +75,13 @@ class Summarise(Body, frozen=True):
 
 
 class Undertake(Body, frozen=True):
-    """`talk.deed`: states who carries out the decision `on`, and its progress.
+    """`talk.deed`: states who carries out a decision, by when, and how far the work has got.
 
-    does: whether the author does it.
+    on: the id of the decision.
+    does: whether the author takes on the work.
     by: the day by which it is to be done.
     again: the day on which to review the decision.
-    stands: its progress: `going`, `stuck` or `done`.
+    stands: the progress: `going`, `stuck` or `done`.
     """
 
     on: Bytes32

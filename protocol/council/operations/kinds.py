@@ -205,7 +205,10 @@ class Request(Body, frozen=True):
 
 
 class Choose(Body, frozen=True):
-    """`council.choose`: an invitation for one person, whose key the author knows from another council."""
+    """`council.choose`: invites one specific person to join the council.
+
+    person: the invitee's public key, which the author knows from another council.
+    """
 
     uses: ClassVar[int] = 1
     expires: ClassVar[int | None] = None
@@ -222,9 +225,11 @@ class Accept(Request, frozen=True, kw_only=True):
     context: Bytes32
 
     def proven(self, context: bytes) -> bool:
-        """Return whether the person once enrolled the device, and the device and the node signed the request.
+        """Return whether the signatures in this request to join are valid.
 
-        context: the id of the operation by which the person was chosen.
+        These are the person's earlier enrolment of the device, and new signatures by the device and the node, if any.
+
+        context: the id of the personal invitation (`council.choose`).
         """
         granted = enrolment_message(self.context, self.person, self.device)
         message = enrolment_message(context, self.person, self.device)
@@ -428,9 +433,10 @@ class Merge(Body, frozen=True):
 
 
 class ReplacementOffer(Body, frozen=True):
-    """`replacement.offer`: the record of a new state (epoch) that changes only the tellers, for members to sign.
+    """`replacement.offer`: asks the members to replace the council's tellers without the tellers' help.
 
-    record: the index of the attachment that contains it.
+    record: the index of the attachment with the proposed epoch (the council's next signed state), which changes only
+        the tellers. Members sign it with `replacement.sign`.
     """
 
     record: Index

@@ -1,5 +1,7 @@
-"""The bodies (fields) of operations about surveys: statements on which the members of the councils that send delegates
-to this one are asked, and their answers, signed by their tellers.
+"""The bodies (fields) of operations about surveys.
+
+In a survey, a council asks the people in its member councils what they think of some statements. Each member council
+replies with its totals, signed by its tellers.
 """
 
 from typing import Annotated, Final
@@ -12,7 +14,11 @@ __all__ = ["SURVEY_BODIES", "SURVEY_KINDS", "SurveyAsk", "SurveyEnd", "SurveySum
 
 
 class SurveyAsk(Body, frozen=True):
-    """`survey.ask`: asks the councils with a seat in this one what their members think of some statements."""
+    """`survey.ask`: starts a survey, which asks the people in all member councils what they think of some statements.
+
+    title, text: the indices of the attachments with the title and the description.
+    until: the deadline, ms.
+    """
 
     title: Index
     statements: Annotated[
@@ -23,7 +29,11 @@ class SurveyAsk(Body, frozen=True):
 
 
 class SurveyEnd(Body, frozen=True):
-    """`survey.end`: the member who asked ends the survey. With `back` she withdraws it."""
+    """`survey.end`: the member who started a survey ends it.
+
+    ask: the id of the survey.
+    back: whether she withdraws the survey, instead of only closing it.
+    """
 
     ask: Bytes32
     back: bool = False

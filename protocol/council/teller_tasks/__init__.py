@@ -1,1 +1,1 @@
-"""The next actions of one teller for one council."""
+"""Determine which operations a teller (a node that counts votes and signs a council's states) has to publish next."""

@@ -1,4 +1,4 @@
-"""Determine how a teller answers a ballot that was just opened, and when it joins those who accepted one.
+"""Decide whether a teller accepts a newly opened ballot, and when it follows other tellers that have accepted one.
 
 Each teller judges by its own clock and by the epoch (a numbered, signed state of the council) that it knows, and a
 moment can make the difference. So that no ballot gets stuck between them, a teller that declined one accepts it as soon
@@ -96,11 +96,10 @@ class AcceptanceTasks:
         return any(version.body.text in council.erased(version.id) for version in versions)
 
     def _is_replacement_pending(self) -> bool:
-        """Return whether a replacement of tellers may be about to take effect, because this teller or a quorum has
-        voted for it.
+        """Return whether the tellers may be about to be replaced, because this teller or a quorum has voted for that.
 
-        No one might then be left to count a ballot that this teller accepts now. A vote no longer matters if a quorum
-        precommitted `NIL_VALUE` in its round, unless the replacement can be proposed again.
+        No one might then be left to count a ballot that this teller accepts now. Its own vote is ignored if a quorum
+        abandoned that round of the agreement (precommitted `NIL_VALUE`), unless the replacement can be proposed again.
         """
         agreed = self.council.box.epochs.get(self.council.head.digest)
         if agreed is None:
@@ -142,11 +141,10 @@ class AcceptanceTasks:
         return waits is not None and any(_is_ballot_affected(ballot, effect) for effect in waits.effects)
 
     def _is_basis_changed(self, ballot: Ballot) -> bool:
-        """Return whether a ballot under the rules `folkmoot/4` is too old to be accepted, or its basis has changed
-        since it opened.
+        """Return whether a ballot is too old to be accepted, or the conditions under which it opened have changed.
 
-        Its basis is the charter, the tellers, the members' shares, its committee, and the holders of the office that
-        opens ballots. It does not matter who joined or left.
+        These are the charter, the tellers, the members' shares, its committee, and the holders of the office that opens
+        ballots. It does not matter who joined or left. This check is for ballots under the rules `folkmoot/4`.
         """
         head, then = self.council.head, self.council.branch.links[ballot.epoch]
         office, committee = ballot.charter.ballots.openers, ballot.body.committee or ""
@@ -183,7 +181,7 @@ def is_roll_settled(council: Council, committee: str | None = None) -> bool:
 
 
 def _list_voting_seats(ballot: Ballot, roll: Mapping[Membership, Member]) -> set[Membership]:
-    """Return the councils among these members (`roll`) whose delegates can vote until the end of the ballot."""
+    """Return the member councils in `roll` whose delegates have the right to vote until the ballot's deadline."""
     return {member for member, one in roll.items() if one.seat is not None and one.seat.speaks(ballot.body.deadline)}
 
 

@@ -237,10 +237,11 @@ class BallotTasks:
         return False
 
     def _is_epoch_awaited(self, now: int, latest: int = _NEVER) -> bool:
-        """Return whether to wait for the next epoch (a numbered, signed state of the council), because it determines
-        which members the ballots ask. If so, ask the caller to call again later.
+        """Return whether to wait for the council's next signed state (epoch), which determines who may vote in ballots.
 
-        now: ms.
+        If so, also schedule a wake-up for the end of the wait.
+
+        now: the teller's clock, ms.
         latest: the time until which to wait at most, ms.
         """
         until = min(self._roll.moving(now), latest)
@@ -255,13 +256,16 @@ class BallotTasks:
         return self._time.deadline(ballot, ballot.instances[0])
 
     def _is_attending(self, ballot: Ballot) -> bool:
-        """Return whether this teller is in contact with enough others to count as present at the end of a ballot."""
+        """Return whether this teller is in contact with enough other tellers to count as online when a ballot ends.
+
+        If too few tellers are online at its deadline, a ballot is extended instead of counted.
+        """
         return self.surroundings.in_contact() >= min(ballot.profile.f + 1, ballot.profile.n - 1)
 
     def _has_missed_end(self, ballot: Ballot, now: int) -> bool:
-        """Return whether this teller was off when a ballot was originally to end, as far as it can tell.
+        """Return whether a ballot's original deadline passed a minute or more ago, so this teller was probably offline.
 
-        now: ms.
+        now: the teller's clock, ms.
         """
         return now >= self._get_first_deadline(ballot) + ATTENDANCE_PERIOD
 

@@ -118,10 +118,12 @@ class Ballot(BallotRoll):
         self.instances = [self.begin_instance(0, self.body.deadline)]
 
     def begin_instance(self, number: int, deadline: int) -> CloseAttempt:
-        """Return a new attempt to close the ballot.
+        """Return a new attempt by the tellers to end the voting and agree on which votes count.
 
-        number: counted from 0.
-        deadline: ms.
+        A ballot needs another attempt each time that it is extended.
+
+        number: the index of the attempt, from 0.
+        deadline: when voting ends for this attempt, ms.
         """
         order, first = order_proposers(sha256(self.id + number.to_bytes(8, "big")).digest(), self.tellers)
         outlook = AgreementContext(
@@ -139,10 +141,11 @@ class Ballot(BallotRoll):
         )
 
     def _is_precommit_signed(self, number: int, teller: bytes, round: int, value: bytes, signature: bytes) -> bool:
-        """Return whether the signature in a teller's precommit, its final vote for a value, is valid.
+        """Return whether the signature in a teller's precommit, its final vote on which votes count, is valid.
 
-        number: that of the attempt to close the ballot.
-        round: that of the tellers' agreement.
+        number: the index of the attempt to close the ballot.
+        round: the round of the tellers' agreement.
+        value: the hash of the tellers' lists of votes that the precommit is for.
         """
         record = self.record(self.instances[number], value)
         return verify(teller, DECISION_DOMAIN, decision_message(record, round), signature)
@@ -161,14 +164,15 @@ class Ballot(BallotRoll):
 
     @property
     def certified(self) -> dict[int, VerifiedDecision]:
-        """The signed results of the ballot: the number of an attempt to close it -> the result with the tellers'
-        signatures. If an attempt has several, the one with the lowest id.
+        """The results that the tellers have signed, by the number of the attempt to close the ballot.
+
+        If several operations publish the result of one attempt, the one with the lowest id is used.
         """
         return {instance: proof for _, (instance, proof) in sorted(self.certificates.items(), reverse=True)}
 
     @property
     def counting(self) -> tuple[bytes, ...]:
-        """The tellers that can count the votes: for a secret ballot, those whose keys it names."""
+        """The keys of the tellers that can count the votes. In a secret ballot, only those that can help decrypt."""
         return self.tellers if self.votes is None else self.votes.tellers
 
     def get_end(self, instance: CloseAttempt, now: int) -> int:
@@ -206,7 +210,7 @@ class Ballot(BallotRoll):
         return len(set(self.heeding.values())) >= self.profile.q
 
     def list_votes(self) -> Set[bytes]:
-        """Return the ids of all votes, and of the instructions that councils gave their seats."""
+        """Return the ids of all votes, including member councils' decisions on how to vote (instructions)."""
         return self.casts.keys() | self.standpoints.told.keys()
 
     def votes_of_others(self) -> set[bytes]:
@@ -226,10 +230,10 @@ class Ballot(BallotRoll):
         )
 
     def withdrawn(self) -> bool:
-        """Return whether the ballot was withdrawn: more tellers than may be dishonest closed it before its deadline,
-        which they do for no other reason.
+        """Return whether the ballot was withdrawn, so that it decides nothing.
 
-        The votes of a withdrawn secret ballot stay sealed, so it may never get a signed result that says this.
+        This requires a request to withdraw it, and that more tellers than may be dishonest ended it before its
+        deadline. The votes of a withdrawn secret ballot stay encrypted, so it may never get a signed result.
         """
         if not self.withdrawals:
             return False
@@ -370,7 +374,10 @@ class Ballot(BallotRoll):
         return self._revisions.get((voter, body.revision), frozenset())
 
     def latest(self, voter: Membership) -> list[CastVote]:
-        """Return a voter's votes of her highest revision. If one device signed two of them, they contradict each other."""
+        """Return a voter's most recent votes: those with her highest revision number, sorted by id.
+
+        There is usually one. If the same device signed two of them, they contradict each other.
+        """
         mine = [cast for cast in self.casts.values() if cast.voter == voter]
         top = max((cast.revision for cast in mine), default=0)
         return sorted([cast for cast in mine if cast.revision == top], key=lambda cast: cast.id)
@@ -383,8 +390,9 @@ class Ballot(BallotRoll):
         return next(filter(None, ([cast for cast in self.casts.values() if cast.voter == one] for one in every)), [])
 
     def equivocations(self) -> dict[tuple[bytes, int], tuple[bytes, ...]]:
-        """Return the contradictory votes of devices that signed more than one of the same revision: (device, revision)
-        -> these votes, by id.
+        """Map `(device key, revision number)` to the ids of conflicting votes that were signed with both.
+
+        An honest device signs only one vote for each revision number.
         """
         said: dict[tuple[bytes, int], list[bytes]] = {}
         for id, cast in sorted(self.casts.items()):
@@ -454,8 +462,9 @@ class Ballot(BallotRoll):
     def judge_close(
         self, teller: bytes, body: CloseBody, casts: list[bytes], deps: tuple[bytes, ...]
     ) -> Refusal | None:
-        """Return why a teller's close, its list of the votes that were on time, has no effect, or None. The caller
-        checks that these votes are in its past.
+        """Return why a teller's close (its list of the votes that were on time) is invalid, or None if it is valid.
+
+        The caller has to check that the listed votes are ancestors of the close in the log.
 
         casts: the ids of the listed votes.
         deps: the ids of the operations on which the close directly builds.
@@ -478,10 +487,9 @@ class Ballot(BallotRoll):
         return None
 
     def moved(self, people: Iterable[bytes], link: BranchEpoch) -> bool:
-        """Return whether a teller's report that these people were admitted or left while the ballot ran agrees with the
-        council's history.
+        """Return whether the council's history confirms a teller's report of who joined or left during the ballot.
 
-        people: memberships.
+        people: the reported memberships.
         link: the council's signed state (epoch) on which the report builds.
         """
         return self.comings is not None and self.comings.fits(map(Membership, people), link)
@@ -513,7 +521,7 @@ class Ballot(BallotRoll):
         self.instances[body.instance].closes[operation] = close
 
     def fits(self, cast: bytes, salt: bytes, choice: object) -> bool:
-        """Return whether this salt and choice match a hidden vote's commitment, and whether the choice is valid.
+        """Return whether a revealed `choice` is valid and, with `salt`, matches the hash in a hidden vote.
 
         cast: the id of the vote.
         """
@@ -553,7 +561,7 @@ class Ballot(BallotRoll):
     # --- results --------------------------------------------------------------------------------
 
     def counted(self, instance: CloseAttempt, value: bytes) -> list[CastVote]:
-        """Return the vote that counts for each voter, sorted by voter.
+        """Return the vote that counts for each voter once the tellers have agreed on their lists, sorted by voter.
 
         instance: the attempt to close the ballot.
         value: the hash of the agreed closes (tellers' lists of votes).
@@ -588,23 +596,24 @@ class Ballot(BallotRoll):
         return [replace(chosen[member], voter=member) for member in sorted(chosen)]
 
     def count_signers(self, casts: Collection[CastVote]) -> int:
-        """Return how many people signed these votes, which is their number, since `casts` has one vote for each voter.
+        """Return how many people signed `casts`, which has one vote for each voter. This is simply `len(casts)`.
 
         `ItemBallot` overrides this, because at an assembly one person can vote for several.
         """
         return len(casts)
 
     def obedience(self) -> dict[Membership, InstructionCompliance]:
-        """Return, for each member council with an instruction or a delegate, whether the delegate voted as instructed.
+        """Map each member council to a comparison of its delegate's vote with the council's instruction.
 
-        Once the tellers have signed the result, only what was on time is compared.
+        An instruction is a council's decision on how to vote. Councils with neither an instruction nor a delegate are
+        left out. Once the tellers have signed the result, only votes and instructions that were on time are compared.
         """
         listed = self.listed()
         casts = [cast for cast in self.casts.values() if listed is None or cast.id in listed]
         return self.standpoints.obedience(casts, self.body.question, listed)
 
     def listed(self) -> frozenset[bytes] | None:
-        """Return the ids of the votes that were on time, including the reported positions of member councils.
+        """Return the ids of the votes that were on time, including member councils' decisions on how to vote.
 
         Returns None until the tellers have signed a result, or if the ballot lapsed.
         """
@@ -634,7 +643,7 @@ class Ballot(BallotRoll):
         return self._records[place]
 
     def sealed(self, instance: CloseAttempt, value: bytes) -> bool:
-        """Return whether the tellers have to open the votes of a secret ballot to know the result.
+        """Return whether this is a secret ballot whose votes the tellers have to decrypt to get a result.
 
         instance: the attempt to close the ballot.
         value: the hash of the agreed closes (tellers' lists of votes).
@@ -678,10 +687,9 @@ class Ballot(BallotRoll):
         return good and len(signatures) >= self.profile.q
 
     def add_certificate(self, instance: int, certified: VerifiedDecision) -> None:
-        """Add the signed result (`certified`) of an attempt to close the ballot, and delete the sealed boxes of hidden
-        votes.
+        """Store a result that the tellers have signed (`certified`), and drop the encrypted copies of hidden votes.
 
-        instance: the number of that attempt.
+        instance: the number of the attempt to close the ballot that produced the result.
         """
         self.certificates[certified.operation] = (instance, certified)
         self._update_final()
@@ -692,9 +700,9 @@ class Ballot(BallotRoll):
         self.final = None if last is None else last[1][1]
 
     def choices(self, certified: VerifiedDecision) -> list[Any] | None:
-        """Return the choices made in a secret ballot, or None if no votes were opened.
+        """Return the decrypted choices of a secret ballot, or None if no votes were decrypted.
 
-        Their order reveals nothing.
+        Their order does not reveal who chose what.
 
         certified: the result with the tellers' signatures.
         """

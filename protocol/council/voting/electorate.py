@@ -16,11 +16,11 @@ __all__ = ["Electorate"]
 
 
 class Electorate:
-    """The people whom one ballot asks, based on its tellers' reports of who was admitted and who left.
+    """Determines who may vote in one ballot, given its tellers' reports of who was admitted and who left.
 
-    number: that of the epoch (a numbered, signed state of the council) on which the ballot was opened.
+    number: the number of the epoch (a signed state of the council) on which the ballot was opened.
     whole: all members in that epoch.
-    roll: those whom the ballot asks.
+    roll: the members in that epoch who may vote in the ballot.
     """
 
     def __init__(
@@ -60,10 +60,10 @@ class Electorate:
         return Member(who, b"", 0, frozenset())
 
     def asked(self, closes: Iterable[TellerClose], f: int) -> Mapping[Membership, Member]:
-        """Return the members whom a ballot asks according to a set of closes (tellers' lists of votes) on which the
-        tellers agreed.
+        """Return the members who may vote, after applying the admissions and departures that the tellers reported.
 
-        An admission or departure counts if more than `f` tellers report it, which is how many may be dishonest.
+        closes: the tellers' agreed lists of votes, which contain these reports.
+        f: how many tellers may be dishonest. A change counts if more than `f` tellers report it.
         """
         told = Counter(who for close in closes for who in close.people)
         moved = {Membership(who) for who, tellers in told.items() if tellers > f}

@@ -101,10 +101,9 @@ class BallotRoll(BallotTerms):
         return self._terms[place]
 
     def began(self) -> int | None:
-        """Return the number of the epoch (a numbered, signed state of the council) on which the ballot began, or None
-        if it has not.
+        """Return the number of the epoch (a signed state of the council) in which the ballot began, or None if not yet.
 
-        It begins once more tellers have accepted it than may be dishonest.
+        A ballot begins once more tellers have accepted it than may be dishonest.
         """
         first: dict[bytes, int] = {}
         for accept, (teller, _) in self.accepts.items():
@@ -122,7 +121,7 @@ class BallotRoll(BallotTerms):
         return who in self._opening_roll and device in self._opening_roll[who].devices
 
     def voter(self, who: Membership, members: Mapping[Membership, Member]) -> Member | None:
-        """Return the member with the membership `who` if the ballot asks or may ask her, otherwise None.
+        """Return the member `who` if she can vote in the ballot, or may turn out to be eligible, otherwise None.
 
         members: all members in the council's signed state (epoch) on which her vote builds.
         """
