@@ -73,7 +73,7 @@ class ConnectionLimits:
     def admit_member(self, address: str, *, over: bool) -> bool:
         """Move a connection to a slot that is reserved for members. Returns False if none is free.
 
-        over: whether it is a surplus connection.
+        over: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
         """
         if not self._members:
             return False
@@ -84,7 +84,7 @@ class ConnectionLimits:
     def release_slot(self, address: str, *, over: bool, known: bool) -> None:
         """Free the slot of a connection that has ended.
 
-        over: whether it was a surplus connection.
+        over: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
         known: whether it had a slot that is reserved for members.
         """
         if known:

@@ -43,11 +43,11 @@ _LINE_ENDS: Final = frozenset(("br", "cr", "line-break"))
 
 
 def read_document(name: str, data: bytes) -> ArchiveEntry | None:
-    """Return the text of a document, or None if its type cannot be read.
-
-    name: its path and name.
+    """Return a document's text as an entry for a council's archive, or None if its file type is not supported.
 
     Raises `Malformed` if it is damaged, or has no text.
+
+    name: the file's path and name.
     """
     ending = PurePosixPath(name).suffix.lower()
     if data.startswith(b"PK"):

@@ -25,11 +25,11 @@ Figure = Fraction | str
 
 
 class BarRow(NamedTuple):
-    """A bar of a result, with the texts beside it.
+    """One row of the bar chart of a ballot's result: a bar, and the labels beside it.
 
     name, figure: the option or answer, and its votes, amount or grade.
-    other, other_figure: the same for what it is compared with. If `other` is empty, `other_figure` is the highest
-        possible figure, such as all votes, or empty too.
+    other, other_figure: the option or answer with which it is compared, such as "no" beside "yes", and its figure. If
+        `other` is empty, `other_figure` is the highest possible figure, such as all votes, or empty too.
     won: whether the option won or the question was adopted.
     """
 
@@ -43,7 +43,7 @@ class BarRow(NamedTuple):
 
 
 def format_number(value: Any) -> str:
-    """Format a number without decimals, or with two if votes have different weights."""
+    """Format a number with thousands separators: `1,200` if it is whole, otherwise with two decimals."""
     exact = Fraction(value)
     return f"{exact.numerator:,}" if exact.denominator == 1 else f"{float(exact):,.2f}"
 
@@ -90,10 +90,10 @@ def _build_rows(question: BallotQuestion, result: Mapping[str, Any] | None) -> l
 
 
 def _build_bar(parts: Sequence[tuple[Fraction, str]], line: Fraction | None = None) -> str:
-    """Return a bar as SVG.
+    """Return a horizontal stacked bar as SVG.
 
-    parts: shares of the whole with their CSS classes, from left to right.
-    line: where to draw the line for the required share.
+    parts: `(fraction of the width, CSS class)` for each segment, from left to right.
+    line: the fraction of the width at which to draw a vertical line, such as the required majority; None for no line.
     """
     shapes, at = [], Fraction(0)
     for share, sort in parts:
@@ -179,7 +179,10 @@ def _build_grade_row(question: BallotQuestion, result: Mapping[str, Any], place:
     round = result["rounds"][0]
     grades = [Fraction(weight) for weight in round["grades"][place]]
     whole, best = sum(grades, start=Fraction(0)), len(grades) - 1
-    parts = [(_compute_share(grades[mark], whole), f"mark{_get_shade(5 * mark, best)}") for mark in range(best, -1, -1)]
+    parts = [
+        (_compute_share(grades[mark], whole), f"mark{_divide_rounding_up(5 * mark, best)}")
+        for mark in range(best, -1, -1)
+    ]
     median = round["medians"][place]
     won = place in result["elected"]
     return BarRow(
@@ -192,8 +195,8 @@ def _build_grade_row(question: BallotQuestion, result: Mapping[str, Any], place:
     )
 
 
-def _get_shade(part: int, whole: int) -> int:
-    """Return one of six shades for a grade on any scale: `part` divided by `whole`, rounded up."""
+def _divide_rounding_up(part: int, whole: int) -> int:
+    """Return `part / whole`, rounded up to an integer."""
     return -(-part // whole)
 
 

@@ -45,7 +45,7 @@ class BranchEvidence:
         by members have separate limits, so that dishonest tellers cannot displace a branch of the members.
 
         is_local: whether a local user submitted it. Such an epoch is stored even above the limits, because the user
-        needs it to choose that branch.
+            needs it to choose that branch.
         """
         claim = _find_claim(envelope)
         if claim is None or claim.digest in self._digests:

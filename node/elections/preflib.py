@@ -68,7 +68,14 @@ def read_preflib(lines: list[str], *, categories: bool = False) -> ElectionFile:
 
 
 class _Header:
-    """The header of a file. ``end`` is the line of the first ballot, ``first`` the number of the first candidate."""
+    """The header of a PrefLib file.
+
+    names: the candidates.
+    voters: the number of voters, if the file states it.
+    end: the line of the first ballot.
+    grades: the number of categories in a ``.cat`` file.
+    first: the number that the file gives to the first candidate.
+    """
 
     def __init__(
         self, names: tuple[str, ...], voters: int | None, end: int, title: str = "", grades: int = 0, first: int = 1
@@ -163,10 +170,10 @@ def _read_old_header(lines: list[str], start: int) -> _Header:
 
 
 def _parse_order(number: int, text: str, header: _Header, *, empty_tiers: bool) -> Ranking:
-    """Return the tiers of candidates, numbered from 0, whatever the first number in the file is.
+    """Parse a ranking such as `3,{1,2},4` into tiers of tied candidates, renumbered from 0.
 
-    empty_tiers: whether empty braces are a tier, as in a file whose tiers are categories.
-    header: the header of the file.
+    number: the line number, for error messages.
+    empty_tiers: whether `{}` counts as a tier, as in a file whose tiers are categories.
     """
     tiers: list[tuple[int, ...]] = []
     seen: set[int] = set()

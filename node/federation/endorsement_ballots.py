@@ -68,11 +68,13 @@ def list_running_endorsements(council: Council) -> list[Ballot]:
 def find_endorsement_ballot(
     council: Council, subject: bytes, epoch: int, passes: Instruct | None = None
 ) -> Ballot | None:
-    """Return the first open ballot that asks to endorse a text, or else the last one that was counted, or None.
+    """Find the ballot in which the member councils are asked to approve (endorse) a text.
+
+    Return the earliest open one, or else the last one that was counted, or None.
 
     subject: the id of the text.
     epoch: ballots that were opened before this epoch (a numbered, signed state of the council) are ignored.
-    passes: the question of a parent council that the ballot passes on, if any.
+    passes: if the ballot relays a parent council's question, the effect that answers that question; otherwise None.
     """
     found = [
         one

@@ -1,8 +1,8 @@
-"""Send a council's application for membership (a seat) to its parent, once it has decided to belong there and has a
-delegate.
+"""Send a council's application to become a member of a parent council, and receive such applications.
 
-Only members of the parent council can enter an application in its log, which takes one press. Until then it is kept by
-the nodes in the parent's address. It is sent again from time to time, in case they have lost it.
+A council applies once it has decided to join and has chosen a delegate. The parent's nodes keep the application until
+one of its members enters it in the log, which only members can do. It is resent from time to time, in case these nodes
+have lost it.
 """
 
 import logging

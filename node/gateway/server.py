@@ -111,7 +111,7 @@ class HostedPages(Protocol):
 
     @property
     def administration(self) -> HostInterface:
-        """The actions of this computer's administrator, such as closing a hosted council."""
+        """The interface through which this server's administrator manages hosted councils, for example to close one."""
 
     async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Serve the pages of the hosted councils until cancelled."""
@@ -228,7 +228,7 @@ class GatewayServer:
 
     @property
     def host(self) -> HostInterface | None:
-        """The administration of the councils that this computer hosts, or None if it hosts none."""
+        """The interface for administering the councils that this computer hosts, or None if it hosts none."""
         return None if self.rooms is None else self.rooms.administration
 
     @property

@@ -227,7 +227,7 @@ def read_backup_time(fact: bytes | None, now: int) -> int | None:
 
 
 def _count_starts(config: Config, store: Store) -> tuple[int, int]:
-    """Return how many starts the database has counted, and how many the file beside it."""
+    """Return the node's number of starts twice: as the database records it, and as a separate counter file does."""
     return int(store.load_fact(_STARTS_NAME) or b"0"), _read_start_count(config)
 
 

@@ -65,7 +65,7 @@ class HostSetup:
         }
 
     def find_start_link(self) -> str:
-        """Return the link for starting a council, or an empty text if the node does not answer."""
+        """Return the URL at which people can found a council on this server. Empty if the node does not provide one."""
         try:
             host = Client(self.config).get("/v1/gate", GateAnswer).host
         except Refused:

@@ -58,10 +58,11 @@ class _Download:
 class CouncilDownloads:
     """Fetches councils that are not on this node yet.
 
-    sync: syncs a council with a peer, and returns the report, or None if that was not possible.
-    broke: called for a peer that broke the protocol.
     ward: the nursery that runs the tasks.
     chance: the random source that varies the delays.
+    pace: the delays between attempts.
+    sync: syncs a council with a peer, and returns the report, or None if that was not possible.
+    broke: called when a peer violates the protocol.
     """
 
     def __init__(
@@ -119,10 +120,11 @@ class CouncilDownloads:
                     self._nursery.start_isolated(self._send_request, pending)
 
     def resend_requests(self, peer: bytes, council: bytes) -> None:
-        """Resend this node's undelivered requests to join a council, because `peer` has asked about that council.
+        """Resend this node's undelivered requests to join a council, after `peer` has tried to sync that council.
 
-        The peer may know the invitation by now. It has no more of the council than this node, or says so. Nothing else
-        is sent: two nodes that wait for the same council would otherwise ask each other without end.
+        The peer may have received the invitation by now. Only requests whose invitation names the peer are sent. This
+        does not ask for the council in return, since the peer claims to have no more of it than this node: two nodes
+        that wait for the same council would ask each other forever.
         """
         for pending in self._service.list_open_joins():
             waits = pending.council == council and pending.raw and pending.state != "delivered"

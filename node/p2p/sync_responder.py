@@ -1,4 +1,4 @@
-"""The side of a sync that answers the questions of the side that opened the stream."""
+"""The responding side of a sync, in which two nodes exchange a council's operations. The peer sends the requests."""
 
 import logging
 from collections.abc import Callable, Iterator
@@ -159,10 +159,10 @@ class SyncResponder(SyncSession):
         return self._find_last_shared_epoch(council, peer_hello)
 
     def _find_last_shared_epoch(self, council: Council, peer_hello: Hello) -> int | None:
-        """Return the number of the last signed state (epoch) that both sides have, if the peer also has later ones.
+        """Return the number of the last signed state (epoch) that a restored node shares with a peer that is ahead.
 
-        Otherwise return None. This only applies to a restored node, after a person has confirmed that there is no newer
-        copy of it: the peer's later epochs then prove that there is one.
+        Return None if the peer has no later epochs. Also return None unless this node was restored from a copy and its
+        user has confirmed that no newer copy exists, which the peer's later epochs disprove.
         """
         if self._service.load_fact(NO_NEWER_COPY + council.id.hex()) is None or self._service.count_new_rivals(
             council.id

@@ -1,4 +1,4 @@
-"""Classes of voters: parse them from the options of the command, and describe them."""
+"""Parse and describe voter classes: groups, such as workers and residents, that each get a share of the votes."""
 
 import re
 from collections.abc import Callable, Mapping, Sequence

@@ -50,7 +50,10 @@ class CouncilSnapshot:
         return False
 
     def has_vote_ended(self, end: int) -> bool:
-        """Return whether a ballot's deadline (ms) has passed by most peers' clocks, in case ours is fast."""
+        """Return whether a ballot's deadline (`end`, ms) has passed, allowing for this node's clock being fast.
+
+        If most peers' clocks are behind ours, their time counts.
+        """
         return self.has_passed(end + self._lag)
 
     @cached_property

@@ -58,7 +58,7 @@ def list_inbox_items(
 
 
 def list_votes_to_cast(service: CouncilService, council: Council, me: bytes) -> list[TurnAnswer]:
-    """List only the votes that the membership `me` is asked to cast, the next deadline first."""
+    """List the inbox items that ask the member `me` to cast a vote, the earliest deadline first."""
     found = list_inbox_items(service, council, me, only=[name for name, sort in load_item_kinds().items() if sort.vote])
     return sorted(found, key=lambda turn: (turn.until or 0, turn.id))
 
@@ -105,6 +105,6 @@ def _build_inbox_item(
 
 
 def _get_item_page(council: Council, id: bytes) -> str:
-    """Return the page of a ballot, a proposal or a motion, below the council's address."""
+    """Return the path of the page of a ballot, proposal or motion, relative to the council's URL, such as `b/ID`."""
     sort = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
     return f"{sort}/{format_operation_id(id)}"

@@ -1,4 +1,7 @@
-"""The requests of parent councils to this council, and of this council to its member councils."""
+"""Inbox items that arise between a council and its parent or member councils.
+
+Examples are choosing a delegate, deciding how to vote in a parent's ballot, and endorsing a text.
+"""
 
 from collections.abc import Iterator
 from typing import Final

@@ -1,4 +1,4 @@
-"""The connections of a host: set up, counted, reported and ended."""
+"""Open, accept, limit and close the connections of this node's libp2p host, and report them as events."""
 
 import logging
 import time
@@ -35,10 +35,10 @@ _BLOCK_DELAY = 2.0  # seconds in which a blocked peer may still read why
 
 
 class Connections:
-    """All connections of one host.
+    """Dials, accepts, limits and closes the connections of this node's libp2p host.
 
     notices: where events such as `Connected` are published.
-    ward: the nursery in which they run.
+    ward: the nursery in which the connections' tasks run.
     """
 
     def __init__(

@@ -183,10 +183,10 @@ class _Pubsub(Pubsub):
         self._listening: Counter[ID] = Counter()
 
     async def _handle_new_peer(self, peer_id: ID) -> None:
-        """Greet a new peer, but only once at a time.
+        """Open a stream to a new peer and send it our subscriptions, unless another task is already doing so.
 
-        In libp2p, two tasks that find the peer missing at the same time open two streams, and messages are split
-        between them. A peer is also never informed about a topic that was subscribed to while it was greeted.
+        This fixes two races in libp2p: two tasks could open two streams to one peer, which splits the messages between
+        them, and the peer would never learn of a topic that we subscribe to in the meantime.
         """
         if peer_id not in self._opening:
             self._opening.add(peer_id)
@@ -224,7 +224,10 @@ class _Pubsub(Pubsub):
                 self._forget_all_subscriptions(peer)
 
     async def handle_dead_peer_queue(self) -> None:
-        """Handle closed connections. In libp2p, a peer with another connection would keep the dead stream."""
+        """Clean up after each closed connection.
+
+        Unlike libp2p's version, this also replaces a dead stream to a peer that still has another connection.
+        """
         async with self.dead_peer_receive_channel as ended:
             self.event_handle_dead_peer_queue_started.set()
             async for peer in ended:
@@ -246,9 +249,9 @@ class _Pubsub(Pubsub):
             self._schedule_peer_stream_retry(peer_id)
 
     async def _take(self, peer: ID, rpc: rpc_pb2.RPC) -> None:
-        """Process one message at a time. A peer that sends faster than this has to wait, so no memory fills up.
+        """Process one RPC from a peer: its published messages, subscription changes and control messages.
 
-        rpc: the message.
+        Nothing is queued, so a fast sender has to wait, and cannot fill up the memory.
         """
         for message in rpc.publish:
             if self._is_subscribed_to_msg(message):
@@ -270,9 +273,11 @@ class _Pubsub(Pubsub):
         await self.router.publish(self.my_id, message)
 
     async def push_msg(self, msg_forwarder: ID, msg: rpc_pb2.Message) -> None:
-        """Process a received message. In libp2p, invalid key bytes raise an error in a task here, and end the host.
+        """Process a received message, and log any error instead of raising it.
 
-        msg_forwarder: the peer that sent it.
+        libp2p raises on malformed input, such as an invalid key, which would shut down the whole host.
+
+        msg_forwarder: the peer that sent the message.
         """
         try:
             await super().push_msg(msg_forwarder, msg)
@@ -280,12 +285,13 @@ class _Pubsub(Pubsub):
             log.info("Malformed gossip from %s: %r", msg_forwarder, error)
 
     async def validate_msg(self, msg_forwarder: ID, msg: rpc_pb2.Message) -> None:
-        """Validate a message whose signature is already checked.
+        """Validate and deliver a message whose signature is already checked. Raise `ValidationError` to drop it.
 
-        libp2p caches results by id, and a validator that raises ends the host. A copy from another peer that arrives
-        while the first is being checked is dropped, since it would otherwise be delivered twice.
+        This replaces libp2p's version, which caches results by message id, and shuts down the host if a validator
+        raises. A copy from another peer that arrives while the first is being checked is dropped, since it would
+        otherwise be delivered twice.
 
-        msg_forwarder: the peer that sent it.
+        msg_forwarder: the peer that sent the message.
         """
         name = self.get_message_id(msg)
         if name in self._checking:

@@ -61,7 +61,7 @@ def _ignore_record(*_: Any) -> bool:
 
 @functools.cache
 def apply_patches() -> None:
-    """Apply the fixes to this process. A second call does nothing."""
+    """Monkey-patch py-libp2p with this module's fixes, for the whole process. A second call does nothing."""
     # `logging.debug(...)` there installs a handler on the root logger; a logger has the same methods.
     quiet = logging.getLogger("libp2p.network.swarm_connection")
     vars(libp2p.network.connection.swarm_connection)["logging"] = quiet

@@ -13,7 +13,7 @@ _PATIENCE = 60.0  # seconds for the data of an announced frame
 
 
 class DataReceiver(Protocol):
-    """Interface for objects that receive the data that arrived for a stream."""
+    """Interface for the object to which `FrameReader` passes the payload of each Yamux data frame."""
 
     def deliver_data(self, stream_id: int, data: bytes) -> None:
         """Handle data that arrived for a stream."""

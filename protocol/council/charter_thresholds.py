@@ -37,7 +37,7 @@ class Threshold(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fie
 
     @property
     def majority(self) -> bool:
-        """True if the threshold is always more than half."""
+        """True if meeting the threshold always takes more than half of the votes."""
         return self.a * 2 >= self.b if self.sort == "more_than" else self.a * 2 > self.b
 
     def words(self) -> str:

@@ -21,7 +21,10 @@ __all__ = ["TrackedSpending"]
 
 
 class _PriceLine(NamedTuple):
-    """A project's price as a function of ``t``, by which shares are raised further: ``(need + gain * t) / parts``."""
+    """A project's price as a linear function: ``(need + gain * t) / parts``.
+
+    ``t`` is the extra money added to each voter's share of the budget.
+    """
 
     need: int
     gain: int
@@ -44,30 +47,31 @@ class TrackedSpending(BudgetSpending):
         self._offers: dict[int, ProjectOffer | None] = {}
 
     def steady(self) -> int:
-        """Return by how many units shares can be raised without any change in the purchases or their order.
+        """Return how many more units of money each voter could get without changing the purchases or their order.
 
-        Call this once everything is bought.
+        Call this after the last purchase.
         """
         for project in self._lines:
-            self._stay_short(project)
+            self._keep_unaffordable(project)
         return self._steady
 
     def offer(self, project: int) -> ProjectOffer | None:
-        """Return what a project costs its supporters now, or None if they have too little."""
+        """Return the price at which a project's supporters can buy it now, or None if they cannot afford it."""
         if project not in self._offers:
             self._offers[project] = super().offer(project)
         return self._offers[project]
 
     def buy(self, offer: ProjectOffer) -> tuple[list[int], list[int]]:
-        """Buy a project: take its price from the purses. Return the groups of voters that paid, and those of them that
-        spent all they had.
+        """Buy a project, and deduct its price from its supporters' money.
+
+        Return the indices of the groups of voters that paid, and of those among them that have no money left.
         """
         line = self._build_price_line(offer)
         del self._lines[offer.project]
         if self._steady:
-            self._stay_paying(offer, line)
+            self._keep_spending_all(offer, line)
             for project in list(self._lines):
-                self._stay_dearer(project, line)
+                self._keep_more_expensive(project, line)
         self._offers.clear()
         if not self._steady:
             return super().buy(offer)
@@ -87,32 +91,31 @@ class TrackedSpending(BudgetSpending):
                 gain -= self._rises[group] * purses.weights[group]
         return _PriceLine(offer.need, gain, offer.parts)
 
-    def _stay_above(self, value: int, slope: int) -> None:
-        """Lower the limit on raising the shares, so that ``value + slope * raise`` stays above 0."""
+    def _keep_positive(self, value: int, slope: int) -> None:
+        """Cap the extra money per voter, ``t``, so that ``value + slope * t`` stays above 0."""
         if value == 0:
             self._steady = 0
         elif value + slope * self._steady <= 0:
             self._steady = (value - 1) // -slope
 
-    def _stay_paying(self, offer: ProjectOffer, price: _PriceLine) -> None:
-        """Lower the limit on raising the shares, so that voters who spend all their money on this purchase still do.
+    def _keep_spending_all(self, offer: ProjectOffer, price: _PriceLine) -> None:
+        """Cap the extra money per voter, so that voters who spend all they have on this purchase would still do so.
 
-        Voters who keep some money need no such limit: a raise only leaves them more.
+        Voters who keep some money need no cap: extra money only leaves them more.
 
         offer: the project that is bought.
-        price: its price, as a function of the raise.
+        price: its price, as a function of the extra money.
         """
         purses, project = self.purses, offer.project
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
             kept = self.money[group] * offer.many - offer.need * worth
             if kept <= 0 < self.money[group]:
-                self._stay_above(-kept, price.gain * worth - self._rises[group] * offer.many)
+                self._keep_positive(-kept, price.gain * worth - self._rises[group] * offer.many)
 
-    def _stay_dearer(self, project: int, bought: _PriceLine) -> None:
-        """Lower the limit on raising the shares, so that ``project`` does not become cheaper than the project that was
-        bought.
+    def _keep_more_expensive(self, project: int, bought: _PriceLine) -> None:
+        """Cap the extra money per voter, so that ``project`` would not become cheaper than the one just bought.
 
-        bought: the price of that project, as a function of the raise.
+        bought: the price of the project just bought, as a function of the extra money.
         """
         now, rise = _compare_prices(self._lines[project], bought)
         if now > 0 and now + rise * self._steady > 0:
@@ -120,26 +123,26 @@ class TrackedSpending(BudgetSpending):
         offer = self.offer(project)
         if offer is None:
             # Its supporters have too little now, and will not have more later.
-            self._stay_short(project)
+            self._keep_unaffordable(project)
             del self._lines[project]
             return
         self._lines[project] = line = self._build_price_line(offer)
         now, rise = _compare_prices(line, bought)
         if now or rise:
-            self._stay_above(now, rise)
+            self._keep_positive(now, rise)
         else:
-            self._stay_paying(offer, line)
+            self._keep_spending_all(offer, line)
 
-    def _stay_short(self, project: int) -> None:
-        """Lower the limit on raising the shares, so that the supporters of a project still cannot afford it."""
+    def _keep_unaffordable(self, project: int) -> None:
+        """Cap the extra money per voter, so that a project's supporters would still be unable to afford it."""
         purses, groups = self.purses, self.purses.supporters[project]
         has = sum(purses.weights[group] * self.money[group] for group in groups)
         rise = sum(purses.weights[group] * self._rises[group] for group in groups)
-        self._stay_above(purses.costs[project] * self.unit - has, -rise)
+        self._keep_positive(purses.costs[project] * self.unit - has, -rise)
 
 
 def _compare_prices(line: _PriceLine, other: _PriceLine) -> tuple[int, int]:
-    """Return `(value, slope)` of ``line - other``, for two prices that are linear functions of the raise of the shares.
+    """Return `(value at 0, slope)` of ``line - other``, two prices that are linear in the extra money per voter.
 
     Both numbers are scaled by the same positive factor.
     """

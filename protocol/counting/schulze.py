@@ -29,11 +29,13 @@ Matrix = tuple[tuple[Weight, ...], ...]
 
 @dataclass(frozen=True, slots=True)
 class SchulzeRound:
-    """The only round of a count by the Schulze method.
+    """The details of a count by the Schulze method, which has only one round.
 
-    ``pairwise[a][b]`` is the weight of the ballots that rank a above b. ``paths[a][b]`` is the strength of the
-    strongest chain of majorities from a to b (0 for none) among those who were not ``dropped`` for the status quo. Both
-    are square over all candidates.
+    ``pairwise[a][b]``: the weight of the ballots that rank a above b.
+    ``paths[a][b]``: the strength of the strongest chain of majorities from a to b, or 0 if there is none.
+    ``status_quo``: the option that changes nothing, if any.
+    ``dropped``: the options that did not beat the status quo by ``threshold``. Chains do not pass through them, but
+        both matrices still have a row and a column for every candidate.
     """
 
     pairwise: Matrix

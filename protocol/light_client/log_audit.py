@@ -1,7 +1,8 @@
-"""Check a council's log without knowing its rules: who signed what, its epochs, and its members.
+"""Check the signatures, signed states (epochs) and member lists in a council's log, without applying its rules.
 
-A charter can name rules that are newer than this program. Then nothing can say which operations have an effect, or
-whether a decision is right. Signatures, epochs and the roll follow from the format, which is the same for all rules.
+A council's charter can require a version of the rules that is newer than this program. The program then cannot tell
+which operations have an effect, or whether a decision is right. It can still make these checks, because they depend
+only on the log's format, which is the same for all versions.
 """
 
 from collections.abc import Mapping
@@ -28,7 +29,8 @@ class ListedMember:
     """An entry in the council's list of members.
 
     since: the number of the epoch (a signed state of the council) that admitted the member.
-    nodes: key -> addresses.
+    person, devices: the member's own public key, and those of her devices.
+    nodes: the key of each of her nodes -> its network addresses.
     """
 
     membership: bytes

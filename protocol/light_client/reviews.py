@@ -28,8 +28,10 @@ _Words = Annotated[str, msgspec.Meta(min_length=1, max_length=MAX_REVIEW_TEXT)]
 
 
 class _ReviewEffect(msgspec.Struct, frozen=True):
-    """The fields of a decision to ask about another council's text (`ask`) or to send it back (`stay`), as they appear
-    in the signed record of changes.
+    """A reviewing council's decision to ask a question about its parent council's text, or to send the text back.
+
+    parent, subject: the ids of the parent council and of the text.
+    text: the question, or the reason for sending the text back.
     """
 
     parent: Bytes32
@@ -60,9 +62,10 @@ def compute_question_id(subject: bytes, question: str) -> Digest:
 def apply_review(
     before: Mapping[tuple[bytes, bytes], TextReview], effect: dict[str, Any]
 ) -> Mapping[tuple[bytes, bytes], TextReview]:
-    """Return a council's reviews, `(parent council, text there)` -> the review, after one of its decisions.
+    """Return a council's reviews of its parent councils' texts, updated with one of its decisions.
 
-    Decisions of other kinds change nothing.
+    The result maps `(id of the parent council, id of the text)` to the review. Only a decision to ask a question about
+    a text, or to send one back, changes it.
 
     before: the reviews before the decision.
     effect: the decision, as the council's signed record states it.

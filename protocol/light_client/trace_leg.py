@@ -171,12 +171,13 @@ def _is_next_epoch(before: TracedEpoch, epoch: TracedEpoch) -> bool:
 
 
 def _advance_link(link: EpochLink, record: EpochRecord) -> EpochLink:
-    """Return `link` moved forward to the signed state (epoch) just before `record`, assuming that the omitted epochs
-    did not change the tellers.
+    """Skip the epochs (signed states) that a proof file omits: return `link` renumbered to just before `record`.
 
-    `follow_epoch` still requires the signatures of these tellers, and that the record names them or their successors,
-    so an omitted change is noticed. If members replace the tellers, the list of members in the epoch before counts, so
-    that epoch has to be in the trace, and `link` is returned unchanged.
+    This assumes that the omitted epochs did not change the tellers. If they did, `follow_epoch` notices, since it still
+    requires these tellers' signatures, and that the record names them or their successors.
+
+    If `record` is one in which the members replaced the tellers, `link` is returned unchanged: checking it takes the
+    list of members from the epoch before, so that epoch cannot be omitted.
     """
     if record.number <= link.number + 1 or record.by_members:
         return link

@@ -265,8 +265,9 @@ class _Reader:
 
 
 class _Writer:
-    """Encodes the ranges of one message in order. A range has all items from where the one before ended up to its
-    bound, the beginning of an item's key.
+    """Encodes one Negentropy message, which divides a sorted set of items into consecutive ranges.
+
+    Each range starts where the previous one ended. Its upper bound is a prefix of an item's sort key.
     """
 
     __slots__ = ("_skipped", "_timestamp")

@@ -56,11 +56,14 @@ _Option = Annotated[str, msgspec.Meta(min_length=1, max_length=200)]
 
 
 class BallotQuestion(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A question: the rule by its versioned name, the options in order, the seats, and the rule's settings.
+    """The question of a ballot: its options, and how the votes are counted.
 
-    settings: `quorum`, `threshold`, `block_threshold` as `["at_least", a, b]` or `["more_than", a, b]`; `best` (the
-    best grade); `budget` and `costs` (whole numbers); for a sortition `classes` (the class of each option) and `shares`
-    (`[class, a, b]`); everything else as the rule requires it.
+    rule: the versioned name of the counting rule, such as `score/1`.
+    seats: how many options are to be elected.
+    settings: the rule's parameters. `quorum`, `threshold` and `block_threshold` are `["at_least", a, b]` or
+        `["more_than", a, b]`, for the fraction a/b. `best` is the best grade. `budget` and `costs` are whole numbers.
+        For drawing lots, `classes` has the class of each option, and `shares` has `[class, a, b]` for a class that gets
+        a/b of the seats. Other keys depend on the rule.
     """
 
     rule: Annotated[str, msgspec.Meta(min_length=1, max_length=60)]
@@ -227,15 +230,14 @@ def _get_whole_number(settings: dict[str, Any], name: str) -> int:
 def tally_votes(
     question: BallotQuestion, votes: Iterable[Vote], roll: Weight, people: int, seed: bytes
 ) -> dict[str, PlainData] | Refusal:
-    """Return the result as plain data, with every round's explanation, or a refusal if the question or the votes are
-    not valid.
+    """Count the votes. Return the result as plain data, or a refusal if the question or the votes are not valid.
 
-    If the rounds are too long for a record, their digest replaces them. If the result is still too long, the digest of
-    the lots replaces these too.
+    The result explains every round of the count. If it exceeds `MAX_RESULT` bytes, the rounds are replaced by their
+    digest. If it is still too long, so are the tie-breaks.
 
-    roll: the weight of everyone entitled to vote.
+    roll: the total weight of everyone entitled to vote.
     people: their number.
-    seed: for lots.
+    seed: the random seed for drawing lots.
     """
     result = _count_votes(question, votes, roll, people, seed)
     if isinstance(result, Refusal):

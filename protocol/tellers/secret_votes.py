@@ -113,7 +113,7 @@ class OpeningTurn:
     quorum: the index in `SecretVotes.quorums` of the tellers that open them.
     place: how many tellers of the quorum had their turn before.
     after: the id of the last of these turns.
-    parts: the two parts that `Turn.parts` returns.
+    parts: the teller's output and its proofs, as `Turn.parts` encodes them.
     """
 
     id: bytes
@@ -174,10 +174,10 @@ class SecretVotes:
         return 32 + 96 * len(self.sums) * self.width
 
     def add_signature(self, operation: bytes, value: bytes, teller: bytes, signature: bytes) -> None:
-        """Store a teller's signature of a result.
+        """Store a teller's signature of the secret ballot's result.
 
-        operation: the id of the operation that contains it.
-        value: the hash by which the tellers agreed on the votes that count in this result.
+        operation: the id of the operation that contains the signature.
+        value: the hash that identifies the set of votes from which the result was counted.
         """
         self.signatures[operation] = (value, teller, signature)
         self.signed.setdefault(value, {})[teller] = signature
@@ -205,11 +205,11 @@ class SecretVotes:
         return self.checked[cast]
 
     def unproven(self, casts: Iterable[bytes]) -> DeferredWork | None:
-        """Return the computation that checks the proofs of these votes, or None if all were checked before.
+        """Return a job that verifies the proofs of these encrypted votes, or None if all were checked before.
 
-        Once it is done, `holds` answers at once.
+        The job caches its results, so that `holds` is fast afterwards.
 
-        casts: their ids.
+        casts: the ids of the votes.
         """
         left = [cast for cast in casts if cast not in self.checked]
         if not left:
@@ -226,14 +226,14 @@ class SecretVotes:
     def add_turn(
         self, id: bytes, teller: bytes, place: tuple[bytes, int, bytes | None], parts: tuple[bytes, bytes], casts: int
     ) -> Refusal | None:
-        """Add a teller's turn in opening the votes (its shuffle), or return why it has no effect.
+        """Record one teller's shuffle and partial decryption of the votes (a turn). Return a refusal if out of order.
 
-        This checks whether it is her turn. The proofs are checked later.
+        The proofs are checked later.
 
-        id: that of the operation with the turn.
-        place: the value on which the tellers agreed, the number of the quorum, and the id of the turn before, or None
-            for the first.
-        parts: the two parts that `Turn.parts` returns.
+        id: the id of the operation with the turn.
+        place: `(hash of the agreed set of votes, index of the group of tellers that decrypts them, id of the previous
+            turn or None)`.
+        parts: the teller's output and its proofs, as `Turn.parts` encodes them.
         casts: how many votes count.
         """
         value, quorum, after = place
@@ -282,10 +282,11 @@ class SecretVotes:
         return encode_turn_context(self.ballot, turn.value, turn.quorum, turn.teller)
 
     def after(self, turn: bytes, casts: Sequence[bytes]) -> list[CiphertextRow] | None:
-        """Return the votes as they are after a teller's turn in opening them (its shuffle), or None if that turn or one
-        before it is not valid.
+        """Return the ciphertexts of the votes after one teller has shuffled them and removed its layer of encryption.
 
-        turn: the id of the operation with the turn.
+        Return None if that step (a turn) or an earlier one is not valid.
+
+        turn: the id of the operation with the teller's step.
         casts: the ids of the votes that count.
         """
         while (work := self._find_unchecked_turn(turn, casts)) is not None:
@@ -363,12 +364,11 @@ class SecretVotes:
         return self._opened[turn]
 
     def unopened(self, turn: bytes, casts: Sequence[bytes]) -> DeferredWork | None:
-        """Return the next computation that is needed to open the votes after a turn (one teller's shuffle), or None if
-        none is left.
+        """Return the next slow job in decrypting the votes, such as verifying a shuffle, or None if none is left.
 
-        `after` and `opened` then answer at once.
+        The jobs cache their results, so that the methods `after` and `opened` are fast afterwards.
 
-        turn: the id of the operation with that turn.
+        turn: the id of the operation with the last step (one teller's shuffle and partial decryption) to include.
         casts: the ids of the votes that count.
         """
         work = self._find_unchecked_turn(turn, casts)
@@ -382,9 +382,10 @@ class SecretVotes:
 
 
 def _verify_votes(votes: Sequence[tuple[bytes, bytes]], quorum_keys: list[bytes], width: int) -> list[bool]:
-    """Return for each sealed vote whether it is valid.
+    """Return for each encrypted vote whether its proof is valid.
 
-    votes: each with the context to which its proof is bound.
+    votes: `(encrypted vote, bytes to which its proof is bound)` pairs.
+    quorum_keys: the joint public key of each group of tellers that can decrypt the votes.
     width: the number of ciphertexts in a vote.
     """
     found = []
@@ -401,12 +402,12 @@ def _verify_votes(votes: Sequence[tuple[bytes, bytes]], quorum_keys: list[bytes]
 def _is_valid_turn(
     rows: list[CiphertextRow], remaining_keys: Sequence[bytes], parts: tuple[bytes, bytes], context: bytes
 ) -> bool:
-    """Return whether a teller's turn in opening the votes (its shuffle) is valid.
+    """Verify the proofs that a teller shuffled the encrypted votes and removed its layer of encryption correctly.
 
-    rows: the encrypted votes before it.
-    remaining_keys: the keys of the tellers that still had to remove their layer of encryption.
-    parts: the two parts that `Turn.parts` returns.
-    context: the bytes to which its proofs are bound.
+    rows: the encrypted votes before this step (turn).
+    remaining_keys: the keys of the tellers that still had to remove their layer.
+    parts: the teller's output and its proofs, as `Turn.parts` encodes them.
+    context: the bytes to which the proofs are bound.
     """
     try:
         verify_turn(rows, remaining_keys, read_turn(*parts, len(rows), len(rows[0])), context)

@@ -1,4 +1,4 @@
-"""The signatures of several tellers under one record, and what each of them signs."""
+"""Build the message that tellers sign for a council's state (epoch), and encode and decode their signatures."""
 
 from typing import Any
 

@@ -97,9 +97,11 @@ class RunningBalances:
             self.add_amount(one, unit, -amount * part / whole)
 
     def finish(self) -> tuple[dict[str, dict[str, int]], tuple[str, ...]]:
-        """Return everyone's balance, and the people who shared the expenses that were for everyone.
+        """Return `(balances, people)` after the whole list was read.
 
-        Balances are in the smallest part of each unit, and add up to 0.
+        `balances` maps unit -> person -> balance in the smallest part of the unit, such as cents, and adds up to 0 in
+        each unit. `people` are those among whom the expenses without named participants were split; empty if there were
+        none.
         """
         shared = any(left.get(_EVERYONE) for left in self._left.values())
         everybody = tuple(sorted({*map(self.resolve_name, self._others), *self._names.values()})) if shared else ()

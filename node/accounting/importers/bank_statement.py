@@ -9,11 +9,11 @@ from protocol.council.accounting.units import get_decimal_places
 
 
 class Payment(NamedTuple):
-    """One payment.
+    """One incoming or outgoing payment on a bank statement.
 
     day: such as `2027-03-01`.
-    amount: in the smallest part of the unit, above 0 if money came in.
-    who: the other side, as the bank writes it.
+    amount: in the smallest part of the currency `unit`, such as cents; above 0 if money came in.
+    who: the payer or payee, as the bank writes the name.
     """
 
     day: str
@@ -63,9 +63,9 @@ class Reading(NamedTuple):
 
 
 class Batch(NamedTuple):
-    """Payments that the bank booked as one sum.
+    """Several payments that the bank booked as one sum, `amount`.
 
-    parts: their indexes in the list of payments.
+    parts: their indices in `Statement.payments`.
     """
 
     amount: int
@@ -73,17 +73,16 @@ class Batch(NamedTuple):
 
 
 class Statement(NamedTuple):
-    """The content of a bank's file.
+    """The payments and balances that were read from a bank statement file.
 
     pending: how many payments are not booked yet; the next file has them.
     has_uncertain_encoding: whether names may contain wrong letters.
-    missing: the difference between the balances and the payments, such as a missing line or a fee.
+    balance: the closing balance, computed from `stated_balances`, which are all balances in the file.
+    missing: the part of the closing balance that the payments do not explain, such as a missing line or a fee.
     layout_key: identifies files of the same bank.
-    undated_lines: lines that have an amount and no day.
-    stated_balances: all balances in the file; `balance` is computed from them.
-
-    choices: possible readings, the most likely first, if nothing proves which one is right. Record nothing until
-    the user has chosen one.
+    choices: possible interpretations of the file, the most likely first, if nothing proves which one is right. Record
+        nothing until the user has chosen one.
+    undated_lines: lines that have an amount and no date.
     """
 
     payments: list[Payment]

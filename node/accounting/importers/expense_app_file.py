@@ -42,14 +42,14 @@ def read_expense_file(
     known: Collection[str] = (),
     titles: Iterable[ColumnTitles] = (ENGLISH_TITLES,),
 ) -> ImportedBalances:
-    """Return the people in a file and their balances.
-
-    unit: used if the file names none; `min` for hours.
-    others: people who share the expenses for everyone, but are not in the file.
-    known: names of members, to recognize tables with a column for each.
-    titles: column titles of our own tables, in each language that they may have been exported in.
+    """Read a file of shared expenses, such as a Splitwise export, and return each person's balance.
 
     Raises `Malformed`, with the line and what to do about it.
+
+    unit: the currency to use if the file names none; `min` for hours.
+    others: people who share the expenses that are for everyone, but are not named in the file.
+    known: names of members, to recognize tables with a column for each.
+    titles: the column titles of Folkmoot's own exports, in each language in which they may have been written.
     """
     for rows in _list_tables(data):
         standing = RunningBalances(unit, others, known)

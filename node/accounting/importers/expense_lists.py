@@ -80,9 +80,10 @@ class _ExpenseList:
                 self._add_payment(line, row, payer)
 
     def _find_split_column(self) -> int | None:
-        """Return the column with the shares, whatever its heading, or None if there is none.
+        """Return the index of the column that splits each expense among its participants, or None if there is none.
 
-        It has one amount for each participant, and they add up to the whole.
+        The column is recognized by its cells, not its heading: each has one amount per participant, such as `20;10`,
+        and these add up to the row's total.
         """
         figures = AmountReader(cell for _, row in self._below for cell in (self._cell(row, "amount"), "0.5"))
         rows = [(row, len(self._cell(row, "whom").split(";"))) for _, row in self._below if self._cell(row, "whom")]
@@ -165,9 +166,9 @@ class _ExpenseList:
         return {one: part for one, part in zip(who, read, strict=False) if part is not None}
 
     def _get_shares(self, line: int, row: Sequence[str], whom: Sequence[str]) -> dict[str, Fraction]:
-        """Return the weight of each participant's share.
+        """Return participant -> relative share of the expense in a row, such as `{"Ana": 2, "Ben": 1}`.
 
-        whom: the participants.
+        whom: the participants that the row names.
         """
         if shares := self._shares.get(line):
             return {self._standing.resolve_name(who): part for who, part in shares.items()}
@@ -196,9 +197,10 @@ class _ExpenseList:
         return {who: weight for who, weight in read.items() if weight}
 
     def _read_amount(self, line: int, row: Sequence[str], sort: str) -> tuple[Fraction | None, str]:
-        """Return the amount in a cell and its unit, or None and an empty string if there is no amount.
+        """Return `(amount, unit)` from one cell of a row, or `(None, "")` if the cell is blank.
 
-        sort: the content of the cell's column, such as `amount`.
+        line: the row's line number, for error messages.
+        sort: which column to read, such as `amount`.
         """
         cell = self._cell(row, sort)
         if not any(map(str.isdecimal, cell)) and not any(map(str.isalnum, cell)):

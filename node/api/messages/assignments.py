@@ -14,7 +14,10 @@ _PROGRESS_TEXTS: Final = {
 
 
 def describe_assignment(answer: UndertakingAnswer | None, reader: Reader) -> str:
-    """Describe an assignment, as in `Tom will do this by 1 March. It is under way.`"""
+    """Say who carries out a decision, and how far it is: `Tom will do this by 1 March. It is under way.`
+
+    answer: None if no one has taken the task on.
+    """
     language = reader.language
     if answer is None:
         return language.gettext("No one has taken this on yet.")

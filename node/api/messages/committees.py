@@ -1,4 +1,4 @@
-"""Describe committees: what a motion would do about them, and what was done."""
+"""Sentences that describe proposed and decided changes to a committee, such as forming or dissolving it."""
 
 from collections.abc import Mapping
 from typing import Any, Final

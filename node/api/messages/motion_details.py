@@ -247,10 +247,7 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
 
 
 def describe_joining(name: str, language: Language) -> list[str]:
-    """Describe what it means to join a parent council.
-
-    name: of that council.
-    """
+    """Return sentences that tell members what follows if their council joins the parent council called `name`."""
     return [
         language.gettext("We choose who represents us in %(council)s, and tell them how to vote.", council=name),
         language.gettext("We can leave at any time, and no one there has to agree."),
@@ -453,7 +450,7 @@ def _allows_secrets(old: Mapping[str, Any], new: Mapping[str, Any]) -> bool:
 
 
 def _without_assemblies(charter: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a charter without the parts that allow assemblies, which are described together."""
+    """Return a copy of a charter without its `assembly` section and without the entry in `rules` that enables it."""
     kept, rules = {name: part for name, part in charter.items() if name != "assembly"}, charter.get("rules")
     return {**kept, "rules": [rule for rule in rules if rule != ASSEMBLY_RULES]} if isinstance(rules, list) else kept
 

@@ -248,7 +248,7 @@ class PeopleNames:
 
     @cached_property
     def _council_addresses(self) -> dict[bytes, CouncilAddress]:
-        """The addresses of other councils, as members published them."""
+        """The network addresses of this council's parent councils, by council id, as members announced them."""
         return list_parent_addresses(self._service, self._council)
 
     def member(self, member: Member) -> MemberAnswer:
@@ -421,9 +421,9 @@ class PeopleNames:
         return None
 
     def _name_key(self, key: bytes) -> str | None:
-        """Return a description of the computer that has this key, if it counts votes here or belongs to a member council.
+        """Return a label for a computer's key, such as `a computer of Quay`, or None if the key is not recognized.
 
-        None for any other key.
+        It recognizes the keys of this council's tellers, and of the nodes and tellers of its member councils.
         """
         links = self._council.branch.links
         if any(key == teller.key for link in links for teller in link.tellers):

@@ -89,9 +89,9 @@ def format_secrecy_option(openers: Sequence[str], needed: int, language: Languag
 
 
 def describe_web_voting_risk(language: Language, host: str | None = None) -> str:
-    """Describe the risk of voting on a page instead of with a program of one's own.
+    """Warn voters that a web server's administrator could see or change a secret vote cast on its pages.
 
-    host: the people who run the server, if it hosts the council and no other program can reach it.
+    host: the name of the people who run the server, if it hosts the council and no other program can reach it.
     """
     if host is not None:
         return language.gettext(

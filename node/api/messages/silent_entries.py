@@ -8,9 +8,9 @@ from node.api.schemas.people import PersonAnswer
 
 
 def describe_objection_time(answer: SilenceAnswer, whose: PersonAnswer | None, reader: Reader) -> str:
-    """Describe when an accounting entry will count if no one objects.
+    """Say when an unconfirmed accounting entry will count if no one objects to it.
 
-    whose: the person who received something, if known.
+    whose: the person whose confirmation is missing, if known.
     """
     language, mine = reader.language, whose is not None and whose.membership == reader.me
     if answer.away and whose is not None:

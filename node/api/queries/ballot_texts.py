@@ -1,4 +1,4 @@
-"""The texts that a ballot is about."""
+"""Load the full texts of the proposals on which a ballot decides, for the API."""
 
 from node.api.messages.attachments import attachment_text, format_version_title, list_latest_versions
 from node.api.schemas.ballots import PinnedText

@@ -1,4 +1,4 @@
-"""Decisions, and votes that decided nothing, the newest first."""
+"""List a council's decisions for the API, including ballots that ended without one, the newest first."""
 
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping
@@ -82,7 +82,7 @@ def _list_results(
 
 @cached_by_results
 def _list_counted_ballots(council: Council) -> list[tuple[int, bytes]]:
-    """Return when each vote was counted, with the ballot's id."""
+    """Return `(time of the result in ms, ballot id)` for each counted ballot, the oldest first."""
     return sorted((one.final.time, one.id) for one in council.box.ballots.values() if one.final is not None)
 
 

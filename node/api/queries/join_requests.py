@@ -35,10 +35,10 @@ def _get_requester(pending: PendingJoin) -> str | None:
 def check_name(
     service: CouncilService, council: Council, name: str, apart: str, language: Language, person: bytes | None = None
 ) -> NameAnswer:
-    """Check whether a name is free for a new member.
+    """Check whether a new member can use a name. If it is taken, the answer asks how to tell the two people apart.
 
-    apart: words that distinguish them from others with that name, such as `from flat 4`.
-    person: their key, if it is known.
+    apart: words that distinguish the new member from others with that name, such as `from flat 4`.
+    person: the new member's key, if it is known.
     """
     whole = format_distinct_name(name, apart)
     if not PeopleNames(service, council).is_taken(whole, person):

@@ -112,7 +112,10 @@ def list_bound_councils(council: Council, names: PeopleNames, matter: str) -> li
 
 
 def is_bound_by(council: Council, parent: bytes, matter: str) -> bool:
-    """Return whether a parent council's texts on a subject (`matter`) apply to a council. Those without one do."""
+    """Return whether a parent council's texts on a subject (`matter`) bind a council.
+
+    They do if the council has delegated the subject to that parent, or if `matter` is empty.
+    """
     return not matter or (parent, matter) in council.head.matters
 
 

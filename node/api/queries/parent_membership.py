@@ -32,10 +32,10 @@ def get_shared_page(service: CouncilService, council: Council, effect: object) -
 
 
 def find_prior_join_motion(council: Council, motion: Motion) -> Motion | None:
-    """Return the open motion to join a parent council that has to be decided before `motion`, which names a delegate.
+    """Return the open motion to join a parent council, if `motion` is about to choose the delegate for that council.
 
-    The choice of a delegate lapses if it is decided before the council has decided to join. So the assent that decides
-    on joining has to decide on the delegate too. None unless one more assent would decide `motion`.
+    Choosing a delegate has no effect before the council has decided to join, so the member whose signature would pass
+    `motion` has to sign both. Return None unless exactly one more signature would pass `motion`.
     """
     effect, found = motion.effect, council.count(motion)
     if not isinstance(effect, Mandated) or effect.parent in council.coming().parents:

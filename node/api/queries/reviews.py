@@ -35,7 +35,10 @@ class _ReviewedCouncil:
 
 
 def list_reviews(service: CouncilService, council: Council) -> list[ReviewAnswer]:
-    """List the reviewed texts of this council, then those of others that this council reviews, the latest first."""
+    """List the reviews in which one council questions another's adopted texts, or sends them back.
+
+    Reviews of this council's texts come first, then its own reviews of its parents' texts, each with the latest first.
+    """
     places = [council, *(service.councils[id] for id in sorted(council.head.parents) if id in service.councils)]
     out = []
     for place in places:

@@ -52,7 +52,8 @@ def list_rules(council: Council) -> list[bytes]:
 def list_open_tasks(council: Council) -> list[bytes]:
     """List the decisions that still have to be carried out, by the id of the adopted version or of the ballot.
 
-    A decision of which no one said whether it is a rule is included if someone took it on, or if it has a deadline.
+    These are the unfinished decisions that members marked as tasks. A decision that is marked neither as a task nor as
+    a lasting rule is included if it is assigned to a current member, or has a deadline.
     """
     classified = list(_list_classified_decisions(council))
     found = [one for one in classified if is_rule(council, find_subject(council, one)) is False]
@@ -72,7 +73,10 @@ def _is_done(council: Council, decision: bytes) -> bool:
 
 
 def _list_classified_decisions(council: Council) -> Iterator[bytes]:
-    """Yield the decisions in force about which someone said whether they are rules."""
+    """Yield the decisions in force that a member has marked either as a lasting rule or as a task.
+
+    Each is given as the id of the adopted version of a text, or of the ballot.
+    """
     for subject in sorted(council.beside.classified):
         ballot, proposal = council.box.ballots.get(subject), council.talk.proposals.get(subject)
         if proposal is not None:

@@ -83,13 +83,18 @@ def _build_seat(
             SeatRival(number=links[0].number, digests=[one.digest.hex() for one in links])
             for links in council.fold.seats.rivals(seat)
         ],
-        refused=_list_refused_carriages(service, council, names, seat),
+        refused=_list_rejected_epoch_copies(service, council, names, seat),
         replaced=_list_unrecognized_epochs(council, seat),
     )
 
 
 def _list_unrecognized_epochs(council: Council, seat: bytes) -> list[str]:
-    """Return the ids of a member council's epochs that replace its tellers, and are not accepted here yet."""
+    """Return the hex digests of a member council's teller replacements that this council has not accepted yet.
+
+    Each is a signed state (epoch) in which the members of that council replaced its tellers themselves.
+
+    seat: that council's membership in this one.
+    """
     return _list_replacing_epochs(
         council.pending().carried.get(seat, CarriedEpochPool()), council.head.believed.get(seat)
     )
@@ -104,10 +109,13 @@ def _list_replacing_epochs(pool: CarriedEpochPool, believed: bytes | None) -> li
     return [name.hex() for name in sorted(pool.links) if pool.replaces(name) and name != believed]
 
 
-def _list_refused_carriages(
+def _list_rejected_epoch_copies(
     service: CouncilService, council: Council, names: PeopleNames, seat: bytes
 ) -> list[CarriageRefused]:
-    """Return the rejected attempts to copy a member council's epochs into this log, the latest first."""
+    """List the rejected attempts to copy a member council's signed states (epochs) into this log, the latest first.
+
+    seat: that council's membership in this one.
+    """
     out = []
     for id, named in council.fold.seats.vain.items():
         envelope = service.find_envelope(council.id, id) if named == seat else None

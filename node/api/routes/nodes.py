@@ -64,7 +64,7 @@ def about(local: NodeDependency) -> NodeAnswer:
 
 
 def _list_warnings(local: NodeContext) -> list[str]:
-    """List what prevents the node's teller from working, by council."""
+    """Return a warning for each problem that stops this node from counting a council's votes, such as a wrong clock."""
     out = []
     for id, council in sorted(local.service.councils.items()):
         silent = local.teller.find_silence_reason(id, PeopleNames(local.service, council).node)
@@ -111,7 +111,7 @@ def forget_peer(local: NodeDependency, peer: FromPath[str]) -> Accepted:
 
 @put("/v1/peers/{peer:str}/away")
 async def keep_away(local: NodeDependency, peer: FromPath[str], data: JSONBody[AwayAsked]) -> Accepted:
-    """Disconnect from a peer, and neither dial nor answer it. When this answers, nothing is sent to it any more."""
+    """Block a peer: disconnect, and neither dial nor answer it. Nothing is sent to it after this request returns."""
     key = parse_node_key(peer)
     local.network.block_peer(key, data.seconds, "by someone on this computer")
     await local.network.disconnect(key)
@@ -120,7 +120,7 @@ async def keep_away(local: NodeDependency, peer: FromPath[str], data: JSONBody[A
 
 @delete("/v1/peers/{peer:str}/away", status_code=200, sync_to_thread=False)
 def let_near(local: NodeDependency, peer: FromPath[str]) -> Accepted:
-    """Allow connections to a peer again."""
+    """Unblock a peer, so that this node dials it and accepts its connections again."""
     local.network.unblock_peer(parse_node_key(peer))
     return Accepted()
 

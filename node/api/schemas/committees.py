@@ -8,7 +8,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class CommitteeDecision(Answer, frozen=True):
-    """A decision that a committee made by a ballot, and whether the council let it stand."""
+    """A decision that a committee made by a ballot, and whether it stands, was set aside by the council, or lapsed."""
 
     ballot: str
     title: str | None

@@ -61,7 +61,7 @@ class ContentAnswer(Answer, frozen=True):
 
 
 class OperationAnswer(Answer, frozen=True):
-    """An operation in the log."""
+    """A signed operation from a council's log, such as a comment or a vote, with its decoded fields."""
 
     id: str
     council: str
@@ -82,7 +82,7 @@ class OperationAnswer(Answer, frozen=True):
 
 
 class Resolved(Answer, frozen=True):
-    """An operation whose id or title matches the request."""
+    """A search result: an operation, such as a proposal or a ballot, that matches the id or title that a user typed."""
 
     id: str
     council: str

@@ -89,7 +89,7 @@ class StandAnswer(Answer, frozen=True):
 
 
 class WordAnswer(Answer, frozen=True):
-    """A vote that members wanted their council to cast in a ballot of its parent council."""
+    """A proposal for how a council should vote in a ballot of its parent council, and the support that it has."""
 
     sort: Literal["motion", "ballot"]
     """Whether `id` is that of a motion or of a ballot."""
@@ -106,9 +106,9 @@ class WordAnswer(Answer, frozen=True):
 
 
 class TellingAnswer(Answer, frozen=True):
-    """The data that a member signs to propose or support a choice as their council's vote in a parent council.
+    """The data that a member signs to propose or support a decision on how their council votes in a parent council.
 
-    If enough members agree, that choice is the council's vote, whatever its delegate thinks.
+    If enough members agree, that decision (an instruction) is the council's vote, whatever its delegate chooses.
     """
 
     assent: list[str]

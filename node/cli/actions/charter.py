@@ -323,9 +323,10 @@ def build_changed_charter(
     None and empty values change nothing.
 
     smallest, largest, size_reason: the council's size, and the reason for an unusual one.
-    thresholds: how many members have to agree to decisions.
+    thresholds: how many members have to agree to decisions, each such as `adoption=at_least:2/3`.
     motion_epochs: after how many epochs (signed states) with a decision an undecided proposal lapses.
-    terms: changes to optional parts.
+    terms: section of the charter -> the values to set in it, such as `{"mandates": {"terms": 3}}`.
+    rules: the versions of the protocol's rules to use, such as `folkmoot/5`.
     """
     from protocol.council.charter import parse_charter
 
@@ -358,7 +359,7 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
 
     charter: as plain data.
     name_of: returns the name for a membership given as text.
-    reviewer: the name of the reviewing council.
+    reviewer: the name of the council that reviews this council's decisions, if the charter has one.
     """
     from node.documents.charter_text import (
         describe_absentee_rule,

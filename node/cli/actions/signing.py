@@ -1,6 +1,7 @@
-"""Sign operations for a member at this computer: draft them, sign them here, and submit them.
+"""Build, sign and submit operations for the member who runs a command.
 
-The node says what an operation must name. Keys never leave this process.
+The node supplies the header fields, such as the earlier operations on which a new one builds. Secret keys never leave
+this process.
 """
 
 import secrets
@@ -117,7 +118,7 @@ class AttachmentList:
         return self.add(data) if data is not None and data.strip() else None
 
     def add_part(self, data: bytes) -> int:
-        """Add data that always travels with the operation and is never erased, and return its index."""
+        """Add data that is always sent with the operation and is never erased, such as a proof. Return its index."""
         from protocol.log.operation import Content
 
         self.contents.append(Content(b"", data))
@@ -125,9 +126,10 @@ class AttachmentList:
 
 
 def build_body(kind: str, fields: Mapping[str, Any]) -> "tuple[Body, AttachmentList, list[str]]":
-    """Build the body of an operation; return it with its attachments, and the ids of the operations that it names.
+    """Build the body of an operation of this kind. Return `(body, attachments, ids of the operations it refers to)`.
 
-    fields: an operation can be given by its id as text, and an attachment by its contents; blank text is left out where it is optional.
+    fields: the body's fields by name. Pass another operation as its id in text form, and an attachment as its text or
+        bytes. An optional attachment that is blank is left out.
     """
     from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
     from protocol.ids import parse_operation_id
@@ -230,7 +232,7 @@ class Signer:
 
     @property
     def membership(self) -> bytes:
-        """The signer's membership, 32 bytes."""
+        """The 32-byte id of the signer's membership in the council."""
         from protocol.ids import parse_operation_id as parse_operation
 
         return parse_operation(self.me.membership)

@@ -55,11 +55,11 @@ def command() -> None:
 
 
 def _deciding(function: _F) -> _F:
-    """Add the options of a command that proposes something to the council."""
+    """Add the options of a command that proposes a decision: the parent council, a reason, and `deciding_options`."""
     return parent_option(reason_option(deciding_options(function)))
 
 
-def _lasting(function: _F) -> _F:
+def _term_options(function: _F) -> _F:
     """Add the options `--for` and `--until`, which limit the delegate's term."""
     function = click.option(
         "--until", metavar="TIME", help='The day on which the delegate\'s term ends, such as "24 December 2027".'
@@ -125,7 +125,7 @@ def stand(caller: CommandContext, parent: str | None) -> None:
 
 @command.command("give", short_help="Propose a delegate for your council, without an election.")
 @click.argument("who", nargs=-1, required=True, metavar="CANDIDATE...")
-@_lasting
+@_term_options
 @_deciding
 @pass_command_context
 def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
@@ -163,7 +163,7 @@ def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
 
 @command.command("elect", short_help="Start an election of your council's delegate.")
 @click.argument("who", nargs=-1, required=True, metavar="CANDIDATE...")
-@_lasting
+@_term_options
 @ballot_deadline_options
 @click.option(
     "--rule",

@@ -1,4 +1,4 @@
-"""The language of this terminal, and the reader to whom it describes states."""
+"""Choose the language of terminal output, and build the `Reader` that words messages for the terminal's user."""
 
 import os
 from typing import Final

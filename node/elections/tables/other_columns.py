@@ -31,10 +31,12 @@ _Marks = dict[int, list[Mark | None]]
 def remove_other_columns(
     columns: Sequence[_Column], rows: Sequence[Row], sure: frozenset[int], ballots: BallotKind | None
 ) -> tuple[_Column, ...]:
-    """Return only the columns that stand for candidates, without numbers such as a flat or an age.
+    """Return the columns of a ballot table that hold votes, without others such as the voter's age or flat number.
 
-    ``sure`` are columns that certainly stand for candidates. Raises `Malformed` with the name of a column that may be
-    either.
+    Raises `Malformed`, naming the column, if it is unclear whether one holds votes.
+
+    sure: the indices of columns that are known to hold votes.
+    ballots: what the cells contain, such as `grades`, or None if that is unknown.
     """
     marks = {
         column: [_parse_cell(row[column] if column < len(row) else "", label) for _, row in islice(rows, _MAX_ROWS)]
@@ -98,10 +100,11 @@ def _is_tick(one: Mark) -> bool:
 
 
 def _has_only(given: list[Mark | None], fits: Callable[[Mark], bool]) -> bool:
-    """Return whether most ballots have a mark in a column, and ``fits`` accepts all of these marks.
+    """Return whether most cells of a column are filled, and all of those satisfy ``fits``, such as "is a number".
 
-    If all of them are 0 or 1, the answer is no, since these can be ticks or numbers. ``given`` has a mark for each
-    ballot.
+    Return False if fewer than two are filled, or if all are 0 or 1, which could be ticks as well as numbers.
+
+    given: the column's parsed cells, one for each ballot; None for an empty cell.
     """
     said = [one for one in given if one is not None]
     return (

@@ -1,7 +1,7 @@
-"""Merge headings that take two rows. Polls about dates have the day in one, and the time or the end below it.
+"""Merge column headings that span two rows in a table of ballots.
 
-SurveyMonkey, and people who merge cells, write a question only above the first of its columns, and the candidates
-below.
+Date polls have the day in the first row, and the time or the end date in the second. SurveyMonkey exports and tables
+with merged cells have a question above the first of its columns only, and the candidates in the second row.
 """
 
 from __future__ import annotations
@@ -78,10 +78,7 @@ def _is_joined(first: list[str], second: list[str], below: list[Row]) -> bool:
 
 
 def _join_headings(first: list[str], second: list[str]) -> list[str]:
-    """Return ``Question [Candidate]`` for each column.
-
-    first, second: the two rows of headings.
-    """
+    """Combine two rows of headings into one heading per column: ``Chair`` above ``Ann`` gives ``Chair [Ann]``."""
     headings: list[str] = []
     question = ""
     for column in range(max(len(first), len(second))):

@@ -20,11 +20,14 @@ def hours(
     year: FromQuery[str | None] = None,
     who: FromQuery[str | None] = None,
 ) -> HoursAnswer:
-    """Return the hours of a member, and the entries of all members, the newest first.
+    """Return a member's view of the time bank, in which members record hours of help.
 
-    The answer has the time that the member gave and received, and the entries that they are asked to confirm.
+    The answer has the time that the member gave and received, the entries that they are asked to confirm, and the
+    entries of all members, the newest first.
 
-    most: the maximum number of entries; year, who: only entries of that year, and with that member.
+    most: the maximum number of entries.
+    year: only list entries of this year.
+    who: only list entries that involve the member with this membership id.
     """
     found = local.get_council(council)
     return given.build_hours(

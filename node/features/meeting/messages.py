@@ -1,4 +1,4 @@
-"""Sentences about meetings."""
+"""Format the texts about a meeting: its time and place, who comes, and who confirms its minutes."""
 
 from typing import Final
 

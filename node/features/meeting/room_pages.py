@@ -71,7 +71,7 @@ class GestureRequest(msgspec.Struct, frozen=True):
 class _MeetingView(NamedTuple):
     """The parts of a meeting's page that are the same for everyone who reads the same language.
 
-    line: the meeting as lists show it.
+    line: the meeting's summary, such as its time and place.
     points: its agenda.
     minutes: the minutes so far; None if it has not begun.
     """
@@ -155,9 +155,9 @@ def _get_moment(visit: Visit, room: Room) -> str:
 
 
 def render_meeting_room(visit: Visit, meeting: Meeting) -> Response[str]:
-    """Render the page of a meeting in progress, for someone in the room or elsewhere.
+    """Render the page of a meeting in progress, for a member who attends in person or remotely.
 
-    Phones do not store this page.
+    Phones do not cache this page for offline use.
     """
     begun, it, room = perf_counter(), _build_meeting_view(visit, meeting), _get_room(visit, meeting)
     hands, now = room.hands(), _build_current_point(visit, it, room.point)
@@ -194,7 +194,7 @@ def render_meeting_room(visit: Visit, meeting: Meeting) -> Response[str]:
 
 @get(f"{_BASE}/wall", sync_to_thread=False)
 def wall(visit: VisitDependency, meeting: FromPath[str]) -> Response[str]:
-    """Show what everyone in the room sees: the current point, how many agree, who is speaking and who is next."""
+    """Show a meeting's big-screen page: the current agenda item, how many agree, who is speaking and who is next."""
     one = queries.get_meeting(visit.council, parse_operation_id(meeting))
     events = f"{visit.path}/meet/{meeting}/events?wall=true"
     answer = render_page(visit, "wall.html", events=events, **_build_wall_context(visit, one))
@@ -386,7 +386,10 @@ async def _stream_changes(
 
 
 async def _wait_for_turn(room: Room, member: Membership, seconds: float) -> None:
-    """Wait for some seconds, but stop early if the member becomes the chair or the speaker, who see changes at once."""
+    """Sleep for `seconds`, but wake early if the member starts or stops being the meeting's chair or speaker.
+
+    The pages of the chair and the speaker are updated without delay.
+    """
     was = room.is_leading_or_speaking(member)
     with trio.move_on_after(seconds):
         while room.is_leading_or_speaking(member) == was:

@@ -92,5 +92,5 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:
-    """Return the path of a question's page, or None if the id belongs to something else."""
+    """Return the path of the page of a quick question (an informal poll), or None if `id` is not one."""
     return f"quick/{format_operation_id(id)}" if id in council.quick.said else None

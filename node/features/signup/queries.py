@@ -1,4 +1,4 @@
-"""Read sign-up lists with their texts, for the council's present members."""
+"""Read a council's sign-up lists (offers of limited places) with their texts, leaving out people who have left."""
 
 from datetime import date, timedelta, tzinfo
 

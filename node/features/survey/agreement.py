@@ -1,4 +1,4 @@
-"""Where all councils agree, and where they differ, as exact fractions (docs/protocol.md, 15.9)."""
+"""Compute on which statements of a survey the councils agree or differ, as exact fractions (docs/protocol.md, 15.9)."""
 
 from collections.abc import Sequence
 from fractions import Fraction

@@ -9,9 +9,9 @@ SurveyVoteState = Literal["unasked", "open", "few", "ready", "sent"]
 
 
 class StatementAnswer(Answer, frozen=True):
-    """A statement (`words`) that a survey puts to the communes, and how much they agree with it.
+    """One statement of a survey (`words` is its text), and how much support it has in the member councils (communes).
 
-    The shares of members who said yes are fractions, as numerator and denominator.
+    Shares are given as `(numerator, denominator)`.
     """
 
     words: str
@@ -25,7 +25,7 @@ class StatementAnswer(Answer, frozen=True):
 
 
 class SurveyedCouncil(Answer, frozen=True):
-    """The answers of one commune to a survey, signed by the computers that counted them."""
+    """The vote totals of one member council (commune) in a survey, signed by the computers that counted them."""
 
     seat: str
     council: str
@@ -41,7 +41,7 @@ class SurveyedCouncil(Answer, frozen=True):
 
 
 class SurveyAnswer(Answer, frozen=True):
-    """A survey among the communes that belong to a common council. It decides nothing."""
+    """A survey that a council puts to its member councils (communes), with their answers. It decides nothing."""
 
     survey: str
     council: str

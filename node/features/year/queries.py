@@ -1,6 +1,6 @@
-"""Calculate the sums of a period: what came in and went out, where the money is, and what it is for.
+"""Compute a council's financial summary for a period: income, expenses, where the money is kept, and its purposes.
 
-Everyone can read them.
+Everyone can read these totals.
 """
 
 from collections import Counter
@@ -94,7 +94,7 @@ def _compute_sums(
         fresh = [one for one in written if one.id not in told]
     else:
         fresh = [one for one in written if one.day >= since]
-    begun = _find_opening_counts(written)
+    begun = _find_opening_balance_entries(written)
     moved = sum_cash_flow([one for one in fresh if one.id not in begun], {one.id: one for one in written}, unit)
     balances = Counter[NamedAccount]()
     for one in written:
@@ -151,7 +151,7 @@ def _get_money_month(_: Book, entry: SignedEntry[Entry]) -> str | None:
 def list_months(months: list[str]) -> list[str]:
     """Return the months that have entries about money, such as `2027-03`, the latest first.
 
-    Callers pass only a council, and the decorator supplies the month of each entry.
+    Call it as `list_months(council)`; `cached_sum` supplies `months`, the month of each entry.
     """
     return sorted(set(months), reverse=True)
 
@@ -159,9 +159,12 @@ def list_months(months: list[str]) -> list[str]:
 def _merge_unfunded_accounts(
     balances: Counter[NamedAccount], entries: Sequence[NamedEntry], corrected: Mapping[bytes, bytes]
 ) -> None:
-    """Merge into the common account, in place, the balances of purposes for which no money was set aside.
+    """Move the balances of unfunded purposes to the council's general account, changing `balances` in place.
 
-    entries: the entries of the period.
+    A purpose, such as `kitchen`, has an account of its own. It is unfunded if no entry of the period set money aside
+    for it.
+
+    entries: the accounting entries of the period.
     corrected: the id of each corrected entry -> the id of its reversal.
     """
     ids = {one.id for one in entries}
@@ -177,7 +180,7 @@ def _merge_unfunded_accounts(
         balances[NamedAccount(COMMON_ACCOUNT, b"", "")] += balances.pop(account)
 
 
-def _find_opening_counts(written: Sequence[NamedEntry]) -> set[str]:
+def _find_opening_balance_entries(written: Sequence[NamedEntry]) -> set[str]:
     """Return the ids of the accounting entries that record the opening balance of a bank account or cash box.
 
     Such an entry records counted money for a place that has no earlier entry. That money is not income.
@@ -251,7 +254,10 @@ def list_contribution_requests(
 ) -> list[SignedEntry[Entry]]:
     """Return the accounting entries that ask households for contributions and were not undone, in the log's order.
 
-    Callers pass only a council, and the decorator supplies the arguments. Do not change the result.
+    Call it as `list_contribution_requests(council)`; `cached_sum` supplies the arguments. Do not change the result.
+
+    requests: all such entries.
+    corrected: the id of each undone entry -> the id of its reversal.
     """
     return [entry for entry in requests if entry.id not in corrected]
 
@@ -266,8 +272,8 @@ def find_request_to_repeat(council: Council, day: date) -> SignedEntry[Entry] | 
 def get_last_contributions(requests: list[SignedEntry[Entry]]) -> DueAnswer:
     """Return the latest contributions that households were asked to pay.
 
-    These are the requests of one month: a single entry for all households, or one for each. Callers pass only a
-    council, and the decorator supplies `requests`.
+    These are the requests of one month: a single entry for all households, or one for each. Call it as
+    `get_last_contributions(council)`; `cached_sum` supplies `requests`.
     """
     if not requests:
         return DueAnswer(unit=None, day=None, towards="", homes=[])

@@ -80,8 +80,9 @@ def has_result(body: OpenItem, record: Mapping[str, Any]) -> bool:
 
 
 class Assemblies:
-    """The assemblies of one council.
+    """Tracks a council's general assemblies (formal meetings with votes), and validates the operations about them.
 
+    ask: looks up facts about the council.
     enrolments: the key of a device -> the id of the operation that enrolled it.
     """
 

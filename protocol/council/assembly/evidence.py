@@ -160,7 +160,12 @@ def _check_notice(evidence: AssemblyEvidence, body: OpenItem, latest: int, q: in
 def _check_first_vote(
     evidence: AssemblyEvidence, body: OpenItem, charter: Charter, rules: AssemblyRules, tellers: list[bytes]
 ) -> Refusal | None:
-    """Return a refusal unless the evidence proves a first vote that missed its quorum, so that it could be repeated."""
+    """Check the proof that an assembly's first vote on an item missed its quorum, so that it could be repeated.
+
+    Return a refusal, or None if the proof holds.
+
+    body: the fields of the operation that opened the repeated vote.
+    """
     missing = Refusal("certificate-first", "the first vote on this item is not in the file, or proves nothing.")
     if evidence.first is None:
         return missing

@@ -1,9 +1,8 @@
-"""The base class of subjects on which members write without deciding anything: tasks, orders, the progress of a
-decision.
+"""The base class for areas in which members sign operations but make no decisions, such as tasks or group orders.
 
-These operations can arrive in any order, and each is checked from its own causal past. Nothing on which nodes have to
-agree depends on them: nodes that do not know a subject have the same state. A new subject is a subclass, with its kinds
-in `operations/kinds.py` and its line in `OperationFold`.
+These operations can arrive in any order, and each is validated only against the operations on which it builds. They do
+not affect the state on which nodes have to agree, so a node may ignore an area that it does not know. To add one, write
+a subclass, list its kinds in `operations/kinds.py`, and register it in `OperationFold`.
 """
 
 from abc import ABC, abstractmethod

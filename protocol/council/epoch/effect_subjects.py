@@ -1,5 +1,6 @@
-"""The subjects of effects, which are the changes that decisions make. Of two decisions about the same subject, only one
-can hold.
+"""Detect which proposed changes (effects) conflict or are the same.
+
+Effects have subjects, such as the treasurer's office. Of two decisions about the same subject, only one can hold.
 """
 
 from typing import Any, Final
@@ -58,10 +59,9 @@ def list_subjects(effect: Any) -> frozenset[EffectSubject]:
 
 
 def list_settled_subjects(effect: Any) -> frozenset[EffectSubject]:
-    """Return the subjects, such as an office, that a decision with this effect (the change that it makes) settles: it
-    ends all other motions about them.
+    """Return the subjects, such as an office, on which a decided change (`effect`) ends all competing motions.
 
-    An adopted text has to stay readable, so its adoption ends motions to erase it. An erasure ends nothing.
+    Adopting a text ends the motions to erase it, since it has to stay readable. Erasing a text ends no motions.
     """
     if isinstance(effect, Erase):
         return frozenset()

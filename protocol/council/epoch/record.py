@@ -123,8 +123,13 @@ determine whether others can.
 
 @dataclass(frozen=True, slots=True)
 class ComposedEpoch:
-    """A new epoch: its record, and the resulting state of the council. `data` has the record's canonical bytes. An
-    epoch is a numbered, signed state of a council.
+    """A newly computed epoch (a numbered state of a council), ready to be signed or compared with a signed one.
+
+    previous: the digest of the epoch before it.
+    basis: the ids of the operations on which it builds.
+    effects: the changes that it makes, as plain data.
+    data: the canonical bytes of its record.
+    state: the council's state after these changes.
     """
 
     number: int

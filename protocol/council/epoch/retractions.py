@@ -1,7 +1,7 @@
-"""What authors withdrew, under the rules `folkmoot/3`. A withdrawal counts only if it was known when the decision was
-made, or when the ballot was opened.
+"""Handle withdrawn proposals and invitations, and erased texts, under version `folkmoot/3` of the rules.
 
-So no one can undo alone what everyone is voting on or has just decided.
+A withdrawal stops a decision only if it was known when the decision was made, or when the ballot was opened. So an
+author cannot single-handedly undo what everyone is voting on or has just decided.
 """
 
 from collections.abc import Mapping
@@ -49,10 +49,11 @@ class Retractions:
         self.known[sort, target] = (*self.known.get((sort, target), ()), by)
 
     def _is_unknown_retraction(self, sort: str, target: bytes, decided: bytes) -> bool:
-        """Return whether something was withdrawn, but those who decided did not know of it.
+        """Return whether a proposal, invitation or text was withdrawn unknown to the members who decided on it.
 
-        sort, target: the type and id of what was withdrawn.
-        decided: the operation that decided it, or the ballot that asked about it.
+        sort: `proposal`, `invitation` or `text`.
+        target: its id.
+        decided: the operation that completed the decision, or the ballot that asked about it.
         """
         by = self.known.get((sort, target))
         return by is not None and not self._notice.known(decided, by)
@@ -60,14 +61,14 @@ class Retractions:
     def apply(
         self, state: EpochState, number: int, effect: Any, decided: bytes, *, spared: bool = False
     ) -> tuple[EpochState, dict[str, Any]]:
-        """Apply a decided change (`effect`), such as an admission, but ignore withdrawals that the deciders did not
-        know of.
+        """Apply a decided change (`effect`), such as admitting someone, to the council's state.
 
-        Return the new state, and the change's entry for the signed record of epoch `number`.
+        The change applies even if its proposal or invitation was withdrawn, provided that those who decided did not
+        know that. Return the new state, and the change's entry for the signed record of epoch `number`.
 
-        decided: the operation that completed the decision, which is the last supporter's signature under a motion, or
-            the ballot.
-        spared: whether the text stayed readable although its author erased it.
+        decided: the operation that completed the decision: the last supporter's signature under a motion, or the
+            ballot.
+        spared: whether the proposed text stayed readable although its author erased it.
         """
         if isinstance(effect, Adopt):
             return self._apply_adoption(state, number, effect, decided, spared)

@@ -124,9 +124,9 @@ class Standpoints:
         return Standpoint(digest(encode([seat, link.digest])), seat, link.number, device, instruction)
 
     def lack(self, seat: Membership, link: EpochLink, voices: frozenset[bytes]) -> bool:
-        """Return whether a member council's instruction or delegate has changed, and this was not yet reported to the
-        ballot.
+        """Return whether this ballot still needs a report of a member council's new voting instruction or delegate.
 
+        seat: that council's membership in the council that holds the ballot.
         link: that council's latest signed state (epoch).
         voices: the devices that could vote for it when the ballot was opened.
         """
@@ -154,19 +154,20 @@ class Standpoints:
         return None if id is None else self._points[id]
 
     def named(self, listed: Iterable[bytes]) -> frozenset[bytes]:
-        """Return the ids in `listed`, with the id of each `seat.tell` replaced by that of the `Standpoint` it reports.
+        """Return the ids in `listed`, with each id of a report (`seat.tell`) replaced by the id of what it reports.
 
-        Several operations can report the same position (voting instruction and delegate) of a member council. After
-        this replacement, it does not matter which of them a teller listed.
+        A report states a member council's voting instruction and delegate (a `Standpoint`). Several reports can state
+        the same, and after this replacement it does not matter which of them a teller listed.
 
-        listed: a teller's list of the votes and reports that arrived on time.
+        listed: the ids of the votes and reports that reached a teller on time.
         """
         return frozenset(self._standpoint_by_operation.get(id, id) for id in listed)
 
     def telling(self, seat: Membership, number: int) -> list[bytes]:
-        """Return the operations that reported to the ballot how a council instructed its seat, or who its delegate is.
+        """Return the ids of the operations that reported a member council's voting instruction and delegate.
 
-        number: only include reports from this epoch (a numbered, signed state of that council) on.
+        seat: that council's membership in the council that holds the ballot.
+        number: reports that are based on an earlier epoch (numbered, signed state) of that council are left out.
         """
         points = {id: self._points[id] for id in self.told.values()}
         return [op for op, id in self.told.items() if points[id].seat == seat and points[id].number >= number]

@@ -59,10 +59,11 @@ class Order:
         return last.body.besides if last is not None and isinstance(last.body, Came | Send) else 0
 
     def parts(self, gone: frozenset[bytes] = frozenset()) -> OrderShares:
-        """Return who gets what and pays what. If the order is still open, the result is what it would be if it were
-        placed now. Do not change it.
+        """Return each member's goods and costs in this group order. Do not change the result.
 
-        gone: people who have left, who go without first if fewer pieces arrived.
+        If the order is still open, the result is what it would be if it were placed now.
+
+        gone: former members. If fewer pieces arrived than were ordered, their shares are cut first.
         """
         if gone not in self._parts:
             self._parts[gone] = self._compute_shares(gone)
@@ -130,9 +131,9 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         return said.id if isinstance(said.body, OpenOrder) else said.body.order
 
     def _build_result(self, words: list[OrderOperation]) -> Order:
-        """Return the state of an order.
+        """Compute the state of a group order from its operations.
 
-        Once it was placed, later operations do not change what was counted, so that all see the same.
+        Once the order is placed with the supplier, members' later requests do not change it, so all see the same.
 
         words: all operations about the order, beginning with the one that opened it.
         """

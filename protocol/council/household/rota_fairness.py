@@ -31,7 +31,8 @@ class RotaWorker(NamedTuple):
     """A person who can be given shifts.
 
     part: her share of the work, relative to the shares of the others.
-    before: how much more than her share she has done so far, for each type of task and in total.
+    before: the work that she has done beyond her share so far: one number for each of the four types of task, then the
+        total. `SHIFT_UNIT` stands for one shift.
     """
 
     part: int
@@ -59,9 +60,11 @@ class ShiftGroup:
 
 
 class ShiftDivision:
-    """A division of the shifts among people.
+    """A division of shifts among people, with methods that make it fairer.
 
-    given: for each `ShiftGroup`, person -> how many of its shifts she has.
+    doers: the people.
+    works: the shifts, in groups.
+    given: for each group, the index of a person -> how many of its shifts she has.
     """
 
     def __init__(
@@ -81,18 +84,18 @@ class ShiftDivision:
         self._weight = [wishes * (whole // doer.part) for doer in doers]
 
     def _compute_cost_change(self, person: int, type_index: int, extra_work: int) -> int:
-        """Return how much the division's cost, a sum of squares, changes if a person does `extra_work` more of one
-        type.
+        """Return the change in the unfairness score (the cost) if a person does more or less work of one type.
 
         person: her index.
-        extra_work: negative for less.
+        type_index: the type of task, or `ALL_KINDS_INDEX` for her total.
+        extra_work: the additional work, in the unit of `ShiftGroup.long`; negative for less.
         """
         return extra_work * (2 * self._has[person][type_index] + extra_work) * self._weight[person]
 
     def fill(self) -> None:
-        """Give each remaining shift to the person for whom it makes the division least uneven.
+        """Assign each unassigned shift to the available person who keeps the workload most even.
 
-        Start with long shifts, then with those that few can do.
+        Long shifts are assigned first. Among shifts of equal length, those that few people can do come first.
         """
         order = sorted(
             range(len(self._works)),
@@ -119,15 +122,18 @@ class ShiftDivision:
         has[ALL_KINDS_INDEX] += work.long * count
 
     def improve(self) -> bool:
-        """Improve the division, and return whether that was possible.
+        """Move shifts between people to spread the work more fairly. Return whether anything changed.
 
         If all shifts are equally long, False means that no division is better.
         """
         return any(self._apply_cycles(long) for long in self._lengths) or self._exchange_lengths()
 
     def _apply_cycles(self, long: int) -> bool:
-        """Pass shifts of one length (`long`) on among several people wherever this improves the division. Return
-        whether it did.
+        """Even out the workload by passing shifts on, such as one from Ana to Ben and another from Ben to Cleo.
+
+        Such moves are cycles with a negative cost in the graph from `_list_arcs`. Return whether there were any.
+
+        long: only shifts of this length are moved.
         """
         arcs, size = self._list_arcs(long)
         best, came = [0] * size, [-1] * size
@@ -148,11 +154,12 @@ class ShiftDivision:
         return len(self._works) + (ALL_KINDS_INDEX + 1) * who + sort
 
     def _list_arcs(self, length: int) -> tuple[list[tuple[int, int, int]], int]:
-        """Return the graph in which a cycle with a negative cost improves the division: its arcs as
-        `(start, end, cost)`, and the number of its nodes. Each arc is a change by one shift of this length.
+        """Build the graph of possible moves of one shift of this length. Return `(arcs, number of nodes)`.
 
-        The nodes are the groups of shifts, then for each person one for each type of task and one for all types
-        together, then one that connects all people.
+        Each arc is `(start, end, cost)`. Moving shifts along a cycle with a negative total cost improves the division.
+
+        The nodes are, in order: the groups of shifts; for each person, one node per type of task and one for her total;
+        and one that connects all people.
         """
         meet, own = self._get_node(len(self._has), 0), [[False] * (ALL_KINDS_INDEX + 1) for _ in self._has]
         gives, sums, ends, begins, parts, takes = [], [], [], [], [], []
@@ -185,9 +192,9 @@ class ShiftDivision:
                 self._change_count(end, (start - works) // (ALL_KINDS_INDEX + 1), -1)
 
     def _exchange_lengths(self) -> bool:
-        """Let two people exchange a longer shift for a shorter one as long as that improves the division.
+        """Swap longer shifts for shorter ones between pairs of people, as long as that evens out the workload.
 
-        Return whether it did.
+        Return whether any were swapped.
         """
         kinds, changed = sorted({(work.sort, work.long) for work in self._works}), False
         for one, other in combinations(kinds, 2):
@@ -196,9 +203,9 @@ class ShiftDivision:
         return changed
 
     def _exchange_one(self, one: tuple[int, int], other: tuple[int, int]) -> bool:
-        """Let two people exchange a shift if that improves the division. Return whether it was possible.
+        """Swap one pair of shifts between two people if that evens out the workload. Return whether it did.
 
-        one, other: the type and length of each of the two shifts.
+        one, other: `(type of task, length)` of each of the two shifts.
         """
         some, others = self._list_holders(*one), self._list_holders(*other)
         mine = sorted((self._compute_exchange_cost(who, one, other), who) for who in some)
@@ -217,7 +224,7 @@ class ShiftDivision:
         return False
 
     def _list_holders(self, type_index: int, length: int) -> dict[int, list[int]]:
-        """Return the people who have shifts of a type and length, each with the indices of their `ShiftGroup`s."""
+        """Map the index of each person who has shifts of this type and length to the indices of their `ShiftGroup`s."""
         found: dict[int, list[int]] = {}
         for number, (work, some) in enumerate(zip(self._works, self.given, strict=True)):
             for who, count in some.items() if (work.sort, work.long) == (type_index, length) else ():
@@ -226,10 +233,10 @@ class ShiftDivision:
         return found
 
     def _compute_exchange_cost(self, person: int, gives: tuple[int, int], gets: tuple[int, int]) -> int:
-        """Return how much the division's cost changes if a person gives up one shift and gets another.
+        """Return the change in the unfairness score (the cost) if a person gives up one shift and gets another.
 
         person: her index.
-        gives, gets: the type and length of each shift.
+        gives, gets: `(type of task, length)` of each shift.
         """
         (sort, less), (other, more) = gives, gets
         whole = self._compute_cost_change(person, ALL_KINDS_INDEX, more - less)

@@ -1,4 +1,7 @@
-"""The shift lists in force: those of adopted texts, each on the days that no later list covers."""
+"""Determine which shift lists (plans of who does which task when) are in force.
+
+A list takes effect when its proposal is adopted. On days that several lists cover, the latest one applies.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -34,7 +37,7 @@ class ActiveShiftList:
 
 
 def get_shift_list_period(body: ShiftList) -> tuple[date, date]:
-    """Return the first and the last day of a list."""
+    """Return the first and the last day that a list of shifts covers."""
     first = date.fromisoformat(body.day)
     return first, first + timedelta(days=body.days - 1)
 
@@ -42,8 +45,8 @@ def get_shift_list_period(body: ShiftList) -> tuple[date, date]:
 def list_active_shift_lists(council: Council) -> list[ActiveShiftList]:
     """Return the shift lists in force, in the order in which they were adopted. Do not change the result.
 
-    A list is in force once its text is, if those who decided on the text had the list: it has to be in the past of the
-    motion, or of the ballot. If a text has several lists, the last one counts.
+    Each list is attached to a proposal, and is in force while that proposal is. The list must have existed before the
+    decision: the motion or ballot has to build on it. If a proposal has several such lists, the last one counts.
     """
     found: list[ActiveShiftList] = council.rota.held.of(
         (council.head, council.rota.changes), lambda: _find_active_shift_lists(council)
@@ -84,9 +87,11 @@ def _get_adoption_index(council: Council, shift_list: ActiveShiftList) -> int:
 
 
 def _is_known_at_adoption(council: Council, adoption: Mapping[str, bytes], list_operation: RotaOperation) -> bool:
-    """Return whether the people who adopted a text already knew a shift list that belongs to it.
+    """Return whether the motion or ballot that adopted a proposal builds on the shift list attached to it.
 
-    adoption: its entry in the signed record of the council's changes.
+    If so, the members had the list when they decided.
+
+    adoption: the proposal's entry in the signed record of the council's changes.
     """
     decided, dag = adoption.get("ballot", adoption["reason"]), council.dag
     return dag.past_holds([dag.rows[decided]], [dag.rows[list_operation.id]])

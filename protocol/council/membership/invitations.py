@@ -54,9 +54,9 @@ class Invitations:
         return until is None or self._dag.absorbed[row] <= until
 
     def close(self, ended: Iterable[int]) -> None:
-        """Stop keeping the join requests for unconfirmed invitations whose authors can no longer write to the log.
+        """Let the log drop the join requests for invitations whose authors have just lost the right to write to it.
 
-        An invitation is confirmed if an epoch (a signed state of the council) included it before the right ended.
+        This spares invitations that an epoch (a signed state of the council) included before the right ended.
 
         ended: the `Standing.number` of each right to write that has ended, such as that of a removed member's device.
         """
@@ -68,7 +68,7 @@ class Invitations:
                     self._dag.set_root(request, False)
 
     def forget(self) -> None:
-        """Drop the join requests that the log has deleted from the index of requests by invitation."""
+        """Update the index of join requests by invitation: remove the requests that are no longer in the log."""
         for requests in self._requests.values():
             for entry in [entry for entry in requests if entry[0] not in self._dag]:
                 requests.remove(entry)

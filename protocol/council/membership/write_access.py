@@ -19,9 +19,12 @@ Role = Literal["device", "teller", "invitation", "carrier", "program"]
 
 
 class Writers(Protocol):
-    """The part of a council's state in one epoch that determines who may write to the log: the members with their
-    devices, their programs, the tellers (`serving`), and the nodes of member councils (`carriers`). An epoch is a
-    numbered, signed state of the council.
+    """The fields of an epoch (a numbered, signed state of a council) that determine who may write to the log.
+
+    members: the members, with their devices.
+    programs: the programs, such as bots, that write in a member's name, by key.
+    serving: returns the keys of the tellers.
+    carriers: returns the keys of the member councils' nodes.
     """
 
     @property
@@ -151,8 +154,9 @@ def _is_valid_in(standing: Standing, epoch: int) -> bool:
 
 
 def _list_keys(state: Writers) -> dict[Role, Mapping[bytes, Membership | None]]:
-    """Return the keys that may write to the log in an epoch (a numbered, signed state of the council): role -> key ->
-    the member to whom it belongs, or None.
+    """Return the keys that may write to the log in one state of the council, grouped by role, such as `device`.
+
+    Each key maps to the member who owns it, or to None for tellers and for the nodes of member councils.
     """
     return {
         "device": {device: membership for membership, member in state.members.items() for device in member.devices},

@@ -63,7 +63,7 @@ class Entry(Body, frozen=True, gc=False):
 
 
 class Sign(Body, frozen=True, gc=False):
-    """`book.sign`: a member confirms entries. If `no` is true, she disputes them."""
+    """`book.sign`: a member confirms the accounting entries with these ids or, if `no` is true, disputes them."""
 
     entries: Annotated[list[Bytes32], msgspec.Meta(min_length=1, max_length=60)]
     no: bool = False
@@ -74,8 +74,11 @@ class Bill(Body, frozen=True, gc=False):
 
     Each person's share is a separate accounting entry, whose field `on` is the id of this bill.
 
+    unit: the unit of the amount, such as a currency.
     paid: the whole amount, including the payer's own share.
     by: the member who paid.
+    files: the indices of attachments with receipts.
+    heading: what it is for, such as `repairs`.
     """
 
     day: Day
@@ -89,7 +92,11 @@ class Bill(Body, frozen=True, gc=False):
 
 
 class Receipt(Body, frozen=True, gc=False):
-    """`book.receipt`: receipts that a member adds to an entry or a bill later."""
+    """`book.receipt`: a member attaches receipts to an existing accounting entry or bill.
+
+    on: the id of that entry or bill.
+    files: the indices of the attachments with the receipts.
+    """
 
     on: Bytes32
     files: Files

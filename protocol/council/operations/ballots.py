@@ -203,14 +203,15 @@ class CloseBody(Body, frozen=True):
 
 
 class Propose(Body, frozen=True):
-    """`teller.propose`: proposes what the tellers should agree on: the next epoch (a numbered, signed state of the
-    council), or which lists of votes to count in a ballot.
+    """`teller.propose`: a teller's proposal in one round of the tellers' consensus (Tendermint).
 
-    of: the id of the ballot, or the digest of the epoch after which another is to follow.
+    It proposes either the next epoch (a numbered, signed state of the council), or which votes to count in a ballot.
+
+    of: the id of the ballot, or the digest of the preceding epoch.
     instance: for a ballot, the number of the attempt to close it.
     valid_round: if this repeats an earlier proposal, the round in which a quorum prevoted for that, otherwise -1.
     closes: for a ballot, the ids of the tellers' lists of votes.
-    record: for an epoch, the index of the part with its record.
+    record: for an epoch, the index of its record among the operation's contents.
     """
 
     of: Bytes32
@@ -259,13 +260,15 @@ class BallotKey(Body, frozen=True):
 
 
 class Unseal(Body, frozen=True):
-    """`teller.unseal`: one teller's turn in opening a secret ballot, in which it shuffles the votes and removes its
-    layer of encryption.
+    """`teller.unseal`: one teller's step in decrypting the votes of a secret ballot.
 
-    value: the hash by which the tellers agreed on the votes that count.
-    quorum: the number of the group of tellers that opens them.
-    after: the previous turn, among the deps. The first turn instead names precommits by a quorum of tellers for the
-        value.
+    The teller shuffles the votes, and removes its layer of encryption.
+
+    value: the hash that identifies the set of votes that count.
+    quorum: the index of the group of tellers that decrypts them.
+    rows, proof: the indices of the teller's output and of its proofs among the operation's contents.
+    after: the id of the previous step, which must be among the deps. The first step has None, and instead depends on a
+        quorum's final consensus votes (precommits) for `value`.
     """
 
     ballot: Bytes32
@@ -277,10 +280,11 @@ class Unseal(Body, frozen=True):
 
 
 class SignCount(Body, frozen=True):
-    """`teller.count`: signs the result of a secret ballot, after the teller has checked how the votes were opened.
+    """`teller.count`: a teller signs the result of a secret ballot, after verifying the decryption of the votes.
 
-    turn: the last `teller.unseal` operation by which they were opened.
-    signature: over the result's record, with the round 0.
+    value: the hash that identifies the set of votes that count.
+    turn: the id of the last decryption step, a `teller.unseal` operation.
+    signature: over the result's record and the round number 0.
     """
 
     ballot: Bytes32
@@ -292,9 +296,11 @@ class SignCount(Body, frozen=True):
 class Certify(Body, frozen=True):
     """`teller.certify`: the result of a ballot, signed by a quorum of its tellers in one round of their agreement.
 
-    Anyone who may write can publish it.
+    Anyone who may write to the log can publish it.
 
-    turn: for a secret ballot, the last `teller.unseal` by which it was opened. It must be among the deps.
+    instance: the number of the attempt to close the ballot.
+    record, signatures: the indices of the result and of its signatures among the operation's contents.
+    turn: for a secret ballot, the id of the last decryption step (`teller.unseal`). It must be among the deps.
     """
 
     ballot: Bytes32

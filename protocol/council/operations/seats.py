@@ -47,11 +47,13 @@ class Apply(Body, frozen=True):
 
 
 class Carry(Body, frozen=True):
-    """`seat.carry`: copies the next epochs (numbered, signed states) of a council that has a seat in this one or asks
-    for one into this log.
+    """`seat.carry`: copies another council's next epochs (numbered, signed states) into this council's log.
+
+    The other council is a member of this one, or has applied to become one.
 
     seat: the id of its application.
-    after: the operation that copied the epochs before these, if no epoch of this council has applied them yet.
+    epochs: the index of the copied epochs among the operation's contents.
+    after: the id of the `seat.carry` with the preceding epochs, if this council has not applied those yet.
     """
 
     seat: Bytes32
@@ -86,10 +88,12 @@ class Mandated(Body, frozen=True, tag="mandate", tag_field="kind"):
 
 
 class ElectDelegates(Body, frozen=True, tag="elect-delegates", tag_field="kind"):
-    """Effect of a ballot with options: the first of those elected represents the council in a parent council, and the
-    others are her substitutes, in order.
+    """The effect of an election: the winner becomes the council's delegate in the parent council `parent`.
 
-    candidates: a delegate for each option, or None for an option that is no person.
+    The others who are elected become her substitutes, in order.
+
+    candidates: the person for whom each option of the ballot stands, or None for an option that is not a person.
+    since, until: their term, ms.
     """
 
     parent: Bytes32
@@ -160,7 +164,10 @@ class Bring(Body, frozen=True):
 
 
 class SeatChild(Body, frozen=True, tag="seat", tag_field="kind"):
-    """A decision's effect: the council with this application has a seat in this one from now on."""
+    """A decision's effect: admits another council as a member of this one.
+
+    application: the id of that council's application (`seat.apply`).
+    """
 
     application: Bytes32
 

@@ -1,9 +1,10 @@
-"""The tasks of one teller in opening secret ballots: publish spare keys, take its turn (shuffle the votes and remove
-its layer of encryption), and sign the result.
+"""A teller's tasks in decrypting (opening) secret ballots.
 
-No other node can check most of this, and honest ballots would not show it if a check were missing. A teller takes a
-turn for only one value of a ballot, some time after it learned that a quorum wants it, and never builds on anything
-that it has not checked itself.
+It publishes spare keys, takes its turn (shuffles the votes and removes its layer of encryption), and signs the result.
+
+The teller follows three rules: it decrypts only one set of votes per ballot, it waits for a while after learning that a
+quorum agreed on that set, and it builds only on steps that it has verified itself. Other nodes cannot check most of
+this, and a missing check would go unnoticed as long as everyone is honest.
 
 Times such as `now` are in ms.
 """
@@ -151,11 +152,11 @@ class OpeningTasks:
             yield TellerAction("teller.key", {"key": self._fresh[:32], "proof": self._fresh[32:]})
 
     def _is_key_dispensable(self, ballot: Ballot, now: int) -> bool:
-        """Return whether this teller no longer needs its key for a ballot.
+        """Return whether this teller no longer needs its decryption key for a secret ballot.
 
-        A signed result alone is not enough: if the tellers signed two versions of the council's history, the votes may
-        have to be opened again in the other one. Nor is it enough that the ballot was declined, or that this teller has
-        not accepted it: it may still join others who did, and whose operations have not arrived yet.
+        A signed result alone does not suffice: if the tellers signed two versions of the council's history, the votes
+        may have to be decrypted again in the other version. Nor does it suffice that the ballot was declined, or that
+        this teller has not accepted it: other tellers may have accepted it in operations that have not arrived yet.
 
         now: a time that has certainly passed, ms.
         """
@@ -239,11 +240,13 @@ class OpeningTasks:
     def _take_turn(
         self, turns: "_CheckedTurns", begun: int, now: int, grace: int
     ) -> TellerAction | DeferredWork | None:
-        """Return the operation with this teller's shuffle and partial decryption of the votes if it is its turn, or
-        work to do first, or None.
+        """Shuffle the encrypted votes and remove this teller's layer of encryption, if it is this teller's turn.
 
-        turns: those so far.
-        begun: from when on the votes can be opened, ms.
+        Return the slow computation as a job first, and the operation to publish on a later call. Return None if there
+        is nothing to do now.
+
+        turns: the verified steps of the tellers so far.
+        begun: the time from which the votes may be decrypted, ms.
         grace: how long to wait for a teller that does not take its turn, ms.
         """
         votes, ballot, value = turns.votes, turns.ballot, turns.value
@@ -357,10 +360,10 @@ _Precommits = dict[tuple[int, bytes], set[bytes]]
 
 
 def _collect_precommits(ballot: Ballot) -> tuple[_Precommits, dict[bytes, CloseAttempt]]:
-    """Return the tellers' final votes in their agreements on a ballot's result: (round, value) -> the tellers. Also
-    return the attempt to close the ballot to which each value belongs.
+    """Collect the tellers' final consensus votes (precommits) on which votes to count in a ballot.
 
-    Values that only extend the ballot are left out.
+    Return two mappings: `(round, hash of a proposal)` -> the tellers that voted for it, and the hash of a proposal ->
+    the attempt to close the ballot in which it was made. Proposals that only extend the deadline are left out.
     """
     found: _Precommits = {}
     places: dict[bytes, CloseAttempt] = {}
@@ -396,9 +399,11 @@ def has_conflicting_values(ballot: Ballot) -> bool:
 
 
 def is_unopenable(council: Council, ballot: Ballot, now: int) -> bool:
-    """Return whether honest tellers will never open a secret ballot, so that its keys can be deleted.
+    """Return whether honest tellers will never decrypt a secret ballot's votes, so that its keys can be deleted.
 
-    now: ms.
+    That is so, for example, if the ballot was withdrawn, or the tellers declined to count it.
+
+    now: the current time, ms.
     """
     if ballot.epoch < council.head.replaced or ballot.refused() or has_conflicting_values(ballot) or ballot.withdrawn():
         return True

@@ -250,8 +250,9 @@ class VotesInTime:
         return self._signed[place]
 
     def opened(self, ballot: Ballot, cast: bytes) -> Opening | None:
-        """Return the salt and choice that a voter in a hidden ballot sealed for this teller, or None if they do not
-        match her commitment.
+        """Decrypt a vote in a ballot whose votes are hidden until it ends, and return its salt and choice.
+
+        Return None if this teller cannot decrypt it, or if it does not match the hash that the voter published.
 
         cast: the id of the vote.
         """

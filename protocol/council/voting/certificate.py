@@ -68,7 +68,6 @@ def build_certificate(
     """Return the certificate of a ballot, the file that proves its result.
 
     certified: that result with the tellers' signatures.
-
     load: returns an operation with its attachments (its envelope) by its id.
     casts: whether to include everything that is needed to count again, such as the votes.
     """
@@ -147,11 +146,11 @@ def _list_later_devices(
 
 
 def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None = None) -> CertificateFindings:
-    """Check a certificate, which proves a ballot's result.
-
-    known: the tellers' keys, from a source that the reader trusts.
+    """Check a certificate, the file that proves a ballot's result, and return what it does and does not prove.
 
     This needs no network and no node. Raises `Malformed` if the file breaks a format.
+
+    known: the tellers' keys, from a source that the caller trusts.
     """
     charter: Charter | UnknownRules
     try:
@@ -248,7 +247,7 @@ def _check_pinned(certificate: Certificate, profile: str, result: dict[str, Any]
 
     Its tellers, charter, voters and shares must be those that the result names.
 
-    profile: the name of the tellers' profile, a key of `TELLER_PROFILES`.
+    profile: a key of `TELLER_PROFILES`, which sets the number of tellers and their quorum.
     """
     if compute_keys_digest(profile, tuple(certificate.tellers)) != result["tellers"]:
         return Refusal("certificate-tellers", "the counting computers in the file are not those in the decision.")

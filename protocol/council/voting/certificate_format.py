@@ -1,4 +1,4 @@
-"""The format of a ballot's certificate."""
+"""Encode and decode certificate files, which prove a ballot's result with the tellers' signatures."""
 
 from typing import Annotated, Any, Final
 

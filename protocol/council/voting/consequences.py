@@ -71,11 +71,12 @@ def get_ballot_outcome(ballot: Ballot, certified: VerifiedDecision) -> BallotOut
 
 
 def find_failed_election(body: OpenBallot, record: Mapping[str, Any]) -> Elect | ElectDelegates | None:
-    """Return the effect of an election if the election failed because only options without a candidate won, otherwise
-    None.
+    """Detect an election in which only options that are not people won, such as "none of these".
+
+    Return the ballot's effect (the appointment that it was meant to make) in that case, otherwise None.
 
     body: the operation that opened the ballot.
-    record: the fields of the decision's record.
+    record: the fields of its signed result.
     """
     effect = read_effect(body.effect)
     if not isinstance(effect, Elect | ElectDelegates) or "result" not in record:

@@ -1,6 +1,6 @@
-"""The question to other councils whether they agree to an adopted text (endorse it).
+"""Endorsement ballots, in which a council asks its member councils to approve an adopted text.
 
-The text was adopted by this council or by its parent council. The councils that send delegates to this one are asked.
+The text was adopted by the council itself or by its parent council.
 """
 
 from collections.abc import Iterable

@@ -1,5 +1,6 @@
-"""Opening a secret ballot: which turns of its tellers have an effect, in each of which one teller shuffles the votes
-and removes its layer of encryption, and when the tellers' signatures prove the result.
+"""Validate the decryption (opening) of a secret ballot, and the tellers' signatures of its result.
+
+The tellers decrypt in turns: each shuffles the votes and removes its own layer of encryption.
 """
 
 from collections.abc import Mapping, Sequence
@@ -24,9 +25,9 @@ def add_opening_operation(
     deps: tuple[bytes, ...],
     parts: Mapping[int, bytes],
 ) -> Refusal | None:
-    """Add a teller's operation that helps to open a secret ballot, or return why it has no effect.
+    """Record a teller's decryption step, or its signature of the result, in a secret ballot.
 
-    Proofs are not checked here.
+    Return a refusal if the operation has no effect, otherwise None. Proofs are not checked here.
 
     deps: the ids of the operations on which it directly builds.
     parts: the contents of its attachments, by index.

@@ -1,7 +1,10 @@
-"""Withdrawing a ballot: by its opener before anyone else has voted, or by more than half of those whom it asks.
+"""Withdraw a ballot, so that it ends without a result.
 
-Nothing that nodes have to agree on follows from this. Tellers that learn of a withdrawal close at once, with empty
-lists. In a secret ballot one list is enough for a vote to count, so there tellers also open no votes.
+The member who opened it can do so alone until someone else has voted. Otherwise it takes more than half of the voters.
+
+Nodes need not agree on whether a ballot was withdrawn: a teller that learns of it just closes the ballot at once, with
+an empty list of votes. In a secret ballot a vote counts if even one teller lists it, so tellers also refuse to decrypt
+the votes.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -79,11 +82,12 @@ def find_withdrawal_time(
 def is_withdrawn_in_time(said: Iterable[Withdrawal], roll: Mapping[Membership, object], deadline: int) -> bool:
     """Return whether more than half of the voters signed a request to withdraw a secret ballot before its deadline.
 
-    It does not matter when the requests arrived: late votes are listed too, and no one knows any result yet. The
-    opener's request counts like any other, since no one can tell any more whether it was made before the first vote.
+    Only the time of signing matters, not that of arrival: tellers list late votes too, and no one knows a result yet. A
+    request by the member who opened the ballot has no special weight, since no one can tell any more whether it came
+    before the first vote.
 
     said: the requests.
-    roll: the members whom the ballot asks.
+    roll: the members who may vote.
     """
     known = [Withdrawal(one.who, False) for one in said if one.time < deadline and one.who in roll]
     return find_withdrawer(known, len(roll)) is not None
@@ -104,14 +108,14 @@ def is_left_sealed(
     f: int,
     quorums: Iterable[Sequence[bytes]],
 ) -> bool:
-    """Return whether honest tellers leave the votes of a secret ballot sealed because it was withdrawn.
+    """Return whether honest tellers will refuse to decrypt the votes of a secret ballot because it was withdrawn.
 
     said: the requests to withdraw it.
-    roll: the members whom it asks.
+    roll: the members who may vote.
     instances: the attempts to close it.
     f: how many tellers may be dishonest.
-    quorums: the groups of tellers that can open the votes. A group does not if one of its tellers closed the ballot
-        early.
+    quorums: the groups of tellers that can decrypt the votes together. A group will not do so if one of its tellers
+        closed the ballot early.
     """
     early = list_early_closers(instances)
     if len(early) > f or is_withdrawn_in_time(said, roll, instances[-1].deadline):
