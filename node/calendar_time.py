@@ -1,4 +1,4 @@
-"""Convert times in operations to dates. An operation can name any time up to 2^63 - 1 ms, which no calendar has."""
+"""Convert operations' timestamps to dates. A timestamp can be as large as 2^63 - 1 ms, far beyond `datetime.max`."""
 
 from datetime import UTC, datetime
 from typing import Final

@@ -37,10 +37,12 @@ class Money(NamedTuple):
 
 
 class UnclearAmount(NamedTuple):
-    """An amount that could not be read, as it was typed, and what to type instead, if that is known.
+    """An amount of money that could not be parsed, with the reason.
 
     rule: `ways` if it could mean two different amounts, `small` if the currency has no coin that small, `unit` if the
-    currency is unknown, `amount` if it is not an amount.
+        currency is unknown, `amount` if it is not an amount.
+    typed: the text as it was typed.
+    suggestions: what to type instead, if that is known.
     """
 
     rule: Literal["ways", "small", "unit", "amount"]

@@ -64,10 +64,10 @@ def sum_cash_flow(items: Iterable[NamedEntry], known: Mapping[str, NamedEntry], 
 
 
 def _find_purpose(item: NamedEntry | None) -> str:
-    """Return the heading to use for an accounting entry that has none: its purpose, such as the kitchen, or an empty
-    string.
+    """Return the report category (heading) for an accounting entry that does not name one.
 
-    For deposits and payments by households, this is `DEPOSIT_HEADING` or `CONTRIBUTIONS_HEADING`.
+    That is `DEPOSIT_HEADING` for a deposit, `CONTRIBUTIONS_HEADING` for a household's payment, and otherwise what the
+    money was set aside for, such as `kitchen`, or an empty string.
     """
     lines = () if item is None else item.lines
     if any(find_deposit_owner(line.account.sort, line.account.name) for line in lines):

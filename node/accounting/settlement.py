@@ -67,9 +67,11 @@ def settle_balances(balances: Mapping[bytes, int]) -> list[Transfer]:
 
 
 def merge_household_debts(owed: Debts, homes: Collection[Household]) -> dict[tuple[Household, Household], int]:
-    """Return who owes whom if each household in `homes` pays as one.
+    """Return the net debts between households, as `(debtor, creditor) -> amount`.
 
-    The debts of its members are added up, and those between them are left out.
+    The debts of a household's members are added up, and debts within a household are left out.
+
+    homes: the sets of members who pay together. Everyone else is a household of one.
     """
     home = {who: one for one in homes for who in one}
     found = Counter[tuple[Household, Household]]()

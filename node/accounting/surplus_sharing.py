@@ -80,12 +80,12 @@ def find_last_day(text: str) -> date | None:
 
 
 def parse_shares(text: str, names: Iterable[str]) -> SurplusShares | None:
-    """Return the shares in a text, or None if they are not clear.
+    """Parse each person's share of a surplus from a proposal's text, with lines such as `- Ana: 120.00 EUR`.
 
-    That is the case if a name is unknown or appears twice, if currencies differ, or if the shares do not add up to the
-    total in the last line.
+    Returns None if a name is unknown or appears twice, if currencies differ, or if the shares do not add up to the
+    line with the total.
 
-    names: what people are called; each name must belong to one person only.
+    names: the people's names; each must belong to one person only.
     """
     lines = [" ".join(line.split()) for line in text.splitlines()]
     sums = [found for line in lines if (found := _TOTAL_LINE.fullmatch(line)) is not None]

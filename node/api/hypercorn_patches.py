@@ -1,6 +1,6 @@
-"""HTTP by Hypercorn 0.18, with faults in two of its protocols corrected. Slow to import.
+"""Fixes for the HTTP/1.1 and HTTP/2 handling of the web server Hypercorn 0.18. Slow to import.
 
-Both classes are replaced under the names by which `hypercorn.protocol` looks them up for each `Connection`.
+`apply_patches` replaces the two classes that `hypercorn.protocol` looks up by name for each connection.
 """
 
 import functools
@@ -139,7 +139,7 @@ class _IdleTimeout:
         self._until = math.inf
 
     def end(self) -> None:
-        """End the task, because no more requests can arrive."""
+        """Cancel the timeout's background task for good, because no more requests can arrive on the connection."""
         self._waits.cancel()
 
     async def _wait(self, action: Callable[[], Awaitable[None]]) -> None:

@@ -119,10 +119,10 @@ class Drawing:
     ) -> None:
         """Draw one line of text.
 
-        ``y`` is its baseline. ``turn`` rotates it around its start, in degrees. ``halo`` adds an outline in the
-        background colour.
-
+        y: the baseline.
         anchor: the part of the line that is at ``x``: its start, middle or end.
+        halo: whether to add an outline in the background colour.
+        turn: the rotation around ``(x, y)``, in degrees.
         """
         style = "" if anchor == "start" else f' text-anchor="{anchor}"'
         style += ' font-weight="700"' if bold else ""
@@ -186,7 +186,7 @@ def _estimate_letter_width(letter: str) -> float:
 
 
 def shorten_to_width(text: str, size: float, room: float) -> str:
-    """Shorten ``text`` to fit into ``room``, with an ellipsis if something is missing."""
+    """Truncate ``text`` with an ellipsis if it is wider than ``room`` at the font size ``size``."""
     if estimate_width(text, size) <= room:
         return text
     while text and estimate_width(text + "…", size) > room:

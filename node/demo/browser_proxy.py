@@ -27,9 +27,9 @@ The host accepts only its own address, which begins with `https:`.
 
 
 class BrowserProxy(ThreadingHTTPServer):
-    """A web server that passes requests from this computer's browser on to a host for councils on this computer.
+    """An HTTP proxy that forwards the local browser's requests to the demonstration's HTTPS server for hosted councils.
 
-    It answers on `port` of 127.0.0.1 for the names below `domain`, and asks the host on the same port of `host_ip`.
+    It listens on `port` of 127.0.0.1 for subdomains of `domain`, and forwards to the same port of `host_ip`.
     """
 
     daemon_threads = True

@@ -52,7 +52,10 @@ def is_pabulib(lines: list[str]) -> bool:
 
 
 def read_pabulib(lines: list[str]) -> ElectionFile:
-    """Return the budget in a ``.pb`` file. Raises `Malformed` with the line that cannot be read."""
+    """Parse a Pabulib ``.pb`` file into a participatory budgeting election: the budget, the projects and the votes.
+
+    Raises `Malformed` with the line that cannot be read.
+    """
     meta, projects, votes = _read_sections(lines)
     budget = _read_budget(meta)
     kind = meta.get("vote_type", (0, ""))[1].strip().casefold()

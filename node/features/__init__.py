@@ -96,9 +96,9 @@ class DayPart(NamedTuple):
 class DayEntry(NamedTuple):
     """An event in the overview of a day, such as a shift or a meeting.
 
-    whose: sorts the events; `mine` (the reader takes part) comes first, then `others`, then `ours` (meetings).
-    parts: who does it, or when and where it takes place.
-    is_due: whether the reader still has to do it today.
+    whose: the sort order: `mine` (the reader takes part) first, then `others`, then `ours` (meetings).
+    parts: the details to show, such as who has the shift, or the meeting's time and place.
+    is_due: whether the event is a task that the reader still has to do today.
     """
 
     day: date
@@ -177,7 +177,7 @@ class FormDefaults(NamedTuple):
     options: one option per line.
     rule: how the votes are counted; empty for the default.
     budget: how much there is to spend.
-    sees: who sees the votes; `hidden` for everyone after the end, `secret` for no one, empty for everyone.
+    sees: empty if everyone can see the votes at once, `hidden` if only after the ballot ends, `secret` if never.
     """
 
     title: str
@@ -189,10 +189,11 @@ class FormDefaults(NamedTuple):
 
 
 class PastEvent(NamedTuple):
-    """An event that is over, as a line on a page.
+    """A past event, such as an assembly, as one line in a list of news or decisions.
 
     time: when it happened, ms.
     words: details, shown after the title.
+    address: the path of the page that the line links to.
     """
 
     time: int

@@ -147,9 +147,9 @@ class _AcmeProblem(Exception):
 
 
 def _build_refusal(*problems: dict[str, Any]) -> Refused:
-    """Return an error with the reasons in an authority's problem documents, including those for single names.
+    """Convert a certificate authority's ACME problem documents, with their subproblems, to one `Refused` error.
 
-    The rule is `caa` if a CAA record forbids the certificate (RFC 8555, 6.7).
+    Its `rule` (error code) is `caa` if a CAA record forbids the certificate (RFC 8555, 6.7), otherwise `certificate`.
     """
     parts = [
         part

@@ -1,8 +1,10 @@
-"""Let a group among members follow its hosted council to a computer of the council's own.
+"""Move a council's groups along with it, when it leaves a hosting server for a computer of its own.
 
-At first, that computer has no data about the groups. If a member wants to take one along, the server asks the computer for the
-proof with which the member can list it in the group. The computer then fetches the group like any council that lists
-it. /folkmoot/follow/1 has one request, `[group, membership]`, and one response, `[possession, [multiaddrs]]`.
+A group is a small council among some members of another. At first, the new computer has no data about the groups. If a
+member wants to move one, the server asks the computer for its signed consent to be listed in the group as that member's
+node. The computer then fetches the group like any council that lists it.
+
+The protocol /folkmoot/follow/1 has one request, `[group, membership]`, and one response, `[possession, [multiaddrs]]`.
 """
 
 from typing import Annotated, Final

@@ -57,12 +57,13 @@ def parse_needs(typed: Sequence[str]) -> list[tuple[str, int]]:
 
 
 def parse_pledge(asked: PledgeQuestion, text: str, how: str) -> list[int]:
-    """Parse what a member can give into the marks of a vote: `60, 75, 80`, or `60, 75, 80; 2, 3` for several things.
+    """Parse a member's pledge, such as `60, 75, 80`, into the numbers that their vote stores.
 
-    A later amount that is left out is the same as the one before it.
+    A pledge is three rising amounts: if the first is not enough, the next is asked for. Omitted amounts repeat the one
+    before. If a ballot asks for several things, their pledges are separated by semicolons: `60, 75, 80; 2, 3`.
 
-    how: an example, for error messages.
     asked: what the ballot asks members to contribute to.
+    how: an example of valid input, for error messages.
     """
     parts = text.split(";") if len(asked.needs) > 1 else [text]
     if len(parts) != len(asked.needs):

@@ -172,7 +172,10 @@ def _build_unopened_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingIt
 
 
 def _is_repeated_question(snapshot: CouncilSnapshot, candidate: Ballot, ballot: Ballot) -> bool:
-    """Return whether `candidate` asks the same question as `ballot`, which the tellers did not open."""
+    """Return whether `candidate` is another attempt at `ballot`, which the tellers declined to open.
+
+    It is if it has the same title or proposes the same change, and was not declined too.
+    """
     if candidate is ballot or candidate.refused():
         return False
     same = candidate.body.effect is not None and candidate.body.effect == ballot.body.effect

@@ -1,4 +1,4 @@
-"""Unsettled matters between a member and the others, shown before the member leaves, and on paper."""
+"""List a member's unfinished business, such as debts and tasks, to show before they leave the council, and to print."""
 
 from datetime import tzinfo
 from typing import NamedTuple
@@ -55,9 +55,9 @@ def _build_debt_item(names: PeopleNames, one: Debt, me: bytes) -> UnsettledItem:
 
 
 def list_forfeited_votes(service: CouncilService, council: Council, me: Membership) -> list[str]:
-    """List the titles of open votes that the member can vote in, and of texts that count their consent.
+    """List the titles of the open ballots and proposals in which the member `me` would lose their say by leaving.
 
-    They lose both when they leave.
+    These are the ballots in which they can vote, and the texts towards which their consent counts.
     """
     said = (
         one

@@ -232,11 +232,11 @@ class OperationFold:
         return self._pending
 
     def outlook(self) -> _PendingState:
-        """Return the council's pending state: its latest signed state (epoch) plus all later operations in the log.
+        """Return the council's latest signed state (epoch) plus all later operations and the decisions they imply.
 
-        This is for the rules `folkmoot/3` and newer ones. The result is cached. Even a comment can change the order in
-        which members learned of other operations, so any new operation whose depth is at most the result's `settled`
-        invalidates the cache.
+        Only for version `folkmoot/3` of the rules and later. The result is cached until any operation arrives at a
+        depth of at most `result.settled`, since even a comment can change the order in which members learned of other
+        operations.
         """
         known, dag = self._outlook, self._dag
         if known is None or any(depth <= known.settled for depth in dag.depth[known.rows :]):
@@ -316,8 +316,9 @@ class OperationFold:
         return Membership(operation) if standing.role == "invitation" else standing.membership
 
     def erased(self, operation: bytes) -> frozenset[int]:
-        """Return the positions of an operation's erased attachments. Attachments that its author erased are only
-        included if no decision needs them.
+        """Return the indexes of an operation's attachments that were erased, by their author or by a decision.
+
+        The author cannot erase an attachment that a decision depends on, such as an adopted text.
         """
         return self._erasures.erased(operation)
 
@@ -570,9 +571,11 @@ class OperationFold:
                 self._unapply(row)
 
     def forget(self, operations: Iterable[OperationId]) -> None:
-        """Remove all data about operations in limbo, after the log has deleted them.
+        """Discard the operations in limbo, after the log has deleted them.
 
-        operations: their ids. They are no longer in the log.
+        An operation is in limbo if no one with the right to write signed it or refers to it.
+
+        operations: the ids of the deleted operations.
         """
         self._limbo.clear()
         for operation in operations:

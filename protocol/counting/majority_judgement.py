@@ -76,14 +76,13 @@ def majority_judgement(
 
 
 def _list_grade_walks(profiles: Sequence[Sequence[Weight]], cast: Weight) -> list[tuple[tuple[int, int], ...]]:
-    """Return for each candidate her grades from the middle of her sorted ballots outwards, as pairs (grade below the
-    middle, grade above it).
+    """Return a sort key for each candidate: the grades read from the median outwards, as `(lower, upper)` pairs.
 
-    The distances from the middle at which any candidate's pair changes divide all of these lists into the same pieces,
-    so that they can be compared piece by piece. The pair at distance d has the grades at the shares 1/2 - d and 1/2 +
-    d. With an odd whole number of votes there is a single middle vote, where both grades are the same.
+    For example, the grades 1, 2, 3, 4, 5 give (3, 3), (2, 4), (1, 5). The pair at distance d from the median has the
+    grades at the quantiles 1/2 - d and 1/2 + d. A new pair starts at each distance where the pair of any candidate
+    changes, so all keys have the same length and can be compared pair by pair.
 
-    profiles: for each candidate the weight of each grade.
+    profiles: for each candidate, the total weight of the ballots with each grade.
     cast: the weight of all ballots.
     """
     if cast == 0:
@@ -108,9 +107,10 @@ def _list_grade_walks(profiles: Sequence[Sequence[Weight]], cast: Weight) -> lis
 
 
 def _find_grade_at(edges: Sequence[Fraction], place: Fraction) -> int:
-    """Return the grade at ``place`` in the sorted ballots, which is never on the border between two grades.
+    """Return the grade at the position ``place`` when a candidate's ballots are lined up from worst grade to best.
 
-    ``edges``: the total weight of the ballots below each grade, ascending.
+    edges: the total weight of the ballots below each grade, ascending.
+    place: a cumulative weight. It never falls exactly on the border between two grades.
     """
     grade = 0
     while edges[grade + 1] < place:

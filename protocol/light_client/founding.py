@@ -1,6 +1,4 @@
-"""The beginning of the history by which others follow a council: its founding operation, whose hash is the council's
-id.
-"""
+"""Read a council's founding operation, from which outsiders verify its later history. Its hash is the council's id."""
 
 from typing import Any
 

@@ -63,10 +63,12 @@ class Instruction:
 
 
 def check_instruction(split: Split, allowed: list[Any]) -> Refusal | None:
-    """Return why this is not a valid instruction, which is a council's decision how its seat votes, or None.
+    """Validate a council's instruction on how to cast its vote in a parent council. Return the refusal, or None.
 
-    split: `(a, b, choice)` for each part of its vote, which is a/b of its weight.
-    allowed: the choices among which its delegate may decide. One of the two has to be empty, and the other not.
+    Exactly one of `split` and `allowed` must be non-empty.
+
+    split: `(a, b, choice)` items, each of which gives the fraction a/b of the council's vote to `choice`.
+    allowed: the choices among which the council's delegate may decide.
     """
     if bool(split) is bool(allowed):
         return Refusal(
@@ -82,12 +84,14 @@ def check_instruction(split: Split, allowed: list[Any]) -> Refusal | None:
 def apply_instruction(
     before: Mapping[tuple[bytes, bytes], Instruction], number: int, effect: dict[str, Any]
 ) -> Mapping[tuple[bytes, bytes], Instruction]:
-    """Return a council's instructions (decisions how its seats in other councils vote) after one of its decisions:
-    `(parent council, ballot there)` -> the instruction. Other decisions change nothing.
+    """Return a council's voting instructions with the one in the decision `effect` added.
 
-    before: the instructions before that.
-    number: the epoch (a numbered, signed state of the council) with that decision.
-    effect: the decision, as it is described there.
+    An instruction says how the council's vote is cast in a ballot of a parent council. If `effect` is not a valid
+    instruction, `before` is returned.
+
+    before: the instructions so far, as `(parent council id, ballot id)` -> instruction.
+    number: the number of the council's signed state (epoch) that records the decision.
+    effect: the decision, as that epoch records it.
     """
     try:
         shown = msgspec.convert(effect, _InstructionEffect, strict=True, builtin_types=(bytes,))

@@ -1,8 +1,9 @@
-"""Determine whose turn it is in opening a secret ballot. In a turn, one teller shuffles the votes and removes its layer
-of encryption. This is determined as one teller sees it: from the log, the times of arrival, and her clock.
+"""Determine which teller is next in decrypting the votes of a secret ballot.
 
-Tellers may see this differently for a while. That costs a wasted turn, but never leads to a wrong result: every quorum
-opens the same votes, and what was published stays valid.
+The tellers take turns: each shuffles the votes and removes its layer of encryption. Every teller works out whose turn
+it is from the log, the times at which operations arrived, and its own clock. So tellers may disagree for a while. That
+costs a wasted turn, but never leads to a wrong result: every quorum decrypts the same votes, and what was published
+stays valid.
 """
 
 from collections.abc import Mapping, Sequence

@@ -27,12 +27,12 @@ _AMOUNT_HEADINGS: Final = parse_phrases("""
 
 
 def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, int]]:
-    """Return the currency, and each household's amount in its smallest part.
+    """Parse a spreadsheet or CSV file of monthly contributions into `(currency, {household name: amount})`.
+
+    Amounts are in the currency's smallest coin, such as cents. If several columns could be meant, the headings decide.
+    Rows with totals are skipped. Raises `Malformed` if something is unclear.
 
     unit: the currency, if the table names none.
-
-    Headings decide which columns are used if there are several. Totals are skipped. Raises `Malformed` if something is
-    unclear.
     """
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         from node.spreadsheets.workbook import read_sheets

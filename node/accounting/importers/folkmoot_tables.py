@@ -15,11 +15,12 @@ from protocol.council.accounting.units import MINUTES
 
 
 def read_folkmoot_table(rows: Sequence[Row], standing: RunningBalances, titles: Iterable[ColumnTitles]) -> bool:
-    """Read the rows if they are a table that Folkmoot exported, in one of its languages, and add them to `standing`.
-
-    Return whether they are one.
+    """Import a table of accounting entries that Folkmoot exported. Return False if `rows` is not such a table.
 
     Only entries between members are used: the common fund and households are not debts between people.
+
+    standing: the balances to which the entries are added.
+    titles: the column headings of an export, in each of Folkmoot's languages.
     """
     amount = "minutes" if standing.unit == MINUTES else "amount"
     for words in titles:

@@ -54,7 +54,7 @@ def has_clear_headings(grid: PaymentGrid, way: AmountLayout) -> bool:
         return False
     if way.sign is not None:
         return _has_known_signs(grid.signs[way.sign], way.plus)
-    return not way.is_inverted and _has_account_signs(grid, way.amount)
+    return not way.is_inverted and _is_bank_account_table(grid, way.amount)
 
 
 def _fits_balances(grid: PaymentGrid, layout: AmountLayout) -> bool:
@@ -162,14 +162,15 @@ def _has_known_signs(cells: Sequence[str], incoming_word: str) -> bool:
     )
 
 
-def _has_account_signs(grid: PaymentGrid, amount: int) -> bool:
-    """Return whether a table is from a bank account, where outgoing amounts are negative, and not from a card.
+def _is_bank_account_table(grid: PaymentGrid, amount: int) -> bool:
+    """Return whether a table seems to be from a bank account, where spending is negative, and not from a credit card.
 
-    A card's file can have it the other way round.
+    A card's file can show spending as positive. Any of these indicates an account: a column of counterparties or
+    balances, an IBAN, incoming transfers, words such as debit and credit that agree with the signs, or mostly negative
+    amounts (a card has more purchases than repayments). If no amount is negative, the table must name counterparties
+    and have no unknown column, since that could hold the direction.
 
-    Signs of an account are names of the other side, a balance, incoming transfers, and words such as debit and credit
-    that agree with the signs. Also, with a card more is bought than paid back. If no amount is negative, no column may
-    be left that could show the direction.
+    amount: the index of the column of amounts.
     """
     went = [value < 0 for value in grid.figures[amount]]
     columns = range(len(grid.header))

@@ -44,7 +44,7 @@ class _Record(NamedTuple):
 
 
 def read_ofx(lines: Sequence[str], usual: str | None) -> Statement:
-    """Return the payments that are booked.
+    """Parse the lines of an OFX bank statement, and return the payments that the bank has booked.
 
     usual: the currency, if the file names none.
     """

@@ -1,4 +1,4 @@
-"""Find the rows of a bank's table that have a date, and what their columns can be, whatever the headings say."""
+"""Parse a bank's table whatever its headings say: find the rows with a date, and the columns that may be amounts."""
 
 import re
 from collections import Counter
@@ -243,7 +243,10 @@ class _CellParser:
         return self._seen[cell, month_first]
 
     def amount(self, cell: str, point: str) -> int | None:
-        """Return the amount in `PARTS_PER_UNIT`, 0 for an empty cell, or None if it is not an amount."""
+        """Parse a cell as money, in ten-thousandths of the currency. 0 for an empty cell, None if it is not an amount.
+
+        point: the decimal separator to assume if the cell is ambiguous, such as `1,234`.
+        """
         point = point if _THOUSANDS.search(cell) else ","
         if (cell, point) not in self._read:
             try:
@@ -337,11 +340,11 @@ class _GridReader:
         return [one for one, days in enumerate(many) if days and days * 5 >= max(many) * 4]
 
     def _find_header(self, rows: Sequence[Row], dated: int) -> tuple[int, Sequence[str]]:
-        """Return the index of the row where the payments begin, and the headings above it.
+        """Return the index of the first payment row in a bank's table, and the column headings, if there are any.
 
-        The headings are the last row of words before the first row that is as full as the others.
+        The headings are the last row of words above the first dated row that has about as many filled cells as most.
 
-        dated: the column with the date.
+        dated: the index of the date column.
         """
         full = sorted(sum(map(bool, row)) for _, row in rows if self._parse_day(row, dated))
         days = [place for place, (_, row) in enumerate(rows) if self._parse_day(row, dated)]
@@ -359,11 +362,11 @@ class _GridReader:
         return self._cells.day(row[column], self._month_first) if column < len(row) else None
 
     def _find_amount_columns(self, header: Sequence[str], texts: dict[int, list[str]]) -> Mapping[int, Sequence[int]]:
-        """Return the columns that contain amounts, each with the amounts in it.
+        """Return the columns of a bank's table that hold amounts of money, as column index -> the amount in each row.
 
-        If some have cents, those without are other numbers, unless a heading says what they are.
+        Numeric columns count if they have cents, or a known heading such as `Amount`. If none does, all of them count.
 
-        texts: the cells by column.
+        texts: column index -> its cells.
         """
         found = {one: read for one, cells in texts.items() if (read := self._parse_amounts(cells)) is not None}
         sorts = ("amount", "in", "out", "fee", "after")

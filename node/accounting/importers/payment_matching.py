@@ -31,11 +31,12 @@ class CounterAccount(NamedTuple):
 
 
 class BankEntry(NamedTuple):
-    """An accounting entry about the bank account that is compared with the payments in the bank's file.
+    """An existing accounting entry for the bank account, to be compared with the payments in a bank statement.
 
-    amount: what came to the bank account, or left it if below 0.
-    who: the other side in the file that it came from, which another format may write differently; empty if it was
-        written by hand.
+    entry: its id.
+    amount: positive for incoming money, negative for outgoing.
+    who: the counterparty, as spelled in the statement from which the entry was imported; empty if it was entered by
+        hand. Other file formats may spell it differently.
     """
 
     entry: str
@@ -47,12 +48,14 @@ class BankEntry(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class MatchedPayment:
-    """A payment in a bank's file that was not imported before.
+    """A new payment from a bank statement, with the accounting entry or the account that it was matched to.
+
+    If both `entry` and `side` are None, the user has to choose an account.
 
     mark: a hash that identifies the payment.
-    entry: the accounting entry that someone has already recorded for it.
-    side: the council's account that it belongs to.
-    guess: the account that it may belong to. Without an entry or a side, the user has to choose.
+    entry: the id of an accounting entry that already records the payment.
+    side: the council's account to book it to, such as a household's.
+    guess: a likely account, for the user to confirm.
     """
 
     payment: Payment

@@ -22,7 +22,10 @@ def is_qif(lines: Sequence[str]) -> bool:
 
 
 def qif_rows(lines: Sequence[str]) -> list[Row]:
-    """Return the payments as table rows. Their dates and amounts are as ambiguous as in any other table."""
+    """Convert the lines of a QIF file to a table with a row of headings and one row for each payment.
+
+    Dates and amounts stay text, because QIF does not define the date order or the decimal separator.
+    """
     rows, kind = [(0, _HEADINGS)], ""
     begun, found = 1, dict[str, str]()
     for number, line in enumerate(lines, 1):

@@ -36,11 +36,11 @@ _ROUNDING_TOLERANCE: Final = Fraction(1, 50)
 
 
 def read_splitwise_table(rows: Sequence[Row], standing: RunningBalances) -> bool:
-    """Read a Splitwise export, which has a balance for each person in each row. Return whether it is one.
+    """Import a Splitwise export, which has a balance for each person in each row. Return False if `rows` is not one.
 
-    standing: the balances to which those in the file are added.
+    The totals in the last rows are only checked against the rows above.
 
-    The totals in the last rows are compared, not added.
+    standing: the running balances to which the file's amounts are added.
     """
     first, money = next(
         ((place, one) for place, (_, row) in enumerate(rows) if (one := _find_currency_column(row))), (0, 0)

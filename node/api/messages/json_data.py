@@ -69,9 +69,9 @@ def _normalize_effect(effect: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _sum_shares(split: Any) -> dict[str, Fraction]:
-    """Return which part of a member council's vote goes to each choice, by the choice's `repr`.
+    """Return the fraction of a member council's vote that goes to each choice, keyed by the choice's `repr`.
 
-    split: the choices with their parts, as in `Instruct`. Two quarters for one choice are the same as a half.
+    split: `(numerator, denominator, choice)` items. Fractions for the same choice are added up.
     """
     found: dict[str, Fraction] = {}
     for part, whole, choice in split:

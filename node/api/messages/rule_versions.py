@@ -1,4 +1,4 @@
-"""Nodes whose programs are too old for the rules that a council has or could have, in sentences."""
+"""Find and name the nodes whose software is too old for a version of the protocol's rules, such as `folkmoot/5`."""
 
 from collections.abc import Sequence
 

@@ -1,4 +1,4 @@
-"""Events, sent as they happen (server-sent events)."""
+"""Turn changes in this node's councils into the API's stream of server-sent events."""
 
 from collections.abc import AsyncGenerator, Iterator
 
@@ -54,11 +54,10 @@ async def stream_changes(
 async def stream_events(
     service: CouncilService, subscription: Subscription
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
-    """Send the subscription's events in order, with `ready` first and `alive` in quiet periods.
+    """Yield a subscription's events as server-sent events, until the node stops.
 
-    Ends when the node stops.
-
-    `joining` reports requests to join and their outcome, which are not part of any council's log.
+    The first event is `ready`, and `alive` is sent in quiet periods. A `joining` event is added whenever this node's
+    requests to join councils change, since these are not part of any council's log.
     """
     with subscription:
         joining = service.list_pending_joins()

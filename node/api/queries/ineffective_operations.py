@@ -1,4 +1,4 @@
-"""Explain why an operation has no effect to the person who submits it, perhaps long after it was signed."""
+"""Explain to a user why the operation that they submit has no effect. It may have been signed long before."""
 
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import find_counted_votes
@@ -34,9 +34,9 @@ def reason_without_effect(service: CouncilService, council: Council, id: bytes) 
 
 
 def _describe_former_delegate(service: CouncilService, council: Council, device: bytes) -> str | None:
-    """Return a sentence that says which council the owner of a device no longer represents here.
+    """Return a sentence such as `Ben no longer represents Oak Farm, ...` about the former delegate who owns a key.
 
-    None if the device was never that of a delegate here.
+    None if the key `device` never belonged to a delegate in `council`.
     """
     for seat, link in council.head.seats.items():
         spoke = list_seat_delegates(council, seat).get(device)

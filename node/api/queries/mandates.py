@@ -102,7 +102,7 @@ def is_delegate_key_lost(council: Council, parent: bytes) -> bool:
 
 @cached_by_epochs
 def _list_lost_delegate_keys(council: Council) -> frozenset[bytes]:
-    """Return the ids of the parent councils for which the delegate's key may be lost.
+    """Return the ids of the parent councils in which the key of this council's delegate may be on a lost phone.
 
     This reads all states of the council since the delegate was chosen.
     """
@@ -184,9 +184,10 @@ def list_seat_delegates(parent: Council, seat: bytes) -> dict[bytes, tuple[bytes
 
 
 def get_delegate_name(service: CouncilService, parent: Council, child: bytes, person: bytes) -> str:
-    """Return a delegate's name, as their own council uses it if its log is here.
+    """Return the name of `person`, who is a delegate of the council `child` in the council `parent`.
 
-    If that is a council of councils, the delegate comes from one of its member councils, which knows the name.
+    If this node has the log of `child`, the name comes from there. If `child` itself consists of councils, it comes
+    from the one that sent the delegate.
     """
     own = service.councils.get(child)
     if own is None:
@@ -199,7 +200,7 @@ def get_delegate_name(service: CouncilService, parent: Council, child: bytes, pe
 
 
 def list_child_delegates(service: CouncilService, parent: Council) -> list[VoiceAnswer]:
-    """List everyone who represents a member council here, would step in, or used to, with current delegates first."""
+    """List the current, substitute and former delegates of the member councils of `parent`, the current ones first."""
     names, out = PeopleNames(service, parent), []
     for seat, link in parent.head.seats.items():
         now = link.mandates.get(parent.id)

@@ -261,9 +261,10 @@ def export(local: NodeDependency, council: FromPath[str]) -> Stream:
 def events(
     local: NodeDependency, council: FromQuery[str | None] = None, brief: FromQuery[bool] = False
 ) -> ServerSentEvent:
-    """Send events about the councils on this node as they happen (server-sent events), such as a new operation.
+    """Stream events about the councils on this node, such as a new operation, as server-sent events.
 
-    With `brief`, only `changed`, at most about 20 times a second.
+    council: only send the events of the council with this id.
+    brief: replace the details with a bare `changed` event, sent at most about 20 times a second.
     """
     wanted = None if council is None else local.get_council(council).id
     told = (stream_changes if brief else stream_events)(local.service, local.service.subscribe(wanted))

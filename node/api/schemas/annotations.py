@@ -56,7 +56,10 @@ class TouchAnswer(Answer, frozen=True):
 
 
 class UndertakingAnswer(Answer, frozen=True):
-    """The members who carry out a decision, and their progress. Days are text, such as `2027-03-01`."""
+    """The members who have taken on the work that follows from a decision, with its due date and their latest report.
+
+    Days are text, such as `2027-03-01`.
+    """
 
     people: list[PersonAnswer]
     """The members who said that they are carrying out the decision."""

@@ -8,7 +8,7 @@ from node.api.schemas.base import Answer
 
 
 class PeerAnswer(Answer, frozen=True):
-    """A node that this one knows."""
+    """Another node that this node knows: its addresses, and whether it is connected or blocked."""
 
     peer: str
     addresses: list[str]
@@ -51,7 +51,7 @@ class AwayAsked(Answer, frozen=True):
 
 
 class CouncilLine(Answer, frozen=True):
-    """The short form of a council, as in lists."""
+    """A council's entry in a list of councils: its name, purpose and size, and its status on this node."""
 
     council: str
     name: str
@@ -123,7 +123,7 @@ class ProgramAsked(Answer, frozen=True):
 
 
 class ProgramAnswer(Answer, frozen=True):
-    """A program's key, and the kinds of operations that it may write."""
+    """The public key (`device`) of a program that signs for a member, and the kinds of operations that it may sign."""
 
     device: str
     kinds: list[str]

@@ -98,11 +98,10 @@ def _load_motion_effect(signer: Signer, given: str) -> tuple[dict[str, Any], lis
 
 
 def list_supports(signer: Signer, charter: CharterAnswer, proposal: ProposalAnswer | None) -> list[str]:
-    """Return the ids of other members' support for a ballot, which the operation that opens it has to name.
+    """Return the ids of the operations in which other members asked for a ballot on `proposal`.
 
+    The operation that opens the ballot has to cite them. Empty if the charter lets one member open a ballot alone.
     Raise `Refused` if the charter requires more supporters.
-
-    proposal: the text that the ballot is about.
     """
 
     needed = charter.charter["ballots"]["supporters"]

@@ -133,9 +133,9 @@ def check_result_possible(answer: BallotAnswer) -> None:
 
 
 def show_ballots(lines: list[BallotLine], *, off: bool = False) -> None:
-    """Print one line for each ballot.
+    """Print one line for each ballot: its id, title, deadline and status.
 
-    off: whether too few tellers can be reached.
+    off: whether too few tellers can be reached. The status of an ended ballot then asks to switch them on.
     """
     print_columns(
         [
@@ -155,7 +155,7 @@ def show_ballot(answer: BallotAnswer, reader: Reader, details: bool = False, *, 
     """Show a ballot: the question, who is asked, the state of every vote, and the result.
 
     details: whether to show technical facts too.
-    off: whether too few tellers can be reached.
+    off: whether too few tellers can be reached. The status of an ended ballot then asks to switch them on.
     """
 
     print_lines(one_line(answer.title or "(title missing)", 200))
@@ -228,7 +228,10 @@ def show_ballot(answer: BallotAnswer, reader: Reader, details: bool = False, *, 
 
 
 def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:
-    """Describe what is needed and how much that is for each person, if the ballot asks members what they can give."""
+    """Return the goals of a ballot that collects pledges: `We need 600. If each of us gives 50, that is enough.`
+
+    Empty for any other ballot.
+    """
     from node.api.messages.pledges import describe_needs
     from node.parsing.pledges import read_pledge_question
 

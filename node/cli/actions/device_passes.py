@@ -1,4 +1,4 @@
-"""Device passes, which bring a council's log to the computer of a device that was enrolled on another one."""
+"""Create and redeem device passes: texts with which a member's newly added device can download the council's log."""
 
 from typing import TYPE_CHECKING
 

@@ -322,7 +322,12 @@ def _build_ballot_minutes(client: Client, path: str, id_text: str) -> "tuple[Min
 def _get_ballot_endorsement(
     client: Client, path: str, answer: BallotAnswer, result: ResultAnswer
 ) -> EndorsementAnswer | None:
-    """Return the endorsement status of the text that a ballot adopted, or None if the text needs no endorsement."""
+    """Return whether the member councils have approved (endorsed) the text that a ballot adopted.
+
+    None if the text needs no such approval, or if a newer version has replaced it.
+
+    path: the council's path in the API.
+    """
     from protocol.ids import parse_operation_id
 
     if answer.effect is None or result.effect is None:

@@ -20,10 +20,13 @@ _NAME_SEPARATORS = re.compile(r"[\s.'’\-–]+")
 
 
 class CandidateNames:
-    """All names in the votes, ``2`` before ``10``, and ``notes`` for the user on possible mistakes and remarks.
+    """The candidates' names, collected from the cells of a table of votes, with different spellings merged.
 
-    Upper and lower case are equal, and so is a full stop after a name; the most frequent spelling is used. ``José`` and
-    ``Jose`` are one name, unless a ballot has both.
+    Case and a trailing full stop are ignored, and the most frequent spelling is used. ``José`` and ``Jose`` are one
+    name, unless a ballot has both.
+
+    all: the names in natural order, ``2`` before ``10``.
+    notes: tell the user which spellings were merged, and which rare names may be typing errors or remarks.
     """
 
     def __init__(self, cells: Iterable[tuple[int, str]]) -> None:
@@ -67,9 +70,11 @@ def _format_note(what: str, names: list[str], advice: str) -> tuple[str, ...]:
 
 
 def _find_same_names(lines: dict[str, set[int]]) -> dict[str, str]:
-    """Map names to a more frequent spelling, if they only differ from it by accents or a scanner's code.
+    """Map each variant of a candidate's name to its most frequent spelling.
 
-    lines: name -> the lines in which it occurs.
+    Variants differ only by accents, punctuation, or a code that ballot scanners append, as in ``Ann (1234)``.
+
+    lines: name -> the numbers of the lines in which it occurs.
     """
     groups: dict[str, list[str]] = {}
     for key in lines:

@@ -1,4 +1,4 @@
-"""Read the cells of columns that stand for one candidate each: places, grades, or ticks."""
+"""Read ballots from a table with one column per candidate, whose cells hold ranks, grades or ticks."""
 
 from __future__ import annotations
 
@@ -41,10 +41,14 @@ class BallotRow(NamedTuple):
 
 
 class TableBallots(NamedTuple):
-    """The ballots in each form in which they can be counted, and how the cells were read (``read_as``, for the user).
+    """The ballots that were read from a table, ready for counting.
 
-    ``in_words`` is true if the grades can be compared but not added up. ``notes`` are for the user. ``unjudged`` has
-    for each ballot the candidates on whom the voter has no opinion; it is empty if there are none.
+    elections: the same ballots in each form in which they can be counted, such as rankings and approvals.
+    read_as: tells the user how the cells were interpreted, such as ``a poll with three answers``.
+    until_gap: the rankings cut off at the first skipped rank, for rules that count only that far.
+    in_words: whether the grades are words, which can be compared but not added up.
+    notes: further remarks for the user.
+    unjudged: for each ballot, the candidates on whom the voter has no opinion; empty if there are none.
     """
 
     elections: tuple[Election, ...]
@@ -87,10 +91,12 @@ def parse_mark(text: str, candidate: str = "") -> Mark | None:
 def read_marks(
     names: tuple[str, ...], votes: Sequence[BallotRow], title: str, wanted: BallotKind | None
 ) -> TableBallots:
-    """Return the election in columns that stand for one candidate each.
+    """Read ballots from a table with one column per candidate, whose cells hold ranks, grades or ticks.
 
-    ``wanted`` says what the cells are, if that is known. Raises `Malformed` with the line of a cell that does not fit,
-    and if places and grades cannot be distinguished.
+    Raises `Malformed` with the line of a cell that does not fit, or if ranks and grades cannot be distinguished.
+
+    names: the candidates, in the order of the columns.
+    wanted: the kind of ballot, or None to detect it from the cells.
     """
     marks = [_parse_marks(vote, names) for vote in votes]
     kind = wanted or _find_ballot_kind(names, votes, marks)
@@ -220,10 +226,12 @@ def _read_approvals(
 
 
 def _read_poll(approval: ApprovalElection, answers: list[list[Tick | None]]) -> TableBallots:
-    """Return a poll with a third answer between yes and no. Rules that add up count it as half a yes.
+    """Return the ballots of a poll whose answers are yes, "if need be" and no, as approvals, scores and rankings.
+
+    As a score, "if need be" is worth half a yes.
 
     approval: the same poll with only the yes answers.
-    answers: all answers of each voter.
+    answers: each voter's answer for each candidate.
     """
     names, title = approval.candidates, approval.title
     scores = tuple(

@@ -157,7 +157,10 @@ def is_about_the_voter(heading: str) -> bool:
 
 
 def may_be_about_the_voter(heading: str) -> bool:
-    """Return whether a heading, such as ``Flat`` or ``Phone``, may be about the voter, or be something to vote on."""
+    """Return whether a column with this heading could hold details of the voter instead of votes.
+
+    This includes ambiguous headings, such as ``Flat`` or ``Phone``, which could also be options to vote on.
+    """
     words = _split_heading(heading)[1]
     if words in _POSSIBLE_METADATA_HEADINGS or words in _METADATA_HEADINGS:
         return True
@@ -177,12 +180,12 @@ def is_identifier_heading(heading: str) -> bool:
 
 
 def is_name_heading(heading: str) -> bool:
-    """Return whether a column has people's full names."""
+    """Return whether a heading is that of a column of voters' full names."""
     return _split_heading(heading)[1] in _NAME_HEADINGS
 
 
 def is_submission_heading(heading: str) -> bool:
-    """Return whether a column is empty for surveys that were started but never submitted."""
+    """Return whether a heading is that of a survey's submission date, which is empty for unfinished responses."""
     code, words = _split_heading(heading)
     return words in _SUBMISSION_HEADINGS or code == "submitdate"
 
@@ -205,5 +208,5 @@ def find_completion_kind(heading: str) -> Literal["finished", "progress", "statu
 
 
 def is_part_of_name_heading(heading: str) -> bool:
-    """Return whether a column has people's names, or their first or last names."""
+    """Return whether a heading is that of a column of voters' full names, first names or surnames."""
     return is_name_heading(heading) or _split_heading(heading)[1] in _GIVEN_NAMES | _SURNAMES

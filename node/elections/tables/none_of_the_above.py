@@ -1,4 +1,7 @@
-"""Handle ``None`` and similar words among names. Some people mean an empty place, others an option that can win."""
+"""Interpret cells such as ``None`` in a table of votes.
+
+Such a word can mean that the voter left the choice blank, or that they chose an option called "None", which can win.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ def remove_empty_choices(
 
     order: the indexes of the columns, from the first choice to the last.
     """
-    votes, signs = _clear_cells(votes, _build_sign_test(votes), "they are not names")
+    votes, signs = _clear_cells(votes, _build_placeholder_test(votes), "they are not names")
     votes, fillers = _clear_cells(
         votes, _build_filler_test(votes, order), "some ballots have them twice, and none has a name below them"
     )
@@ -55,16 +58,21 @@ def _format_counts(found: Counter[str]) -> str:
     return ", ".join(f"'{shorten_text(word)}' ({many})" for word, many in found.most_common(3))
 
 
-def _build_sign_test(votes: Sequence[BallotRow]) -> Callable[[str], bool]:
-    """Return a function that tells whether a cell has only a dash, or a zero where other cells have names."""
+def _build_placeholder_test(votes: Sequence[BallotRow]) -> Callable[[str], bool]:
+    """Return a predicate for cells that stand for "no choice": mere punctuation such as a dash, or ``0`` among names.
+
+    ``0`` only counts if some cell in `votes` contains letters.
+    """
     letters = any(any(map(str.isalpha, cell)) for vote in votes for cell in vote.cells)
     return lambda cell: not is_blank(cell) and (set(cell) <= _PUNCTUATION or (letters and cell == "0"))
 
 
 def _build_filler_test(votes: Sequence[BallotRow], order: Sequence[int]) -> Callable[[str], bool]:
-    """Return a function that recognizes words such as ``missing`` that fill the last places of a ballot.
+    """Return a predicate for filler words, such as ``missing``, that pad the unused ranks at the end of ballots.
 
-    ``order`` has the columns by place, the first one first.
+    A word is a filler if some ballot repeats it, and no ballot has it first or before a different word.
+
+    order: the indexes of the columns, from the first choice to the last.
     """
     rows = [[vote.cells[column].casefold() for column in order] for vote in votes]
     found = {cell for row in rows for cell, many in Counter(row).items() if many > 1 and cell}

@@ -1,4 +1,4 @@
-"""Words for places in several languages, such as ``first``, ``troisième`` and ``الخيار الثاني``."""
+"""Ordinal words for ranks on a ballot in several languages, such as ``first``, ``troisième`` and ``الخيار الثاني``."""
 
 from __future__ import annotations
 

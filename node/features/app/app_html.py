@@ -1,4 +1,4 @@
-"""Recognize apps, and allow only the scripts in their own file."""
+"""Decode and sandbox apps: HTML files that members attach to proposals, and that run in other members' browsers."""
 
 import re
 from base64 import b64encode

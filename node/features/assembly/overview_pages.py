@@ -1,4 +1,4 @@
-"""Add assemblies to the shared pages: the overview "Us", the "New" menu, the week's events, and "Decided"."""
+"""Add general assemblies to the council's overview page, its "New" menu, the week's events and the past decisions."""
 
 from collections.abc import Iterator
 from datetime import date
@@ -14,7 +14,7 @@ from protocol.ids import format_operation_id
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield a row for the page "Us", with the date of the next assembly."""
+    """Yield a row for the council's overview page ("Us"), with the date of the next assembly."""
     reader = get_reader(visit)
     coming = [
         one for one in queries.list_assemblies(visit.council) if queries.get_stage(one, reader.now) in ("called", "on")
@@ -46,7 +46,7 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
 
 
 def list_past_events(visit: Visit) -> Iterator[PastEvent]:
-    """Yield the minutes of past assemblies, for "Decided"."""
+    """Yield a link to the minutes of each past assembly, for the page that lists the council's decisions."""
     reader = get_reader(visit)
     for one in reversed(queries.list_assemblies(visit.council)):
         if queries.get_stage(one, reader.now) == "held":

@@ -43,9 +43,10 @@ def _build_current_item(snapshot: CouncilSnapshot, assembly: Assembly) -> Pendin
 def _build_item(
     snapshot: CouncilSnapshot, assembly: Assembly, kind: str, members: frozenset[bytes], *, fresh: bool = False
 ) -> PendingItem:
-    """Build a pending item that points `members` to an assembly's page.
+    """Build a notice (pending item) for `members` that links to an assembly's page.
 
-    fresh: whether it only informs them.
+    kind: the type of notice, such as `assembly-off` for a cancellation.
+    fresh: whether it is only news, which disappears once a member has opened the page.
     """
     language, begins = snapshot.names.language, assembly.body.begins
     rules = snapshot.council.charter.assembly
@@ -60,7 +61,7 @@ def _build_item(
         language.gettext("General assembly"),
         can={
             "proxy.give": NO_MEMBERS if is_off or rules is None or not rules.proxies else voters,
-            "assembly.open": chairs if kind == "assembly-on" and _has_open_item(snapshot, assembly) else NO_MEMBERS,
+            "assembly.open": chairs if kind == "assembly-on" and _can_open_vote(snapshot, assembly) else NO_MEMBERS,
         },
         undoable={"assembly.call": snapshot.members & {assembly.caller} if can_cancel else NO_MEMBERS},
         page=f"assembly/{format_operation_id(assembly.id)}",  # as for its votes, so that all are shown as one question
@@ -68,8 +69,8 @@ def _build_item(
     )
 
 
-def _has_open_item(snapshot: CouncilSnapshot, assembly: Assembly) -> bool:
-    """Return whether the chair can open a vote now."""
+def _can_open_vote(snapshot: CouncilSnapshot, assembly: Assembly) -> bool:
+    """Return whether an assembly's agenda has an item that the chair can put to a vote now."""
     council = snapshot.council
     if not queries.has_present_rules(council, assembly) or not queries.build_notice(council, assembly).ids:
         return False

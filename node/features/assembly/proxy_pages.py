@@ -16,9 +16,11 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
 class _Candidate(NamedTuple):
-    """A member who could vote for the reader.
+    """A member who can be chosen as someone's proxy, to vote for them at an assembly.
 
-    number: for how many others they already vote.
+    number: how many other members have already chosen this member.
+    is_full: whether that number has reached the charter's limit.
+    is_chosen: whether this member is the current choice.
     """
 
     membership: str
@@ -29,10 +31,7 @@ class _Candidate(NamedTuple):
 
 
 def _list_candidates(visit: Visit, assembly: Assembly, owner: Membership) -> list[_Candidate]:
-    """List the members who could vote for someone, by name.
-
-    owner: the person who chooses.
-    """
+    """List the other members as possible proxies, who would vote for the member `owner` at an assembly."""
     rules = visit.council.charter.assembly
     most, counts = (
         0 if rules is None else rules.proxies,

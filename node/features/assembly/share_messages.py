@@ -25,7 +25,10 @@ class ShareCount(NamedTuple):
 
 
 def count_shares(ballot: ItemBallot, people: Iterable[bytes]) -> ShareCount | None:
-    """Return a ballot's turnout in ownership shares, given the `people` who voted. None if its quorum counts heads."""
+    """Return a ballot's turnout in ownership shares, given the `people` who voted.
+
+    None if its quorum is a number of members, not of shares.
+    """
     rules = ballot.quorum_rules
     if rules is None or rules.of in (None, "heads"):
         return None
@@ -54,7 +57,9 @@ def describe_needed_shares(count: ShareCount, language: Language) -> str:
 
 
 def add_shares(result: ResultText, ballot: ItemBallot, voters: Iterable[bytes], language: Language) -> ResultText:
-    """Return a vote's result with the figures for shares added, if votes are weighted by shares.
+    """Return the text of a ballot's `result`, extended for votes that are weighted by ownership shares.
+
+    The turnout is then stated in shares, and the totals both by shares and by members.
 
     voters: the members whose votes count.
     """

@@ -18,11 +18,11 @@ from protocol.ids import Membership, format_operation_id
 
 
 def list_parent_hours(service: CouncilService, council: Council, me: Membership) -> list[AboveHours]:
-    """Return our balance of hours with sibling councils, one item for each parent council whose log is on this node.
+    """Return the balances of hours of help between `council` and its siblings, the other members of a parent council.
 
-    Parent councils without other member councils are left out.
+    There is one item for each parent whose log is on this node and that has other member councils.
 
-    me: the member who asks.
+    me: the reader, whose items are marked `mine` if they are the council's delegate in that parent.
     """
     speaking = {parent.id for parent, _ in list_delegate_seats(service, council, me)}
     found = []
@@ -51,7 +51,10 @@ def list_parent_hours(service: CouncilService, council: Council, me: Membership)
 
 
 def _list_other_seats(council: Council, parent: Council, names: PeopleNames) -> set[bytes]:
-    """Return the membership ids of the active member councils of `parent`, and of former ones in our accounts."""
+    """Return the membership ids of the councils in `parent` with which `council` may have exchanged hours.
+
+    These are all member councils that are not suspended, and former ones that have an account in the book of `council`.
+    """
     here = {id for id, member in parent.head.members.items() if member.seat is not None and not member.seat.suspended}
     return here | {
         one.name

@@ -48,7 +48,7 @@ class _EntryView(NamedTuple):
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield the row for the time bank on the page "Us", with the reader's balance."""
+    """Yield the time bank's row for the council's overview page ("Us"), with the reader's balance."""
     language, minutes = get_reader(visit).language, queries.compute_balances(visit.council)[visit.me]
     long = format_duration(abs(minutes), language)
     words = (

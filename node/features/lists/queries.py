@@ -1,4 +1,4 @@
-"""Read the ready-made lists: what is on them, and who has taken it."""
+"""Read a council's shared lists, such as the shopping list: their items, and who has taken on each."""
 
 from collections.abc import Iterator
 from dataclasses import replace

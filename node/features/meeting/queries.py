@@ -217,9 +217,9 @@ def list_news(service: CouncilService, council: Council, since: int) -> Iterator
 
 @cached_by_subject(lambda council: council.meetings)
 def _sort_by_end(council: Council) -> list[tuple[int, int]]:
-    """Return for each meeting the latest time at which it can still begin or go on, and its index in `list_meetings`.
+    """Return sorted `(latest possible end in ms, index in list_meetings)` pairs, one for each meeting.
 
-    The result is sorted by that time, which is in ms.
+    After that time, the meeting can neither begin nor still be in progress.
     """
     return sorted(
         (max([meeting.at + MAX_DELAY, *(begun + MAX_DURATION for begun in _list_start_times(meeting))]), place)

@@ -1,4 +1,4 @@
-"""Show shared costs on the page "Us", and behind the button "New"."""
+"""Add shared costs to the council's overview page ("Us") and to the menu of the "New" button."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -13,7 +13,7 @@ from protocol.council.accounting.units import is_money
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield the row for shared costs on the page "Us", with what the reader owes or is owed."""
+    """Yield the shared costs row for the council's overview page ("Us"), with what the reader owes or is owed."""
     is_used = bool(group_debts_by_currency(visit.council)) or any(map(is_money, visit.council.book.units()))
     yield SharedItem(1, "money", get_reader(visit).language.gettext("Money"), _describe_balance(visit), is_used)
 

@@ -15,9 +15,9 @@ from protocol.ids import Membership, parse_operation_id
 def money(
     local: NodeDependency, council: FromPath[str], membership: FromPath[str], most: FromQuery[int | None] = None
 ) -> MoneyAnswer:
-    """Return what a member has to pay back and is asked to confirm, and who paid for whom, the newest first.
+    """Return a member's view of shared costs: their debts, the entries to confirm, and who paid for whom, newest first.
 
-    most: the maximum number of bills, and of other entries.
+    most: the maximum number of bills to return. The same limit applies separately to other entries.
     """
     found, me = local.get_council(council), Membership(parse_operation_id(membership))
     return paid.build_money(
@@ -29,10 +29,10 @@ def money(
 def homes(
     local: NodeDependency, council: FromPath[str], membership: FromPath[str], together: FromQuery[str] = ""
 ) -> list[HomeAnswer]:
-    """Return what this member's household and others owe each other.
+    """Return the debts between a member's household and other households or members.
 
-    together: who pays as one, by the ends of their membership ids, such as `abcdefgh.ijklmnop-qrstuvwx.yzabcdef` for
-    two households of two.
+    together: the households. Each is the ends of its members' membership ids joined by `.`, and households are joined
+        by `-`: `abcdefgh.ijklmnop-qrstuvwx.yzabcdef` is two households of two. If it is empty, so is the result.
     """
     found = local.get_council(council)
     return owing.list_household_debts(
@@ -42,10 +42,12 @@ def homes(
 
 @get("/v1/councils/{council:str}/evens", sync_to_thread=False)
 def evens(local: NodeDependency, council: FromPath[str], fresh: FromQuery[bool] = False) -> list[GivenAnswer]:
-    """Return a short list of payments that clears all debts. Payments of an already recorded list stay unchanged.
+    """Return a settlement plan: a short list of payments that clears all debts between members.
 
-    fresh: only include currencies for which the list can be recorded now. That takes at least two payments, and a debt
-    that no recorded list covers.
+    Payments of a plan that members have already recorded stay unchanged.
+
+    fresh: only include currencies for which a new plan can be recorded now. That takes at least two payments, and a
+        debt that no recorded plan covers.
     """
     return owing.list_settlement_payments(local.get_council(council), recordable=fresh)
 

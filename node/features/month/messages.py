@@ -1,4 +1,4 @@
-"""Sentences about a month of work that is planned together."""
+"""Format the texts for a monthly work plan: the tasks that are due, and the hours that members offer."""
 
 import re
 from collections.abc import Sequence
@@ -107,7 +107,7 @@ def describe_plan(given: GivenLine, some: Sequence[GivesAnswer], language: Langu
 
 
 def describe_work_of_member(work: OthersAnswer, reader: Reader) -> str:
-    """Describe a member's unconfirmed work for the whole council, with its total duration."""
+    """Summarize a member's work that awaits confirmation: `Ben did these 3 things for all of us: 2 hours.`"""
     language = reader.language
     return language.ngettext(
         "%(name)s did this for all of us: %(long)s.",

@@ -17,7 +17,10 @@ _TAX_RATES: Final = {"1": "7", "2": "19"}
 
 
 def add_bnn_headings(rows: Sequence[Row]) -> Sequence[Row]:
-    """Add headings to the rows of a BNN list. All other rows are returned unchanged."""
+    """Convert a wholesaler's price list in the BNN format, which has no headings, to a table with column headings.
+
+    Only the columns that an order needs are kept. A table in any other format is returned unchanged.
+    """
     if not rows or rows[0][1][0].upper() != "BNN":
         return rows
     found = [(rows[0][0], [*_COLUMNS, "MwSt", "Status"])]

@@ -59,7 +59,7 @@ class ArticlesRequest(msgspec.Struct, frozen=True):
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield the row for group orders on the page "Us", with the order that ends next."""
+    """Yield the group orders row for the council's overview page ("Us"), with the order that ends next."""
     reader = get_reader(visit)
     language = reader.language
     running = [one for one in visit.council.orders.all() if one.sent is None and one.until > reader.now]
@@ -128,10 +128,12 @@ class DeliveryRequest(msgspec.Struct, frozen=True):
 
 
 class _DeliveryRow(NamedTuple):
-    """An article that was ordered, and what was recorded about its delivery.
+    """A row of the form for recording the delivery of a group order.
 
-    place: its index in the order.
-    pieces, cost: how many arrived, and their total price, empty if as ordered.
+    place: the article's index in the order.
+    it: the article.
+    ordered: the ordered quantity and its price, as text.
+    pieces, cost: how many arrived, and their total price; empty if as ordered.
     """
 
     place: int
@@ -234,7 +236,10 @@ def download_purchase_file(visit: VisitDependency, order: FromPath[str], file: F
 
 @post("/c/{council:str}/orders/{order:str}/came", status_code=200, sync_to_thread=False)
 def parse_delivery(visit: VisitDependency, order: FromPath[str], data: JSONBody[DeliveryRequest]) -> Response[Any]:
-    """Return what someone typed about a delivery as the fields of the operation `order.came`, or what is unclear."""
+    """Parse the quantities and costs that someone typed for the delivery of a group order.
+
+    The response has the fields of the operation that records the delivery (`order.came`), or an error message.
+    """
     language = get_reader(visit).language
     it = queries.get_order(visit.service, visit.council, parse_operation_id(order))
     said = dict[int, tuple[int | None, int | None]]()
@@ -260,7 +265,10 @@ def parse_delivery(visit: VisitDependency, order: FromPath[str], data: JSONBody[
 
 @post("/c/{council:str}/orders/articles", status_code=200, sync_to_thread=False)
 def parse_offer(visit: VisitDependency, data: JSONBody[ArticlesRequest]) -> Response[Any]:
-    """Return what someone typed as the currency and the articles of a new order, or what is unclear."""
+    """Parse the articles that someone typed for a new group order.
+
+    The response has the currency (`money`) and the `articles`, or an error message.
+    """
     found = parse_articles([TypedArticle(*row) for row in data.rows], data.unit)
     if isinstance(found, ArticleProblem):
         return _build_refusal(told.describe_article_problem(found, get_reader(visit).language))

@@ -1,4 +1,4 @@
-"""The shifts of a member, for her calendar."""
+"""Export a member's shifts as calendar events."""
 
 from collections.abc import Iterator
 

@@ -74,7 +74,10 @@ def _build_list_item(snapshot: CouncilSnapshot, list_id: bytes, upcoming: list[S
 
 
 def _list_member_items(snapshot: CouncilSnapshot, coming: list[Shift], who: bytes) -> Iterator[PendingItem]:
-    """Yield items for the member `who`: the shifts that are theirs today, and those of others that they could take."""
+    """Yield reminders for the member `who`: their own shifts today, and free or offered shifts that they could take.
+
+    coming: the upcoming shifts of all members.
+    """
     own = [shift for shift in coming if shift.day == snapshot.day and shift.who == who]
     if own:
         words = snapshot.names.language.format_list([shift.task for shift in own])

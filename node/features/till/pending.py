@@ -57,7 +57,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
-    """Yield what members bought for everyone and have not been paid back."""
+    """Yield the council's debts to its members, such as for purchases for everyone that were not reimbursed yet."""
     for one in list_unpaid_claims(snapshot.service, snapshot.council, snapshot.names):
         if one.who is not None and one.who.membership is not None:
             who = parse_operation_id(one.who.membership)

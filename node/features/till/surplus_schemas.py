@@ -1,4 +1,4 @@
-"""API types for a surplus that is shared out by hours and by how hard the work was."""
+"""API types for dividing surplus money among members, by how long they worked and how hard the work was."""
 
 from typing import Literal
 
@@ -7,7 +7,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class HeavyAnswer(Answer, frozen=True):
-    """A vote that rates how hard each task is."""
+    """A ballot in which members rated how hard each task is, to weight their hours when a surplus is shared."""
 
     ballot: str
     title: str | None
@@ -32,7 +32,7 @@ class EarnedAnswer(Answer, frozen=True):
 
 
 class ShareAnswer(Answer, frozen=True):
-    """A draft for sharing out a surplus, as a text that can be adopted."""
+    """A draft proposal for dividing surplus money among the members: each person's share, and the proposal's text."""
 
     unit: str
     amount: int

@@ -33,10 +33,10 @@ def load_file_meaning(config: Config, council: Council, known_by: str) -> str | 
 
 
 def save_file_meaning(config: Config, council: Council, known_by: str, meant: str) -> None:
-    """Store how someone decided that a bank statement has to be read, for the next file of that bank.
+    """Store the layout that a user chose for an ambiguous bank statement, to reuse it for that bank's next file.
 
-    known_by: identifies the files of that bank by their headings.
-    meant: how to read them (`Reading.layout_text`).
+    known_by: identifies the files of that bank by their column headings.
+    meant: the chosen layout (`Reading.layout_text`).
     """
     _write(config, _MEANINGS_FILE, {_build_key(council, known_by): meant}, _MAX_MEANINGS)
 

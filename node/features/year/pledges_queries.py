@@ -88,8 +88,8 @@ def _sum_pledges_by_home(council: Council, names: PeopleNames, ballot: Ballot, n
 
     A household with a member's name belongs to that member.
 
-    need: the index of the need in the ballot.
-    level: the index of the amount that applies, since everyone pledges three.
+    need: which of the things that the ballot asks for, such as money or hours, as an index.
+    level: 0, 1 or 2. Everyone pledges three rising amounts, and this selects the one that applies.
     """
     asked = find_pledge_question(ballot)
     assert asked is not None  # only called after the question was found
@@ -115,9 +115,9 @@ def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
 
 
 def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Membership, int]]:
-    """Yield `(member, amount)` for current members whose pledges in a non-secret ballot have become contributions.
+    """Yield `(member, amount)` for current members whose households are billed for what they pledged in a ballot.
 
-    The amount is what the member's household was last asked to pay.
+    The amount is what the household was last asked to pay. Secret ballots are ignored.
     """
     said = _list_pledgers(council) & council.head.members.keys()
     homes = {one.name: one.amount for one in get_last_contributions(council).homes} if said else {}

@@ -151,14 +151,11 @@ class Discussion:
             self._erased.setdefault(body.operation, Counter()).update(indices)
 
     def remark(self, operation: bytes, remark: CommentRecord) -> None:
-        """Add a comment that `judge` found valid.
-
-        operation: its id.
-        """
+        """Add a comment (`remark`) under its `operation` id. The caller must have validated it with `judge`."""
         self.remark_all([(operation, remark)])
 
     def remark_all(self, remarks: Iterable[tuple[bytes, CommentRecord]]) -> None:
-        """Add comments that `judge` found valid, with their ids."""
+        """Add several comments, given as `(operation id, comment)`. They must have been validated with `judge`."""
         threads = self.thread
         times, timed = self._times, self._timed
         last = times[-1] if times else 0

@@ -1,7 +1,4 @@
-"""Threads of operations that are all about a first one, such as answers and their question.
-
-The state of each is cached.
-"""
+"""Group operations into threads, such as a question with its answers, and cache the state built from each thread."""
 
 from abc import abstractmethod
 from collections.abc import Iterable
@@ -37,14 +34,13 @@ class Threads(Subject[B], Generic[B, W, T]):
 
     @abstractmethod
     def _build_result(self, words: list[W]) -> T:
-        """Return the present state of a thread, such as a question with its answers.
+        """Combine a thread's operations into one object with its current state, such as a question with its answers.
 
-        words: the operations of the thread in the order of the log. The first one began it, and all others refer to
-        that.
+        words: the operations, in the order of the log. The first began the thread, and all others refer to it.
         """
 
     def add(self, said: W) -> None:
-        """Add an operation that `judge` found valid to its thread."""
+        """Add an operation (`said`), such as an answer, to its thread. It must have been validated with `judge`."""
         self.said[said.id] = said
         self._about.setdefault(self._get_thread_id(said), set()).add(said.id)
         self._note_change(said)
@@ -61,7 +57,7 @@ class Threads(Subject[B], Generic[B, W, T]):
         self._made.pop(self._get_thread_id(said), None)
 
     def _list_results(self) -> list[T]:
-        """Return the state of each thread, in the order of the log."""
+        """Return one object for each thread, such as a question with its answers, in the order of the log."""
         firsts = _sort_operations(said for said in self.said.values() if self._get_thread_id(said) == said.id)
         return [self._get_result(said.id) for said in firsts]
 

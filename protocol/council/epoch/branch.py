@@ -184,12 +184,11 @@ class Branch:
         )
 
     def replacement(self, claim: EpochClaim) -> ComposedEpoch | Refusal | None:
-        """If `claim` is an epoch (signed state) by which the members replace the tellers, compute the record that it
-        should have.
+        """Return the expected record of an epoch (signed state) in which the members themselves replace the tellers.
 
-        Return a refusal if there can be none, and None if `claim` is an ordinary epoch.
+        Returns a refusal if the replacement is invalid, and None if `claim` is an ordinary epoch.
 
-        claim: the record and signatures that arrived.
+        claim: the epoch as it was received, with its signatures.
         """
         if not _is_member_replacement(claim):
             return None

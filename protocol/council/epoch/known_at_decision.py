@@ -65,7 +65,7 @@ class Precedence:
         return not self._is_decisive(effect, number, without)
 
     def after(self, word: bytes, effect: Mapping[str, Any], number: int) -> bool:
-        """Return whether the author of the operation with the id `word` knew of a decision when she signed it.
+        """Return whether the author of the operation with the id `word` knew of a decision when they signed it.
 
         effect: the decided change, as the council's signed state (epoch) `number` records it.
         """

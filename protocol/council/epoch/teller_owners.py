@@ -29,7 +29,7 @@ class FormerOwner(NamedTuple):
 
 
 def list_owned_tellers(head: EpochState, membership: bytes) -> list[Teller]:
-    """Return the tellers whose nodes only this member lists as hers. If she leaves, no one lists them any more.
+    """Return the tellers that run on nodes which only this member owns, and which have no owner if the member leaves.
 
     head: the council's latest state.
     """
@@ -41,9 +41,9 @@ def list_owned_tellers(head: EpochState, membership: bytes) -> list[Teller]:
 
 
 def find_former_owner(links: Sequence[BranchEpoch], node: bytes) -> FormerOwner | None:
-    """Return the last member who listed a node as hers, if no member lists it any more.
+    """Return the last member who had registered a node as their own, and how that ended.
 
-    Returns None if a member lists it now, or if none ever did, such as for a computer that only counts.
+    Returns None if the node still has an owner or never had one, such as a computer that only counts votes.
 
     links: the council's signed states (epochs), the latest one last.
     node: the node's key.

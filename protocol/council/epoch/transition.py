@@ -154,12 +154,13 @@ def compose_epoch(previous: EpochState, absorbed: EpochState, basis: Iterable[by
 def conclude_epoch(
     previous: EpochState, basis: Iterable[bytes], state: EpochState, effects: list[dict[str, Any]], old: list[bytes]
 ) -> ComposedEpoch:
-    """Return the record of an epoch (a numbered, signed state of the council) after everything that was decided has
-    taken effect.
+    """Finish the council's next signed state (epoch) after its decisions were applied, and return its record.
 
-    basis: the ids of the operations on which it builds.
-    state, effects: the council's state after these decisions, and their effects.
-    old: the motions that lapse because of their age, as far as there is room.
+    previous: the state of the latest epoch.
+    basis: the ids of the operations on which the new epoch builds.
+    state: the council's state after the decisions.
+    effects: the changes that they made, as entries for the record.
+    old: the ids of the motions that have expired. At most `MAX_LAPSES` of them are dropped in one epoch.
     """
     lapsed = sorted(old)[:MAX_LAPSES]
     effects.extend({"kind": "lapse", "why": "too old", "reason": motion} for motion in lapsed)
@@ -382,8 +383,9 @@ def compose_replacement(previous: EpochState, effect: TellersChange, basis: Iter
 
 
 def replace_tellers(state: EpochState, effect: TellersChange) -> EpochState:
-    """Return `state` with the new tellers in `effect`, and its profile, which says how many of them must agree. Raises
-    `LapsedEffect` if they cannot serve.
+    """Return `state` with the tellers that `effect` names, and with its rule for how many of them must agree (profile).
+
+    Raises `LapsedEffect` if they cannot serve, for example because their number does not fit that rule.
     """
     profile = TELLER_PROFILES.get(effect.profile)
     keys = {teller.key for teller in effect.tellers}

@@ -87,8 +87,7 @@ class SeatBook:
         """An operation that should have copied epochs into the log, but had no effect -> the seat that it named."""
 
     def take_in(self, paper: SeatOperation) -> CarriedEpochs | Refusal:
-        """Check an operation like `judge`, and record the other council's signed states (epochs) that it copies into
-        this log.
+        """Validate an operation (`paper`) that copies another council's signed states (epochs), and store them.
 
         Return these epochs, or why the operation has no effect.
         """
@@ -175,11 +174,13 @@ def _get_founding_roll(link: EpochLink) -> dict[bytes, ShownRoll]:
 def _follow_epochs(
     seat: bytes, link: EpochLink, epochs: list[tuple[bytes, bytes, RollSummary | None]]
 ) -> CarriedEpochs:
-    """Return these epochs (numbered, signed states of a council) after checking each against the one before. Raises
-    `Malformed` with the rule that the first invalid one breaks.
+    """Verify a chain of another council's signed states (epochs), each against the one before, and return them parsed.
 
-    seat: the council's application.
+    Raises `Malformed` with the rule that the first invalid one breaks.
+
+    seat: the id of that council's application to join this one.
     link: the epoch before the first one.
+    epochs: `(record, signatures, summary of its members or None)` for each epoch.
     """
     links: list[EpochLink] = []
     shown: dict[bytes, ShownRoll] = {}
@@ -226,11 +227,9 @@ class CarriedEpochPool:
     shown: Mapping[bytes, ShownRoll] = field(default_factory=dict)
 
     def taking(self, operation: bytes, carried: CarriedEpochs) -> "CarriedEpochPool":
-        """Return a copy of this pool that also has the epochs (numbered, signed states of a council) which another
-        operation copied into the log.
+        """Return a copy of this pool with the epochs (signed states of another council) in `carried` added.
 
-        operation: its id.
-        carried: the epochs.
+        operation: the id of the operation that copied them into this council's log.
         """
         links = dict(self.links)
         for link in carried.links:
@@ -269,8 +268,9 @@ class CarriedEpochPool:
         return epoch in self.links and self.links[epoch][0].by_members
 
     def ahead(self, tip: EpochLink) -> "CarriedEpochPool":
-        """Return a pool with only the epochs (numbered, signed states of a council) that can still follow `tip`. The
-        others then remain in the log only.
+        """Return a copy of this pool with only the epochs (signed states of a council) that descend from `tip`.
+
+        The dropped epochs remain in the log.
         """
         reached: set[bytes] = {tip.digest}
         links: dict[bytes, tuple[EpochLink, bytes]] = {}

@@ -1,5 +1,6 @@
-"""Matters: the subjects on which a council lets a parent council decide ("hands up"), and which councils the texts
-about them bind.
+"""Matters: the subjects on which a council lets a parent council decide for it (`HandUp`).
+
+A parent's text about a matter only binds the councils that have delegated that matter.
 """
 
 from dataclasses import replace

@@ -32,10 +32,11 @@ Step = tuple[EpochState, dict[str, Any]]
 
 
 def get_review_by(state: EpochState, link: EpochLink, subject: bytes) -> TextReview:
-    """Return the review of a text by a council that has a seat in this one. It is empty unless the charter names this
-    council as the reviewer.
+    """Return another council's review of a text that this council adopted, such as its questions about the text.
 
-    link: the latest epoch (a numbered, signed state) of that council that is known here.
+    The review is empty unless the charter in `state` names that council as the reviewer.
+
+    link: that council's latest known signed state (epoch).
     subject: the id of the text's version, or a charter's digest.
     """
     ruled = state.charter.check
@@ -107,10 +108,10 @@ def is_sent_back_since(state: EpochState, subject: bytes, opened: int) -> bool:
 
 
 def apply_second_readings(state: EpochState, number: int) -> tuple[EpochState, list[dict[str, Any]]]:
-    """Send texts that are not in force yet back for a second reading, if the reviewing council wants that. Each is only
-    sent back once.
+    """Send adopted texts back for a second reading, if the council that the charter names as their reviewer demands it.
 
-    Return the new state, and the entries for the signed record of epoch `number`.
+    This only applies to texts that are not in force yet, and only once to each. Return the new state, and the entries
+    for the signed record of epoch `number`.
     """
     back = [subject for subject in sorted(state.waiting()) if get_review(state, subject).stay]
     fresh = [subject for subject in back if subject not in state.stayed]

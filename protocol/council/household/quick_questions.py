@@ -36,10 +36,10 @@ class QuickQuestion:
     """An informal poll among the members (a quick question), with the responses so far.
 
     asked: the fields of the operation that asked it.
-    ended: when its author ended it, ms, or None if she has not.
-    back: whether she withdrew it.
-    says: member -> the index of an offered answer -> her response to it: `yes`, `if need be` or `no`.
-    times: member -> the index of an offered answer -> when she responded to it, ms.
+    ended: when its author ended it, ms, or None if the author has not.
+    back: whether its author withdrew it.
+    says: member -> the index of an offered answer -> the member's response to it: `yes`, `if need be` or `no`.
+    times: member -> the index of an offered answer -> the time of that response, ms.
     """
 
     id: bytes

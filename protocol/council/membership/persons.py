@@ -1,4 +1,4 @@
-"""Which memberships belong to the same person, who may leave and return with the same key."""
+"""Track which memberships belong to one person. Someone who leaves and returns with the same key gets a new one."""
 
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any

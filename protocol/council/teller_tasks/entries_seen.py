@@ -104,8 +104,7 @@ class EntryTasks:
     def _get_next_time(self, mine: SilentTime, now: int) -> int:
         """Return when this teller should next state that an accounting entry is still undisputed, ms.
 
-        mine: the teller's latest such statement, and how much of the period for objections has passed by its
-            statements.
+        mine: this teller's latest such statement, and how much of the objection period its statements cover so far.
         now: the teller's clock, ms.
         """
         latest, left = mine.latest.body.at, OBJECTION_PERIOD - mine.elapsed

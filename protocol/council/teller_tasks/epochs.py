@@ -209,10 +209,10 @@ class EpochTasks:
 
 
 def _list_reasons(record: ComposedEpoch) -> tuple[bytes, ...]:
-    """Return the ids of the operations that caused the changes in a new signed state (epoch), as many as fit into one
-    operation's deps.
+    """Return the ids of the operations, such as motions and their signatures, behind the changes in a proposed epoch.
 
-    Those of the decision with the most supporters have priority.
+    An epoch is a signed state of the council. There are fewer than `MAX_DEPS` ids, so that one operation can refer to
+    them all. The decisions with the most supporters have priority.
     """
     chosen: set[bytes] = set()
     grounds = [{effect["reason"], *effect.get("assents", ())} for effect in record.effects if "reason" in effect]

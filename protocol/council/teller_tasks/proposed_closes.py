@@ -1,5 +1,7 @@
-"""The closes of a ballot, which are the tellers' lists of votes that arrived on time: which of them to propose for
-counting, when, and whether enough tellers attended the end.
+"""Decide which closes a teller proposes for counting, and when.
+
+When a ballot ends, each teller publishes a close: its list of the votes that arrived on time. The votes are only
+counted if enough tellers were online at that moment. Otherwise the ballot may be extended.
 """
 
 from dataclasses import dataclass
@@ -40,8 +42,9 @@ class CloseStatus:
 
     @property
     def grace(self) -> int:
-        """How long to wait for the closes (lists of votes) of other tellers, ms. A proposal may also leave out closes
-        that arrived no longer ago than this.
+        """The time to wait for other tellers' lists of timely votes (closes), in ms.
+
+        A teller that proposes which lists to count may also leave out those that arrived within the last `grace` ms.
         """
         return self.ballot.charter.durations.grace * 1000
 
@@ -54,8 +57,11 @@ class CloseStatus:
         return 0 if self.whole is not None else self.deadline + ATTENDANCE_PERIOD + self.grace
 
     def enough(self, closes: Any) -> bool:
-        """Return whether enough of the tellers that published these closes (lists of votes) attended the end of the
-        ballot for the votes to be counted.
+        """Return whether enough tellers were online at the ballot's deadline for the votes to be counted.
+
+        That takes more than twice as many tellers as may be dishonest.
+
+        closes: the tellers' lists of timely votes. Each states whether its teller was online (`attended`).
         """
         return len({close.teller for close in closes if close.attended}) > 2 * self.ballot.profile.f
 

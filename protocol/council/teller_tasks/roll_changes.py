@@ -48,12 +48,12 @@ class RollChangeTasks:
     """
 
     def moving(self, now: int) -> int:
-        """Return until when to wait for the next epoch (a numbered, signed state of the council), ms, or 0 if there is
-        no need to wait.
+        """Return the time (ms) until which this teller holds back ballots because the electorate is about to change.
 
-        An epoch is only awaited if it changes who is asked or who may open ballots.
+        The teller waits for the council's next signed state (epoch), if that changes who may vote, the rules, or who
+        may open ballots. Returns 0 if no such change is pending.
 
-        now: ms.
+        now: the teller's clock, ms.
         """
         head, coming = self.council.head, self.council.coming()
         if _get_electorate_rules(coming) == _get_electorate_rules(head):
@@ -64,11 +64,10 @@ class RollChangeTasks:
         return self._since[1] + head.charter.durations.grace * 1000
 
     def leaving(self, ballot: Ballot, end: int, *, late: bool) -> bool:
-        """Return whether a voter had left by the end of a ballot, but the council's latest signed state (epoch) still
-        lists her.
+        """Return whether a voter left before a ballot ended, but is still in the council's latest signed state (epoch).
 
-        end: ms.
-        late: whether this teller was off at that time, and therefore relies on people's clocks.
+        end: when the ballot ended, ms.
+        late: whether this teller was offline then, and therefore also trusts the timestamp on the departure.
         """
         if ballot.comings is None:
             return False
@@ -77,11 +76,11 @@ class RollChangeTasks:
         return any(self._is_departed_by(ballot, member, end, late=late) for member in leaves)
 
     def asked(self, ballot: Ballot, comings: RollChanges) -> tuple[Set[Membership], int]:
-        """Return the members whom a ballot asks, and how many votes of each fit into a teller's list of votes (a
-        close).
+        """Return `(voters, limit)`: who may vote in a ballot, and how many votes per voter a teller may list.
 
-        The members include people who have left since. People who joined after the ballot was opened are only asked as
-        long as there is room for everyone's newest vote.
+        The limit keeps the teller's list of timely votes (its close) from growing too large. The voters include people
+        who have left since the ballot was opened. People who joined later are only included if the list has room for
+        everyone's newest vote.
 
         comings: who was admitted or left while the ballot ran.
         """
@@ -131,10 +130,11 @@ class RollChangeTasks:
         return {member for member in gone if self._is_departed_by(ballot, member, ballot.body.deadline, late=late)}
 
     def _is_departed_by(self, ballot: Ballot, member: Membership, end: int, *, late: bool) -> bool:
-        """Return whether someone had left, or was removed, before a time.
+        """Return whether `member` had left the council, or was removed, before the time `end` (ms).
 
-        end: that time, ms.
-        late: whether this teller was off then, and therefore also relies on people's clocks.
+        Normally the time that counts is when this teller received the departure.
+
+        late: whether this teller was offline at `end`, and therefore also trusts the timestamp on the departure.
         """
         assert ballot.comings is not None
         parted = self.council.parted()

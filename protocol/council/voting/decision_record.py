@@ -137,12 +137,12 @@ def read_decision(record: bytes) -> dict[str, Any]:
 
 
 def compute_voters_digest(memberships: Iterable[bytes]) -> Digest:
-    """Return the SHA-256 of the members who are asked, for a ballot that asks only some of the members."""
+    """Return the SHA-256 of the voters' sorted membership ids, for a ballot in which only some members may vote."""
     return digest(encode(sorted(memberships)))
 
 
 def compute_shares_digest(roll: Mapping[Membership, Member]) -> Digest:
-    """Return the SHA-256 of the shares of everyone on a roll."""
+    """Return the SHA-256 of the list of members (`roll`) with the number of voting shares that each holds."""
     return digest(encode([[who, member.shares] for who, member in sorted(roll.items())]))
 
 
@@ -156,15 +156,15 @@ def encode_decision_record(
     votes: list[bytes | None] | None = None,
     signers: int | None = None,
 ) -> bytes:
-    """Return the canonical record of a ballot's result, which is the same bytes wherever the same value is counted.
+    """Encode a ballot's result as the record that tellers sign. Every node that counts the same votes gets equal bytes.
 
     instance: the number of the attempt to close the ballot.
-    value: the hash on which the tellers agreed.
-    closes: the tellers' lists of votes that it identifies.
-    what: the outcome that follows from them.
+    value: the hash on which the tellers agreed, which identifies `closes`.
+    closes: the tellers' lists of the votes that arrived on time.
+    what: whether, given these lists, the ballot is extended, lapses or is counted.
     casts: the vote that counts for each voter.
-    votes: for a secret ballot, the votes that its tellers opened, or None before that.
-    signers: the number of people who signed these votes, if some voted for others.
+    votes: for a secret ballot, the decrypted votes, or None while they are still encrypted.
+    signers: the number of people who signed `casts`, if some voted as proxies for others.
     """
     fields: dict[str, Any] = {
         "version": 1,
@@ -209,11 +209,13 @@ def build_anonymous_casts(choices: Iterable[object]) -> list[CastVote]:
 
 
 def _count_results(terms: BallotTerms, casts: list[CastVote], seed: bytes) -> dict[str, Any]:
-    """Count the votes, and return the fields of the decision's record that hold the result.
+    """Count the votes, and return the result as fields for the record that the tellers sign.
 
-    The key `result` is always there. If votes have weights, `equal` has the result with equal weights and, if the
-    weights follow from classes of members, `weights` has those of each class. If every class has a say, `classes` has
-    the result of each.
+    The keys are:
+    - `result`: the result, always present;
+    - `equal`: if votes are weighted, the result without the weights;
+    - `weights`: if the weights depend on classes of members, such as workers and users, the weight in each class;
+    - `classes`: if each class must agree separately, the result in each class.
 
     casts: the votes that count.
     seed: determines how lots are drawn.
@@ -272,8 +274,11 @@ def is_decision_adopted(record: dict[str, Any]) -> bool:
 
 
 def get_required_result_by_heads(record: dict[str, Any]) -> dict[str, Any] | None:
-    """Return the result with one vote for each person if a question needs a majority of people as well as of shares,
-    otherwise None.
+    """Return a ballot's result counted with one vote per person, if it needs a majority of both people and shares.
+
+    Returns None for any other ballot.
+
+    record: the fields of the result that the tellers signed.
     """
     equal: dict[str, Any] | None = record.get("equal")
     return equal if "shares" in record and record["shares"][1] == "both" else None
@@ -286,14 +291,14 @@ def _convert_refusal(result: dict[str, PlainData] | Refusal) -> dict[str, Any]:
 
 
 def find_due_effect(terms: BallotTerms, record: dict[str, Any], casts: list[CastVote]) -> Effect | None:
-    """Return the effect, such as an admission, that follows from a ballot's decision, or None.
+    """Return the change to the council, such as an admission, that a ballot's result brings about, or None.
 
-    The question must be adopted. If the opener stated the weights of votes, it must be adopted with equal weights too,
-    since the opener could otherwise decide alone. Changes of the charter, of the tellers, or to whether a membership
-    continues need the charter's threshold of all members who are asked, however few voted. So do admissions in a
-    council where a single teller could cheat. Elected candidates get the office.
+    The question must be adopted. If the member who opened the ballot set the weights of the votes, it must be adopted
+    with equal weights too, since that member could otherwise decide alone. Changing the charter or the tellers, or
+    whether a membership continues, needs the charter's threshold of all eligible voters, however few voted. So do
+    admissions in a council where a single teller could cheat. In an election, the change gives the winners the office.
 
-    record: the fields of the decision's record.
+    record: the fields of the result that the tellers signed.
     casts: the votes that count.
     """
     effect = None if terms.body.effect is None else read_effect(terms.body.effect)
