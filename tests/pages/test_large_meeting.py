@@ -209,12 +209,20 @@ def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Br
             while (at := button.bounding_box()) is None:
                 pass  # the page is replaced once more at that moment
             ben.mouse.click(at["x"] + 9, at["y"] + 9)
+            ben.clock.resume()
             expect(button).to_be_enabled()
 
+        def stop_clock() -> None:
+            """Stop the phone's clock until the next tap, which then comes at once even on a busy computer."""
+            ben.clock.pause_at(ben.evaluate("Date.now() + 60_000") / 1000)
+
+        ben.get_by_role("button", name="Raise my hand").click(trial=True)
+        stop_clock()
         ben.get_by_role("button", name="Raise my hand").click()
         assert posted(hall, there, {"does": "lead"}, **ada).status == 200
         taps("Lower my hand")
         expect(ben.get_by_text("Your hand is up. You are next.")).to_be_visible()
+        stop_clock()
         # The meeting moves on to another item just before he says yes.
         for what, title in ((stove, "A stove"), (lamp, "A lamp")):
             assert posted(hall, there, {"does": "point", "what": what}, **ada).status == 200
