@@ -27,6 +27,7 @@ from node.cli.terminal.formatting import (
     pluralize,
     print_json,
     print_lines,
+    short_id,
 )
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
 from node.client import Client
@@ -75,14 +76,15 @@ def _bare(title: str) -> str:
 
 
 def _get_only_text(found: Sequence[EndorsementAnswer], given: str) -> EndorsementAnswer:
-    """Return the first search result in `found`. Raise `Refused` if the results have different titles.
+    """Return the first search result in `found`. Raise `Refused` if the results are different texts.
 
     found: the adopted texts that match the search.
     given: the search term that the user typed, for the error message.
     """
-    several = {text.title: text for text in found}
-    if len(several) > 1:
-        raise Refused("ambiguous", f"{given!r} matches several: {'; '.join(several)}. Enter more of the title.")
+    titles = {text.subject: text.title for text in found}
+    if len(titles) > 1:
+        listed = "; ".join(f"{title} ({short_id(id)})" for id, title in titles.items())
+        raise Refused("ambiguous", f"{given!r} matches several: {listed}. Enter more of the title, or the id.")
     return found[0]
 
 

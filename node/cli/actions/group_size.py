@@ -20,7 +20,9 @@ def set_size_defaults(asked: dict[str, Any], people: int) -> None:
 
     asked: the command's options, which are changed in place.
     """
-    if people > (asked["largest"] or MAX_MEMBERS):
+    if asked["largest"] and people > asked["largest"]:
+        raise Refused("people", f"You expect {people} people, but --max allows only {asked['largest']}. Raise --max.")
+    if not asked["largest"] and people > MAX_MEMBERS:
         raise Refused(
             "people",
             f"A council can have up to {MAX_MEMBERS} people. Form several councils of people who know each other, and then a common council: moot council found --template federation",

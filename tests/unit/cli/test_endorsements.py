@@ -205,6 +205,16 @@ def test_a_text_that_waits_for_no_endorsement_is_reported(valley: Valley) -> Non
     assert valley.moot("ana", "endorse", "answer", "A mast", "perhaps").code == 2
 
 
+def test_two_texts_with_the_same_title_have_to_be_told_apart_by_their_ids(valley: Valley) -> None:
+    for price in (300, 900):
+        made = valley.sign("vera", "propose", "A pier", "--text", f"For {price}.", "-c", "valley", "--json").json
+        valley.sign("vera", "assent", made["proposal"], "-c", "valley", *WAIT)
+    refusal = valley.no("vera", "endorse", "ask", "A pier")
+    assert "'A pier' matches several" in refusal
+    id = refusal.rpartition("(")[2].partition(")")[0]
+    assert "A pier" in valley.look("endorse", id, "-c", "valley", at=valley.above)
+
+
 def test_the_charter_says_whether_anything_waits(valley: Valley) -> None:
     change = ("motion", "charter", "-c", "barn", *WAIT)
     moved = valley.sign("vera", *change, "--endorsement", "at_least:2/3").out

@@ -76,3 +76,8 @@ def test_the_group_size_is_asked_for_at_a_terminal(monkeypatch: pytest.MonkeyPat
         os.write(screen, b"six\n6\n")
         assert ask_group_size() == 6
     os.close(screen)
+
+
+def test_more_people_than_the_given_maximum_are_refused_with_that_maximum(home: Home) -> None:
+    refused = home.moot("council", "found", "--name", "Mill", "--people", "12", "--max", "10")
+    assert (refused.code, "You expect 12 people, but --max allows only 10." in refused.err) == (1, True)
