@@ -112,7 +112,7 @@ def _decompress(data: bytes) -> bytes:
 
 
 def _list_parts(data: bytes) -> list[ZipInfo] | None:
-    """Return the files in a ZIP, or None if it is a single document or spreadsheet."""
+    """Return the files in a ZIP archive, or None if the ZIP is itself a document, such as a `.docx` or `.ods` file."""
     try:
         with ZipFile(BytesIO(data)) as archive:
             parts = [one for one in archive.infolist() if not one.is_dir() and not _USELESS.search(one.filename)]

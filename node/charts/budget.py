@@ -45,7 +45,10 @@ class ProjectLine:
 
 
 def list_project_lines(counted: CountedElection) -> list[ProjectLine]:
-    """Return the projects that are bought, in order, then the others, those closest to their cost first.
+    """Return the rows of the chart for a vote on a budget, one for each project.
+
+    Funded projects come first, in the order in which they were funded. The others follow, sorted by the fraction of
+    their cost that their supporters could pay, the highest first.
 
     counted: the election with its result.
     """

@@ -1,4 +1,4 @@
-"""Draw a count with characters, for a terminal of any width."""
+"""Draw the result of an election as a text chart, for a terminal of any width."""
 
 from __future__ import annotations
 

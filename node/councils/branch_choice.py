@@ -68,7 +68,7 @@ class PeerBranches:
         self._refusing_peers.setdefault(council, set()).add(peer)
 
     def list_refusing_peers(self, council: bytes) -> Set[bytes]:
-        """Return the keys of a council's listed nodes that refused to sync it at the last contact."""
+        """Return the keys of the peers that refused to sync a council at the last contact, although it lists them."""
         return self._refusing_peers.get(council, set())
 
     def get_branches(self, council: bytes) -> Mapping[bytes, PeerBranch | None]:

@@ -95,7 +95,7 @@ class Subscription:
         self._wake.set()
 
     def close(self) -> None:
-        """End the subscription once its reader has got the events that are waiting."""
+        """End the subscription. Events that are already queued can still be read."""
         self._closed = True
         self._wake.set()
 
@@ -136,9 +136,9 @@ class Subscription:
         return [] if scope.cancelled_caught else news
 
     def drain(self) -> list[CouncilEvent | MissedEvents]:
-        """Return the waiting events without waiting for others.
+        """Remove and return all queued events, without blocking.
 
-        They begin with a `MissedEvents` if some were dropped.
+        The list begins with a `MissedEvents` marker if some were dropped.
         """
         missed: list[CouncilEvent | MissedEvents] = [MissedEvents(self._missed)] if self._missed else []
         waiting = list(self._waiting)

@@ -38,7 +38,7 @@ class ArrivalCounts:
                 self._waiting[outcome.id] = outcome.council
 
     def count_waiting(self, council: Council) -> int:
-        """Return how many operations that a local user submitted to a council are still waiting for missing ones."""
+        """Return how many locally submitted operations of a council are waiting for their dependencies to arrive."""
         # Some may have been inserted before their submitter was informed that they are waiting.
         return sum(of == council.id and operation not in council for operation, of in self._waiting.items())
 

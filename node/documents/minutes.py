@@ -111,7 +111,7 @@ class Minutes:
 
     @property
     def voters(self) -> str:
-        """The number of members or councils who were asked, such as `41 members`."""
+        """The number of members or councils who could vote in the ballot, as text such as `41 members`."""
         if self.councils:
             return "1 council" if self.people == 1 else f"{self.people} councils"
         members = "1 member" if self.people == 1 else f"{self.people} members"
@@ -136,7 +136,7 @@ class Minutes:
 
     @property
     def whose(self) -> str:
-        """The line on the sheet of a committee's ballot: "Decided by the committee 'Garden', not by the council"."""
+        """The line in the minutes which says that a committee, and not the whole council, made the decision."""
         return f"Decided by the committee '{self.committee}', not by the council"
 
     @property
@@ -161,7 +161,7 @@ def format_heading(text: str) -> str:
 
 
 def _flatten_text(text: str) -> str:
-    """Return a name or title on one line. With line breaks, it could imitate another result."""
+    """Put a name or title on one line, so that its author cannot use line breaks to fake a result in the minutes."""
     return " ".join(text.split())
 
 
@@ -259,10 +259,10 @@ def format_minutes_html(minutes: Minutes) -> str:
 
 
 def render_sheet(template: str, sheet: object) -> str:
-    """Return a sheet as HTML.
+    """Render a printable document, such as the minutes of a ballot, as HTML.
 
     template: the name of the Jinja template.
-    sheet: such as `Minutes`, passed to it.
+    sheet: the document's data, such as `Minutes`. The template gets it as the variable `sheet`.
     """
     return _get_environment().get_template(template).render(sheet=sheet)
 

@@ -285,11 +285,12 @@ def _explain_ranking(question: BallotQuestion, rounds: Sequence[Data]) -> list[s
 
 
 def _explain_exclusion(question: BallotQuestion, weakest: int, rounds: Sequence[Data], gone: Container[int]) -> str:
-    """Explain why the option `weakest` was excluded and not another with as few votes, if earlier rounds decided.
+    """Explain why a ranked count eliminated the option `weakest`, although others had equally few votes.
 
-    Returns an empty string otherwise. Lots are explained separately.
+    Returns a remark in parentheses if the votes in earlier rounds broke the tie, and otherwise an empty string. Ties
+    that were broken by lot are explained separately.
 
-    gone: the options that were excluded before.
+    gone: the options that were eliminated before.
     """
     *earlier, last = [round["votes"] for round in rounds]
     spared = [

@@ -34,10 +34,10 @@ _FIRST_LINE = re.compile(r"""\{\s*["']?\w+["']?\s*:|=[^:]+:|\d+\s*:\s*[^\d\s{].*
 
 
 class _RankedName(NamedTuple):
-    """A candidate in a vote.
+    """One candidate in a line of an ABIF file, such as `iris/5>` in `26:iris/5>paul/2`.
 
-    grade: None if there is none.
-    sign: the separator after the name.
+    grade: the number after the slash, or None.
+    sign: the separator after the candidate: `>`, `=` or `,`. Empty for the last one.
     """
 
     name: str

@@ -1,7 +1,7 @@
-"""Ask when an authority wants a certificate to be renewed (RFC 9773).
+"""Ask a certificate authority when it wants a TLS certificate to be renewed (RFC 9773).
 
 That can be earlier than usual, if it revokes certificates after a mistake of its own. Browsers then reject the
-certificate, and no one is notified by mail. Slow to import; it blocks, so run it in a thread.
+certificate, and no one is notified by mail. This module is slow to import and its calls block, so use it in a thread.
 """
 
 import base64
@@ -50,7 +50,12 @@ def get_requested_renewal(folder: Path, made: x509.Certificate) -> float:
 
 
 def update_renewal_time(folder: Path, directory: str, now: float | None = None) -> None:
-    """Ask the authority at `directory` about the certificate in `folder`, at most once a day, and store the answer."""
+    """Ask the certificate authority when to renew the TLS certificate in `folder`, and store the answer there.
+
+    The authority is asked at most once a day.
+
+    directory: the URL of its ACME directory.
+    """
     now = time.time() if now is None else now
     try:
         made = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())

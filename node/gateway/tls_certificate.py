@@ -1,6 +1,6 @@
 """Obtain and renew the TLS certificate for a host name leased from a gateway.
 
-Slow to import; it blocks, so run it in a thread.
+This module is slow to import and its calls block, so use it in a thread.
 
 Certificate authorities issue at most five certificates a week for one name. So a valid one is kept, each new one is
 followed by a pause of two days, whatever the clock says, and each request is noted on disk before it is sent.

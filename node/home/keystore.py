@@ -80,7 +80,11 @@ class Secrets:
 
 @dataclass(frozen=True, slots=True)
 class Person:
-    """The public part of a person's key file, readable without the passphrase: public keys as `did:key`."""
+    """The part of a person's key file that can be read without the passphrase.
+
+    person: the public key that identifies the person, as `did:key`.
+    device: the public key with which they sign on this computer, as `did:key`.
+    """
 
     name: str
     person: str
@@ -241,7 +245,10 @@ class Keystore:
         return f"folkmoot:{hashlib.sha256(file).hexdigest()}"
 
     def _open_with_passphrase(self, name: str, passphrase: bytes) -> tuple[bytes, Secrets]:
-        """Return the key that decrypts a person's secrets, and the secrets."""
+        """Decrypt the key file of the person `name`, and return `(key derived from the passphrase, secret keys)`.
+
+        Raises `Refused` if the passphrase is wrong.
+        """
         file = self._load_file(name)
         key = _derive_key(passphrase, file.kdf)
         try:

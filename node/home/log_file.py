@@ -16,7 +16,7 @@ _BACKUPS: Final = 2
 
 
 class _OneLineFormatter(logging.Formatter):
-    """Formats each message on one line, since it can contain names of councils that others chose."""
+    """Replaces line breaks and other unprintable characters with spaces, since messages can quote untrusted names."""
 
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802  # logging's name
         line = super().formatMessage(record)

@@ -128,7 +128,7 @@ class TranslatedLanguage(Language):
 
 
 class _French(TranslatedLanguage):
-    """French, with `d’Ana` but `de Ben`, and no line that begins with a question mark."""
+    """French, which also elides vowels (`d’Ana`, but `de Ben`) and puts no-break spaces before marks such as `?`."""
 
     def _translate(self, message: str) -> str:
         return fix_spaces(super()._translate(message))

@@ -318,7 +318,7 @@ def _running(config: Config, client: Client) -> Iterator[Finding]:
 
 
 def _examine_pages(client: Client) -> Iterator[Finding]:
-    """Yield a problem if another program uses the port of the pages, or if members get no mail."""
+    """Yield findings about the members' web server: its port is taken, or it cannot send mail or post to a chat."""
     try:
         hall = client.get("/v1/hall", HallAnswer)
     except Refused as refused:

@@ -1,4 +1,4 @@
-"""Find the node that a computer runs for all its users, when an administrator types a command without naming it."""
+"""Let an administrator's `moot` commands default to the data folder of the system-wide node, if there is one."""
 
 import os
 

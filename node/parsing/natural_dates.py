@@ -110,7 +110,7 @@ def parse_worded_duration(text: str) -> int | None:
 
 
 class _UnreadText:
-    """The part of a text that has not been read yet. `take` reads a part of it."""
+    """The part of a typed date or time that has not been parsed yet. `take` removes each piece that is recognized."""
 
     def __init__(self, text: str) -> None:
         self.text = text

@@ -1,4 +1,4 @@
-"""People and councils that want to join, and the members who are asked to agree."""
+"""Build the pending items that ask members to admit a person or a council that wants to join."""
 
 from collections.abc import Iterator
 from typing import Final

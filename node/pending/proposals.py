@@ -1,4 +1,4 @@
-"""Proposed texts: who agrees, who is asked, and who is asked again because the text has changed."""
+"""Build the pending items for proposals, which ask members to agree to a text, and ask again if it is amended."""
 
 from collections.abc import Iterator, Sequence
 from functools import cache
@@ -74,7 +74,7 @@ class _QuietProposals:
         fell = {
             id
             for id, moved in standings.adoptions.items()
-            if any(_is_request_void(snapshot.council, fact) for fact in moved)
+            if any(_is_motion_void(snapshot.council, fact) for fact in moved)
         }
         self._awake = (
             standings.list_active() | list_objected_proposals(snapshot.service, snapshot.council) | held | fell
@@ -233,11 +233,11 @@ def _list_silent_authors(
     texts, pending = {one.id for one in latest}, council.pending().motions
     about = [fact for fact in standings.adoptions.get(proposal.id, ()) if get_adoption(fact).version in texts]
     gave = {member for fact in about if fact.id in pending for member, _ in pending[fact.id].assents.values()}
-    gave |= {fact.membership for fact in about if fact.membership and _is_request_void(council, fact)}
+    gave |= {fact.membership for fact in about if fact.membership and _is_motion_void(council, fact)}
     return frozenset(one.author for one in latest) - gave
 
 
-def _is_request_void(council: Council, fact: GoverningOperation) -> bool:
+def _is_motion_void(council: Council, fact: GoverningOperation) -> bool:
     """Return whether the motion `fact` is void because its author has new keys. The author then has to agree again."""
     return fact.id not in council.settled and fact.id not in council.pending().motions
 

@@ -37,13 +37,15 @@ class MemberActions(NamedTuple):
 
 
 class _CachedItems(NamedTuple):
-    """The cached pending items of a council, with indexes for finding them.
+    """A cache of a council's pending items (votes, questions and tasks that await members), with indexes.
 
-    until: when the items have to be computed again (ms).
+    size: the number of operations in the log when the items were computed.
+    since, until: the period in which the cache is valid (ms).
     open: all items. The indexes refer to them by position.
     fresh: (time, position) of the items that only bring news, sorted by time.
-    asking: the items that ask members to do something.
-    by_sort, by_id: the items by kind, and by id.
+    asking: the positions of the items that ask members to do something.
+    by_sort, by_id: the positions of the items by kind, and by id.
+    told: the inbox entries built from the items so far (see `OpenRequests`).
     """
 
     size: int
@@ -136,10 +138,10 @@ def find_open_requests(
     zone: tzinfo | None = None,
     only: Collection[str] | None = None,
 ) -> OpenRequests:
-    """Return the pending items (votes, questions and tasks) that may ask something of a member who last looked at
-    `seen` (ms).
+    """Return the pending items (votes, questions and tasks) that ask members to act, or bring news since `seen`.
 
-    only: restrict the result to these kinds (`ItemKind`).
+    seen: when the member last looked, ms.
+    only: if given, return all items of these kinds (`ItemKind`) instead, whatever their age.
     """
     found = _load_items(service, council, zone)
     if only is not None:

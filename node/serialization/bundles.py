@@ -48,15 +48,15 @@ class HeldHeads:
     heads: tuple[bytes, ...]
 
     def text(self) -> str:
-        """Return the council's id and these heads as a text to copy, which begins with `moothave1`."""
+        """Encode the ids of the council and of its latest operations as a text to copy, `moothave1...`."""
         return encode_checksummed(_HEADS_PREFIX, encode([self.council, list(self.heads)]))
 
     @classmethod
     def from_council(cls, council: Council) -> "HeldHeads":
-        """Return the heads of a council on this node.
+        """Return the heads of a council's log on this node: its latest operations, on which no others build.
 
         If there are very many, only those with the longest chains of operations below them are included. A bundle (a
-        file with operations) for this node then has a little more than necessary.
+        file with operations) made for this node then contains a few operations that it already has.
         """
         dag = council.dag
         heads = sorted(council.heads(), key=lambda id: (-dag.depth[dag.rows[id]], id))
@@ -64,7 +64,10 @@ class HeldHeads:
 
     @classmethod
     def parse(cls, text: str) -> "HeldHeads":
-        """Parse a text like `moothave1...`. Raises `Malformed` if it is something else, or was mistyped."""
+        """Parse a text like `moothave1...`, which says which operations of a council another node has.
+
+        Raises `Malformed` if it is something else, or was mistyped.
+        """
         value = decode(_decode_text(_HEADS_PREFIX, text, "a text of 'moot bundle have'"), 4096)
         if type(value) is not list or len(value) != 2 or type(value[1]) is not list:
             raise Malformed(

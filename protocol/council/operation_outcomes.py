@@ -23,7 +23,10 @@ __all__ = [
 
 
 class OperationAdded(msgspec.Struct, frozen=True, gc=False):
-    """Event: an operation was added to the log. `without_effect` says why it has no effect, if it has none."""
+    """Event: an operation was added to the log.
+
+    without_effect: the reason why the operation changes nothing although it is stored, or None if it takes effect.
+    """
 
     operation: OperationId
     kind: str

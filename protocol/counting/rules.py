@@ -169,7 +169,10 @@ COUNTING_RULES: Final[Mapping[str, CountingRule]] = _index_by_name(
 
 
 def find_rule(name: str) -> CountingRule | Refusal:
-    """Return the rule with this name and version, or the refusal ``counting.rule``."""
+    """Return the counting rule with a versioned name such as ``irv/1``, or a `Refusal` if there is none.
+
+    The refusal has the code ``counting.rule``.
+    """
     rule = COUNTING_RULES.get(name)
     if rule is None:
         return Refusal(

@@ -1,7 +1,7 @@
 """Sortition: seats by lot, with a share for every class if the charter says so.
 
 ``sortition/1``. Within a class every person is exactly as likely as any other, and so is
-every set of them. The draw depends on the seed (`ties.lot_seed`), the people's names and
+every set of them. The draw depends on the seed (`ties.compute_lot_seed`), the people's names and
 the classes, never on the order in which they are listed. Anyone who has the seed can repeat it.
 
 A class gets its share of the seats, rounded down. The remaining seats go one each to the
@@ -26,10 +26,11 @@ _ROUNDING: Final = b"folkmoot/sortition/1/rounding"
 
 @dataclass(frozen=True, slots=True)
 class Pool:
-    """The people from whom seats are drawn by lot, by distinct names or ids, and the number of seats.
+    """The input of a draw by lot: the people who can be drawn, and how many of them to draw (``seats``).
 
-    ``classes`` has the class of each person, in the order of ``people``, and ``shares`` the share of each class, adding
-    up to 1. Both are empty if there are no quotas.
+    ``people``: distinct names or ids.
+    ``classes``: the class of each person, such as tenants, in the order of ``people``. Empty if there are no quotas.
+    ``shares``: each class's name and its fraction of the seats, adding up to 1. Empty if there are no quotas.
     """
 
     people: tuple[str, ...]
@@ -73,10 +74,12 @@ class ClassDraw:
 
 
 def sortition(pool: Pool, *, seed: bytes) -> Result[ClassDraw]:
-    """Draw the seats by ``sortition/1``: each class gets its share of them, and the classes are drawn in ascending
-    order of name.
+    """Choose ``pool.seats`` people by lot, with the rule ``sortition/1``.
 
-    ``seed``: from `ties.compute_lot_seed`. Raises `Malformed` if a class has fewer people than seats.
+    If the pool is divided into classes, such as tenants and owners, each class gets its share of the seats. Classes are
+    drawn in ascending order of name. Raises `Malformed` if a class has fewer people than seats.
+
+    ``seed``: determines the draw; from `ties.compute_lot_seed`.
     """
     shares = sorted(pool.shares) or [("", Fraction(1))]
     classes = pool.classes or ("",) * len(pool.people)
@@ -100,8 +103,9 @@ def sortition(pool: Pool, *, seed: bytes) -> Result[ClassDraw]:
 
 
 def allocate_seats(shares: list[tuple[str, Fraction]], seats: int, seed: bytes) -> list[int]:
-    """Return the whole number of seats for each class, in the order of ``shares``, by largest remainders.
+    """Divide ``seats`` among classes of people by the largest remainder method, and return each class's number.
 
+    ``shares``: each class's name and its fraction of the seats. The result has the same order.
     ``seed``: decides by lot between equal remainders.
     """
     exact = [share * seats for _, share in shares]

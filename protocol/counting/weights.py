@@ -46,9 +46,9 @@ class WeightedResult(Generic[RoundT]):
 
 
 def count_with_equal_votes(count: Callable[[ElectionT], Result[RoundT]], election: ElectionT) -> WeightedResult[RoundT]:
-    """Count ``election`` and, if it is weighted, count it with equal votes too.
+    """Count ``election`` with the function ``count`` and, if votes are weighted, again with one vote for each person.
 
-    Every ballot must be one person's.
+    Each ballot must come from a single person, and not stand for several identical ones.
     """
     return WeightedResult(count(election), count(equalize_votes(election)) if is_weighted(election) else None)
 
@@ -65,9 +65,10 @@ def is_weighted(election: Election) -> bool:
 
 
 def equalize_votes(election: ElectionT) -> ElectionT:
-    """Return the same ballots, each with the weight 1. Only for elections in which a ballot is one person's.
+    """Return a copy of ``election`` in which every ballot has the weight 1.
 
-    If the election is a question, this needs the number of ``people`` who may vote, and raises `Malformed` without it.
+    Each ballot must come from a single person, and not stand for several identical ones. Raises `Malformed` for a
+    `QuestionElection` without ``people``, the number of eligible voters.
     """
     if isinstance(election, BudgetElection):
         return replace(election, voters=tuple((1, support) for _, support in election.voters))
@@ -82,12 +83,13 @@ def equalize_votes(election: ElectionT) -> ElectionT:
 
 
 def compute_person_weights(people: Mapping[str, int], shares: Mapping[str, Fraction]) -> dict[str, Fraction]:
-    """Return the weight of one person of each class.
+    """Map each class of voters, such as workers, to the weight of one person's vote that gives the class its share.
 
-    ``people`` has the number of people in each class of those who may vote, and ``shares`` the classes' shares, which
-    add up to 1. A class's weights add up to its share of as many votes as there are people. So weights are of the size
-    of a vote, and all of them together weigh as much as equal votes would. A class only has its full share if all its
-    people vote.
+    The weight is the class's share times the number of all eligible voters, divided by the number in the class. So the
+    average weight is 1. A class only has its full share if all its people vote.
+
+    ``people``: the number of eligible voters in each class.
+    ``shares``: each class's fraction of all votes, adding up to 1.
     """
     if set(people) != set(shares):
         odd = sorted(set(people) ^ set(shares))

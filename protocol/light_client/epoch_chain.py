@@ -15,9 +15,9 @@ __all__ = ["EpochChain", "RivalProof"]
 
 @dataclass(frozen=True, slots=True)
 class RivalProof:
-    """The proof that a council signed two different epochs (numbered states) with the same number.
+    """The proof that a council's tellers signed two different epochs (numbered states) with the same number.
 
-    It contains the one that arrived later. The other one is in `EpochChain.links`.
+    The fields are those of the epoch that arrived later. The earlier epoch is in `EpochChain.links`.
     """
 
     link: EpochLink

@@ -1,6 +1,6 @@
-"""The roll (list of members) of a council that has a seat in another, in the form that its digest covers.
+"""Parse a member council's roll (its list of members) from the canonical bytes over which its digest is computed.
 
-It is shown to the other council, its parent, when needed, and never stored there.
+The member council shows its roll to its parent council when needed. The parent never stores it.
 """
 
 from collections.abc import Mapping

@@ -52,11 +52,10 @@ MESSAGE_SIZE: Final = 29
 
 
 def is_libsodium_sound() -> bool:
-    """Return whether libsodium detects a point with a component of order 2. Before 2025-12-31 it did not
-    (CVE-2025-69277).
+    """Return whether libsodium rejects curve points with a component of order 2, as it must (CVE-2025-69277).
 
-    A node whose library does not would get other results than the rest, so it must not follow a council with secret
-    ballots.
+    Versions before 2025-12-31 accept them. A node with such a version would get different results from other nodes, so
+    it must not follow a council with secret ballots.
     """
     half = (2**255 - 20).to_bytes(32, "little")  # (0, -1)
     return not crypto_core_ed25519_is_valid_point(crypto_core_ed25519_add(multiply_base(1), half))
@@ -149,7 +148,7 @@ def encode_point(message: bytes) -> bytes:
 
 
 def decode_point(point: bytes) -> bytes | None:
-    """Return the bytes that a point carries, or None if `encode_point` would not return this point for them."""
+    """Return the message that `encode_point` encoded as the curve point `point`, or None if it is no such encoding."""
     message = point[:MESSAGE_SIZE]
     return message if encode_point(message) == point else None
 

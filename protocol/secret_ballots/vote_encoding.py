@@ -21,18 +21,19 @@ ChoiceType = Literal["question", "approvals", "grades", "rankings", "budget"]
 
 
 def count_points(options: int) -> int:
-    """Return how many points of the curve are needed to carry a vote in a ballot with this many options (0 for a
-    question).
+    """Return how many elliptic curve points are needed to encode one secret vote.
+
+    options: the number of the ballot's options, or 0 for a question with fixed answers such as yes and no.
     """
     return -(-max(1, options) // MESSAGE_SIZE)
 
 
 def encode_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, choice: Any) -> bytes:
-    """Return a choice as bytes, with one byte for each option and padding. Their number only depends on `options`.
+    """Encode a voter's choice with one byte for each option, padded to a length that depends only on `options`.
 
     sort: the type of the choice: `question`, `approvals`, `grades`, `rankings` or `budget`.
-    answers: the possible answers to a question.
-    options: the number of options, 0 for a question.
+    answers: for the type `question`, the possible answers, such as yes and no.
+    options: the number of options, 0 for the type `question`.
     """
     places = [0] * max(1, options)
     if sort == "question":

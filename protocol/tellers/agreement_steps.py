@@ -50,8 +50,9 @@ class Timeouts:
 
 @dataclass(frozen=True, slots=True)
 class IntendedMessage:
-    """A message that a teller wants to send in an agreement. `needs` are the ids of the operations on which it must
-    directly build.
+    """A proposal, prevote or precommit that a teller is about to send in the tellers' consensus (Tendermint).
+
+    needs: the ids of the operations on which the message must directly build.
     """
 
     sort: MessageType
@@ -131,9 +132,10 @@ class AgreementProgress:
         return None
 
     def _is_round_over(self, now: int) -> bool:
-        """Return whether this round is over without a decision.
+        """Return whether the current consensus round has ended without a decision, so that the next one can start.
 
-        It is if a quorum of tellers precommitted, and either a quorum precommitted `NIL_VALUE` or the time is up.
+        That is the case once a quorum of tellers has precommitted, and either a quorum did so for no value
+        (`NIL_VALUE`) or the step has timed out.
 
         now: ms.
         """

@@ -75,9 +75,9 @@ def seal_box(teller: bytes, salt: bytes, choice: object) -> bytes | None:
 
 
 def open_box(seed: bytes, box: bytes) -> Opening | None:
-    """Return the salt and choice in a box, or None if the box is for another teller or not valid.
+    """Decrypt a hidden vote's sealed box into its salt and choice. None if it is invalid or for another teller.
 
-    seed: that of the teller's key.
+    seed: the teller's secret Ed25519 seed.
     """
     if len(box) != BOX_SIZE:
         return None
@@ -106,8 +106,9 @@ def seal_boxes(tellers: tuple[bytes, ...], salt: bytes, choice: object) -> bytes
 
 
 def unpack_boxes(part: bytes) -> dict[bytes, bytes]:
-    """Return the boxes in the attachment of a hidden vote: the teller's key -> the box. Raises `Malformed` unless they
-    are sorted by key, with one for each key.
+    """Parse the attachment (`part`) of a hidden vote into a dict: teller's key -> the choice encrypted for that teller.
+
+    Raises `Malformed` unless the items are sorted by key, with one for each key.
     """
     value = decode(part, len(part))
     pairs = value if isinstance(value, list) else [value]

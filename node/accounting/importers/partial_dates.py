@@ -28,7 +28,10 @@ _MIN_CELLS: Final = 3
 
 
 def complete_dates(rows: Sequence[Row]) -> list[Row] | None:
-    """Return the rows with complete dates, or None if they cannot be determined."""
+    """Return a table's rows with partial dates, such as `03/04` or the spreadsheet day number `46115`, written in full.
+
+    Return None if the table has no such dates, or if they are ambiguous.
+    """
     return _convert_day_numbers(rows) or _add_years(rows)
 
 

@@ -24,10 +24,10 @@ class _VisitorService(CouncilService):
 
 
 def without_petnames(service: CouncilService, language: Language | None = None) -> CouncilService:
-    """Return a service for texts that people from elsewhere read.
+    """Wrap `service` so that texts built with it are suitable for visitors of the web pages.
 
-    Texts made with it use the names that people gave themselves, and not those that this computer's user gave them.
-    They are in `language`.
+    Such texts are in `language`, and use the names that people gave themselves instead of petnames (the private names
+    that this computer's user gave them).
     """
     return _VisitorService(service, language or Language())
 

@@ -51,9 +51,9 @@ def describe_ballot_status(
 
 
 def is_running(ballot: BallotLine, now: int) -> bool:
-    """Return whether a vote is listed as running.
+    """Return whether a ballot belongs in the list of running votes, because it has no result yet.
 
-    If it can no longer have an effect, it is listed until a week after its deadline.
+    A void ballot, which can no longer have an effect, stays in that list until a week after its deadline.
     """
     over = ballot.void is not None and now >= ballot.deadline + _WEEK
     return ballot.state in ("waiting", "open", "closed") and not over

@@ -30,17 +30,17 @@ def describe_teller(teller: TellerAnswer, *, only: bool) -> str:
 
 
 def needs_all_tellers(profile: str) -> bool:
-    """Return whether a council has several tellers that all have to be on.
+    """Return whether a council has several tellers (computers that count votes), and needs all of them online.
 
-    profile: a key of `TELLER_PROFILES`.
+    profile: the charter's setting for the tellers, a key of `TELLER_PROFILES`.
     """
     return TELLER_PROFILES[profile].n == TELLER_PROFILES[profile].q > 1
 
 
 def describe_teller_quorum(profile: str) -> str | None:
-    """Describe how many of a council's tellers have to be on, and what a dishonest one could do.
+    """Describe how many of a council's tellers (computers that count votes) have to be online for it to decide.
 
-    None for a single teller.
+    The text also says what harm a dishonest teller could do. None if there is only one teller.
 
     profile: the charter's setting for the tellers, a key of `TELLER_PROFILES`.
     """

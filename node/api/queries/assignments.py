@@ -84,7 +84,7 @@ def _is_in_force(council: Council, decision: bytes) -> bool:
 def list_contributors_since(council: Council, decision: bytes, since: int) -> frozenset[Membership]:
     """Return the members who commented on a decision or its progress since `since`, in ms by their own clocks.
 
-    Statements on whether the decision is a rule do not count, since authors of proposals make them.
+    Labelling the decision as a rule or as something to do does not count, since the author of a proposal does that.
     """
     about, talk = set[bytes]().union(*_list_subjects(council, decision)), council.talk
     said = [(one.author, one.time) for one in council.beside.about(*about) if not isinstance(one.body, Classify)]
@@ -93,10 +93,10 @@ def list_contributors_since(council: Council, decision: bytes, since: int) -> fr
 
 
 def _list_subjects(council: Council, decision: bytes) -> list[set[bytes]]:
-    """Return the ids by which members can refer to a decision, in groups.
+    """Return all ids under which members may have recorded work on a decision.
 
-    For an adopted text there is a group for each version that led to it, the earliest first: the version, and the
-    ballots to adopt it. For any other decision, the only id is that of its ballot.
+    For an adopted text there is one set for each version that led to it, the earliest first, with the ids of the
+    version and of the ballots to adopt it. For any other decision there is one set, with the id of its ballot.
     """
     ballots = council.box.ballots
     version = ballots[decision].adopts if decision in ballots else decision

@@ -74,7 +74,7 @@ def get_ballot(council: Council, id: bytes) -> Ballot:
 
 
 def find_ballot_title(service: CouncilService, council: Council, ballot: Ballot) -> str | None:
-    """Return a ballot's title on one line."""
+    """Return a ballot's title on one line. None if it has none, or if the title was erased or has not arrived."""
     return load_title(service, council, ballot.id, ballot.body.title)
 
 

@@ -1,4 +1,4 @@
-"""Corrections of the accounts: an entry that counts is cancelled by a reversed copy, once."""
+"""Find corrections in the accounts. A wrong entry is cancelled by an entry with the opposite amounts, at most once."""
 
 from collections.abc import Mapping
 

@@ -164,10 +164,10 @@ def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effe
 
 
 def _find_mandate_end_reason(head: EpochState, language: Language, effect: Mapping[str, Any]) -> str | None:
-    """Return why the choice of a delegate in a parent council no longer holds. None if it does.
+    """Return why a decision that appointed a delegate to a parent council is no longer in force, or None if it is.
 
     head: the council's latest state.
-    effect: the choice of the delegate.
+    effect: the appointment, as plain data.
     """
     mandate = head.mandates.get(effect["parent"])
     if effect["parent"] not in head.parents:

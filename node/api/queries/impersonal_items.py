@@ -55,7 +55,7 @@ def is_impersonal_proposal(council: Council, proposal: Proposal) -> bool:
 
 
 def list_impersonal_ballots(council: Council, names: PeopleNames) -> list[Ballot]:
-    """List the votes without a result that are not about single members, the one that ends first at the start."""
+    """List the running ballots that are not about individual members, the earliest deadline first."""
     found = [one for one in council.box.running.values() if is_impersonal_ballot(names, one)]
     return sorted(found, key=lambda one: (one.current.deadline, one.id))
 

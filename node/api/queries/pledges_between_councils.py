@@ -34,11 +34,12 @@ def find_matching_ballot(service: CouncilService, source: Council, ballot: Ballo
 
 
 def sum_own_pledges(service: CouncilService, council: Council, own: Ballot, wanted: PledgeQuestion) -> list[int] | None:
-    """Return what a council's members can give together, as three amounts for each thing that the parent needs.
+    """Add up the pledges of a council's members into the pledge that the council can make to its parent council.
 
-    None until the council's own ballot is counted.
+    The flat list has three rising amounts for each thing that the parent needs: what is easy to give, what can be given
+    if that is not enough, and the maximum. None until the council's own ballot is counted.
 
-    own: the ballot in which they were asked.
+    own: the ballot in which the members pledged.
     wanted: what the parent council needs.
     """
     came = build_result_line(council, PeopleNames(service, council), own)

@@ -10,7 +10,7 @@ from node.api.schemas.reviews import ReviewAnswer
 
 @get("/v1/councils/{council:str}/reviews", sync_to_thread=False)
 def list_reviews(local: NodeDependency, council: FromPath[str]) -> list[ReviewAnswer]:
-    """List the council's texts that another one reviews, then those of parent councils that it reviews itself."""
+    """List this council's texts that another council reviews, then the parent councils' texts that this one reviews."""
     return reviews.list_reviews(local.service, local.get_council(council))
 
 

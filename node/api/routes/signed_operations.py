@@ -19,7 +19,10 @@ from protocol.log.operation import Operation, decode_envelope
 
 
 async def submit_signed(service: CouncilService, envelope: bytes) -> Outcome:
-    """Hand in one envelope that was signed here. Raises `Malformed` if it is no envelope."""
+    """Check and submit an encoded operation that a local member or their program has signed, and return the outcome.
+
+    Raises `Malformed` if `envelope` cannot be decoded.
+    """
     operation = decode_envelope(envelope).operation
     if _names_impossible_time(operation) and service.find_envelope(operation.council, operation.id) is None:
         return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))

@@ -6,7 +6,7 @@ from node.api.schemas.base import Answer
 
 
 class SilenceAnswer(Answer, frozen=True):
-    """An accounting entry that counts without a confirmation if no one objects for three days.
+    """The three days in which members can object to an unconfirmed accounting entry, after which it counts anyway.
 
     This is possible under the rules `folkmoot/5`. If the entry counts already, no one objected in time, and the person
     who received something has not confirmed it.
@@ -70,7 +70,7 @@ class BankSideAnswer(Answer, frozen=True):
 
 
 class BankChoiceAnswer(Answer, frozen=True):
-    """One way of reading an ambiguous bank statement."""
+    """One possible interpretation of an ambiguous bank statement, with sample payments so that the user can choose."""
 
     meant: str
     """The value to send with the request so that the file is read this way."""
@@ -195,7 +195,10 @@ class PeriodAnswer(Answer, frozen=True):
 
 
 class ClosingAnswer(Answer, frozen=True, omit_defaults=True):
-    """The data for closing the accounts up to now with the operation `book.close`, and the periods closed before."""
+    """The data needed to sign a `book.close` operation, which ends the current accounting period.
+
+    It also lists the periods that were closed before.
+    """
 
     balances: str
     """The digest of all balances, 64 hex digits."""

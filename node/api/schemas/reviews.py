@@ -22,9 +22,9 @@ class ReviewQuestion(Answer, frozen=True):
 
 
 class SecondReading(Answer, frozen=True):
-    """The second reading of a text: the reviewing council sent it back, so the member councils are asked again.
+    """A repeated vote of the member councils on a text, after the council that reviews the text has sent it back.
 
-    Their earlier answers do not count any more.
+    Their earlier votes on it do not count any more.
     """
 
     why: str | None

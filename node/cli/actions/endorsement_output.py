@@ -1,4 +1,4 @@
-"""Print texts that wait for an endorsement, and the councils that are asked for it."""
+"""Print adopted texts that still need the approval (endorsement) of member councils, and each council's answer."""
 
 from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer, EndorserAnswer
 from node.cli.actions.reviews import describe_review

@@ -124,9 +124,11 @@ def create_delegate_offer(signer: Signer, mandate: MandateAnswer) -> "DelegateOf
 
 
 def parse_candidates(signer: Signer, mandate: MandateAnswer, given: Sequence[str]) -> "list[tuple[str, DelegateOffer]]":
-    """Return the candidates, each with the name that members know.
+    """Parse the candidates for the role of delegate into `(name in the council, signed offer to serve)` pairs.
 
-    given: the texts of their offers, or `me` for the signer. Raise `Refused` for people who cannot be chosen.
+    Raise `Refused` for people who cannot be chosen.
+
+    given: each candidate's offer as text, or `me` for the signer.
     """
     from node.serialization.key_offers import DelegateOffer
     from protocol.ids import format_did_key as person_text

@@ -1,6 +1,7 @@
-"""Pending items: what waits for members, such as requests, motions, ballots and questions, each with a command.
+"""List the requests, motions, ballots and questions that wait for members, each with the command that deals with it.
 
-`where` is the option that names a council in a command, such as ` -c 1a2b3c`, or empty if none is needed.
+The arguments `council_option` and `where` hold the option that selects the council in a command, such as ` -c 1a2b3c`,
+or are empty if none is needed.
 """
 
 from collections import defaultdict
@@ -269,9 +270,9 @@ def _motions(line: CouncilLine, motions: list[MotionAnswer], items: _PendingItem
 
 
 def can_vote(vote: VoterAnswer) -> bool:
-    """Return whether there is a person who can cast this vote: False only for a member council without a delegate.
+    """Return whether a voter in a ballot can cast a vote. Only a member council without a delegate cannot.
 
-    Such a council can still vote by deciding on an instruction.
+    Such a council can still vote if its members decide on the vote themselves (an instruction).
     """
     return vote.seat is None or vote.seat.delegate is not None
 
@@ -318,7 +319,7 @@ def _list_ballots_without_delegate(
     # These have findings of their own.
     moved = {motion.effect["ballot"] for motion in motions if motion.kind == "instruct"}
     for above in seats.parents:
-        for answer in _open_ballots(client, above.council) if above.here and not above.suspended else []:
+        for answer in _list_open_ballots(client, above.council) if above.here and not above.suspended else []:
             mute = [
                 vote.seat
                 for vote in list_missing_voters(answer)
@@ -335,7 +336,7 @@ def _list_ballots_without_delegate(
                 )
 
 
-def _open_ballots(client: Client, council: str) -> Iterator[BallotAnswer]:
+def _list_open_ballots(client: Client, council: str) -> Iterator[BallotAnswer]:
     """Yield the open ballots in which votes are still missing."""
     for ballot in list_running_ballots(client, council):
         if ballot.state == "open" and not ballot.drawn and not ballot.void and ballot.voted != ballot.people:

@@ -69,10 +69,10 @@ def parse_review_text(text: str, what: str) -> str:
 def resolve_reviewer(
     client: Client, terms: dict[str, dict[str, Any]], council: str | None = None
 ) -> dict[str, dict[str, Any]]:
-    """Return a charter's terms with the id of the reviewing council in place of its name.
+    """Return `terms` with the name of the charter's reviewer (a council that reviews adopted texts) replaced by its id.
 
-    terms: the parts of the charter that options set.
-    council: the council whose charter it is, an id as text, or None for a new council.
+    terms: the sections of a charter that the command's options set.
+    council: the id of the council whose charter it is, as text, or None for a new council.
     """
     from protocol.errors import Malformed
     from protocol.ids import format_operation_id, parse_operation_id
@@ -119,7 +119,10 @@ def find_reviewing_council(client: Client, caller: CommandContext, given: str | 
 
 
 def pick_reviewed_council(signer: Signer, given: str | None) -> ParentAnswer:
-    """Return the council that `given` names and the signer's council reviews, or the only one if it is None."""
+    """Return the parent council whose texts the signer's council reviews.
+
+    given: its name or id. None selects the only such council, and raises `Refused` if there are none or several.
+    """
 
     answer = get_seats(signer.client, signer.council.council)
     every = [parent for parent in answer.parents if parent.reviews]
@@ -146,12 +149,12 @@ def pick_reviewed_council(signer: Signer, given: str | None) -> ParentAnswer:
 
 
 def find_subject(signer: Signer, parent: ParentAnswer, given: str) -> tuple[bytes, ReviewAnswer | None]:
-    """Return the text of the parent council that `given` names, and the questions of the signer's council about it.
+    """Find the parent council's text that the user wants to review, and return `(its id, its review so far)`.
 
-    The second value is None if there are no questions yet. Raise `Refused` if it is too late to ask any.
+    The review is None if no question has been asked yet. Raise `Refused` if the text is already in force.
 
-    given: a proposal's title, the id of a proposal or version, or `charter` for the parent council's new rules that
-        wait there.
+    given: a proposal's title, the id of a proposal or version, or `charter` for the parent council's pending new
+        charter.
     """
     from protocol.ids import parse_operation_id as parse_operation
 
@@ -179,12 +182,13 @@ def find_subject(signer: Signer, parent: ParentAnswer, given: str) -> tuple[byte
 def find_question(
     every: Sequence[ReviewAnswer], given: str, about: str | None = None
 ) -> tuple[ReviewAnswer, ReviewQuestion]:
-    """Return the open question that `given` names, and its review.
+    """Return `(review, question)` for the unanswered question about a reviewed text that the user means.
 
-    given: the beginning or a part of the question as it is shown, or its name in hex.
+    If several questions about the same text have the same wording, the first one is returned.
+
     every: the reviews to search.
-    about: words of the text that the question is about. If several questions have the same wording, the first one is
-        returned.
+    given: a part of the question as it is shown, or the beginning of its id in hex.
+    about: words from the description of the reviewed text, to narrow the search.
     """
 
     wanted, where = normalized_name(given), normalized_name(about or "")
@@ -219,7 +223,7 @@ def find_question(
 def show_reviews(every: Sequence[ReviewAnswer]) -> None:
     """Print the questions that councils have asked about each other's texts, grouped by council.
 
-    every: the texts.
+    every: the reviews to print, one for each text.
     """
 
     for here in separate_groups(every, lambda review: (review.council, review.reviewer)):

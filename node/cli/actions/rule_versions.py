@@ -1,4 +1,4 @@
-"""The version of the rules in a charter: options to choose it, and whose program supports it."""
+"""Options that choose a charter's protocol version, such as `folkmoot/5`, and checks that all nodes support it."""
 
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, TypeVar

@@ -113,7 +113,7 @@ def _list_relevant_councils(client: Client) -> list[CouncilLine]:
 
 
 def _list_votable_ballots(client: Client, line: CouncilLine) -> list[str]:
-    """Return the ballots in which members can vote."""
+    """Return the ids of the ballots of the council `line` in which members can vote."""
 
     ballots = client.get(f"/v1/councils/{line.council}/ballots", list[BallotLine])
     # No one votes if lots are drawn.

@@ -73,7 +73,7 @@ def _clear_text(video: bytearray, box: _Box) -> None:
 
 
 def _clear_measurements(video: bytearray, track: _Box) -> None:
-    """Clear a track if it contains measurements. Some cameras record their location in a separate track."""
+    """Blank out a track of an MP4 video if it contains sensor data, since some cameras record GPS positions there."""
     media = _find_box(video, track, b"mdia")
     handler = media and _find_box(video, media, b"hdlr")
     if media is None or handler is None or video[handler.inside + 8 : handler.inside + 12] != b"meta":

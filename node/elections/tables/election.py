@@ -167,9 +167,9 @@ def _note_ignored_shares(headings: list[str], rows: list[Row], columns: list[int
 
 
 def _is_transposed(votes: list[BallotRow]) -> bool:
-    """Return whether the columns are voters and the rows are candidates.
+    """Return whether a table of rankings has a column for each voter and a row for each candidate, and not the reverse.
 
-    That is assumed if every column has each place once, and most rows do not.
+    That is assumed if every column contains each rank (1, 2, 3, ...) once, and most rows do not.
 
     votes: the rows of the table.
     """

@@ -50,10 +50,10 @@ _Cells = dict[int, list[str]]
 
 
 class TableQuestion(NamedTuple):
-    """Columns whose votes belong together, and how to read them.
+    """One question in a spreadsheet of votes: the columns with its answers, and a function that parses them.
 
-    ``doubt`` is 0 if the headings say what the columns are, 1 or 2 if only the cells do, and 3 if the user has to name
-    the question.
+    doubt: how uncertain this interpretation is; the question with the lowest value is counted. It is 0 if the headings
+        say what the columns are, 1 or 2 if only the cells do, and 3 if the user has to name the question.
     """
 
     title: str
@@ -101,7 +101,7 @@ def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) ->
 
 
 def _renumber_headings(headings: list[str]) -> list[str]:
-    """Return the headings with places from 1, if a program numbered them from 0."""
+    """Renumber the column headings ``0, 1, 2, ...`` as the ranks ``1, 2, 3, ...``. Other headings stay unchanged."""
     numbers = [heading for heading in headings if heading.isdecimal()]
     if len(numbers) < 2 or numbers != [str(number) for number in range(len(numbers))]:
         return headings
@@ -123,18 +123,23 @@ def _is_true_for_most(cells: list[str], fits: Callable[[str], object]) -> bool:
 
 
 def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[TableQuestion]:
-    """Return the columns such as ``First choice`` that have names in them, for one office or for several."""
+    """Interpret columns such as ``First choice`` and ``Second choice``, whose cells name candidates, as rankings.
+
+    Returns one question for each office that is elected, or an empty list if ``group`` has no such columns.
+
+    line: the line number of the headings, for error messages.
+    """
     races: dict[str, list[_Column]] = {}
     for column, label in group.columns:
         words = find_contest(label)
-        if words is not None and (_says_place(label) or not _is_true_for_most(cells[column], parse_mark)):
+        if words is not None and (_is_place_heading(label) or not _is_true_for_most(cells[column], parse_mark)):
             races.setdefault(words, []).append((column, label))
     everything = [one for columns in races.values() for one in columns]
     several = len(races) > 1 and all(len(columns) > 1 and _list_column_places(columns) for columns in races.values())
     found: list[TableQuestion] = []
     for columns in races.values() if several else [everything]:
         places = _list_column_places(columns) if columns else None
-        if places is None and len(columns) > 1 and all(_says_place(label) for _, label in columns):
+        if places is None and len(columns) > 1 and all(_is_place_heading(label) for _, label in columns):
             said = ", ".join(f"'{shorten_text(label)}'" for _, label in columns[:MAX_SHOWN])
             raise_file_error(
                 line,
@@ -184,15 +189,25 @@ def _list_column_places(columns: list[_Column]) -> list[int] | None:
     return list_places([label for _, label in columns])
 
 
-def _says_place(label: str) -> bool:
-    """Return whether a heading is like ``First choice``, and not only ``1``, which may be a candidate's number."""
+def _is_place_heading(label: str) -> bool:
+    """Return whether a column heading names a rank with words, like ``First choice``.
+
+    A bare ``1`` does not, since it may be a candidate's number.
+    """
     return parse_place(label) is not None and any(map(str.isalpha, label))
 
 
 def _find_candidate_columns(
     line: int, group: ColumnGroup, cells: _Cells, rows: list[Row], ballots: BallotKind | None
 ) -> list[TableQuestion]:
-    """Return the columns that stand for one candidate each, with places, grades or ticks."""
+    """Interpret columns that are headed by candidates' names, and contain ranks, grades or ticks, as a question.
+
+    Returns an empty list if ``group`` has no such columns. Columns that turn out to be separate yes-or-no questions
+    yield one question each.
+
+    line: the line number of the headings, for error messages.
+    ballots: the type of ballots, if the user has specified it.
+    """
     marked: list[_Column] = []
     for column, label in group.columns:
         if not group.question and (
@@ -264,7 +279,7 @@ def _find_stated_kind(headings: Sequence[str]) -> BallotKind | None:
 
 
 def _are_answers(columns: Sequence[_Column], cells: _Cells) -> bool:
-    """Return whether the columns were answered with yes and no, so that each is a question and not a candidate."""
+    """Return whether the columns contain words for both yes and no, which suggests that each is a separate question."""
     said = [
         parse_tick(cell)
         for column, _ in columns
@@ -434,11 +449,13 @@ def _format_titles(titles: list[str]) -> list[str]:
 
 
 def choose_question(heading: Row, found: list[TableQuestion], question: str | None) -> TableQuestion:
-    """Return the question to count. ``question`` is a part of its headings, if the user gave one.
+    """Choose which of the questions in a table of votes to count.
 
-    Raises `Malformed` if there are several.
+    Raises `Malformed` if none matches, or if several are equally likely.
 
+    heading: the row of column headings.
     found: all questions of the table.
+    question: a part of the wanted question's headings, if the user gave one.
     """
     line, headings = heading
     if question is not None:

@@ -1,4 +1,4 @@
-"""Recognize cells that are not names: yes, no, if need be, and words for no choice."""
+"""Recognize the cells in a table of votes that are not candidates' names, such as ``yes``, ``no`` or ``skipped``."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from node.spreadsheets.word_matching import normalize_words, parse_phrases
 
 
 class Tick(Enum):
-    """An answer to one option: a ticked box, an empty one, or something between the two."""
+    """A voter's answer to one option of a poll: yes (a ticked box), no, or maybe ("if need be")."""
 
     YES = 2
     MAYBE = 1
@@ -118,7 +118,7 @@ def parse_tick(text: str) -> Tick | None:
 
 
 def is_blank(text: str) -> bool:
-    """Return whether a cell is empty, or has one of the many texts that mean the same."""
+    """Return whether a cell is empty, or has a placeholder such as ``-``, ``n/a`` or ``skipped``."""
     return not text or text in _BLANK_CELLS or is_no_choice(text)
 
 
@@ -133,15 +133,18 @@ def is_no_opinion(text: str) -> bool:
 
 
 def is_overvote(text: str) -> bool:
-    """Return whether a cell says that the voter marked too many candidates for this place.
+    """Return whether a cell has a word such as ``overvote``: the voter marked too many candidates for one rank.
 
-    It is then unclear who has the later places.
+    The voter's lower ranks are then unclear too.
     """
     return normalize_words(text) in _OVERVOTE_WORDS
 
 
 def may_be_no_choice(text: str) -> bool:
-    """Return whether a word can mean an empty place or an option: ``None of them`` can win an election."""
+    """Return whether a cell is an ambiguous phrase such as ``none`` or ``None of them``.
+
+    It can mean that the voter chose no one, or be the name of a real option that can win the election.
+    """
     return normalize_words(text) in _AMBIGUOUS_NONE_WORDS
 
 
@@ -151,8 +154,9 @@ def is_white_word(text: str) -> bool:
 
 
 def is_colour_word(text: str) -> bool:
-    """Return whether a text is a colour such as ``bleu``, in a language whose word for white also means a blank vote.
+    """Return whether a text is the name of a colour, such as ``bleu``.
 
-    Beside such words, ``blanc`` may be an option and not a blank vote.
+    In some languages the word for white (``blanc``) also means a blank vote. If a table has other colours in such a
+    language, it may be an option instead.
     """
     return normalize_words(text) in _COLOUR_WORDS

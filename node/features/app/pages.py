@@ -41,7 +41,7 @@ It leads to the HTML file that a developer is trying out. The pages then show th
 
 
 def list_shared_items(visit: Visit) -> list[SharedItem]:
-    """Return a row on the page "Us" for each app (a member's HTML file) that the council has decided to use."""
+    """Return a row for the council's overview page ("Us") for each app (a member's HTML file) that it has adopted."""
     language = get_reader(visit).language
     return [
         SharedItem(9, one.page, one.title, language.gettext("An app by %(name)s", name=one.author.name))

@@ -31,8 +31,8 @@ _MAX_PEOPLE: Final = 200
 class FoundGroup(msgspec.Struct, frozen=True):
     """The new texts of one group in the imported files, such as a Loomio subgroup.
 
-    words: says how many texts there are, and from which years.
-    chosen: whether the group is preselected.
+    words: a summary for the preview, such as `12 texts from 2019 to 2023`.
+    chosen: whether the preview selects the group for import by default.
     """
 
     words: str

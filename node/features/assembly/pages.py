@@ -25,9 +25,9 @@ not have it in time, they have not confirmed it yet, or they have.
 
 
 class _AssemblyRow(NamedTuple):
-    """An assembly in a list.
+    """One row on the page that lists a council's general assemblies.
 
-    number: how many items its agenda has.
+    number: how many items the assembly's agenda has.
     """
 
     id: str

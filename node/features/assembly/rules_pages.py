@@ -86,7 +86,16 @@ def show_assembly_rules(
 def _change_suggestion(
     rules: SuggestedRules, notice: int | None, quorum: str, again: str, special: str, proxies: int | None, counts: str
 ) -> SuggestedRules:
-    """Return the suggested rules with the changes from the form. Values that the form does not offer are ignored."""
+    """Return the suggested rules for assemblies with the values from the submitted form applied.
+
+    Choices that the form does not offer are ignored, and numbers are clamped to their range.
+
+    notice: the notice period, in days.
+    quorum, again: the quorums of a first and of a second vote.
+    special: the majority for important items.
+    proxies: for how many others one member can vote.
+    counts: whether votes are counted by members (`heads`), by `shares`, or by `both`.
+    """
     if notice is not None:
         rules = rules._replace(notice=min(max(notice, 0), _MAX_DAYS))
     if quorum in QUORUMS:

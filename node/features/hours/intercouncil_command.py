@@ -1,4 +1,7 @@
-"""Hours with other councils: `moot hours others`, `carry` and `whose`, and how to find an account by name."""
+"""The subcommands `others`, `carry` and `whose` of `moot hours`, for hours of work exchanged between councils.
+
+This module also looks up time bank accounts by name.
+"""
 
 import click
 

@@ -1,4 +1,4 @@
-"""The pages of the ready-made lists, and what other pages show of them."""
+"""The pages of a council's built-in shared lists, such as the shopping list, and the links to them on other pages."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -18,7 +18,7 @@ _CLEARED: Final = ("shopping", "bringing")
 
 @get("/c/{council:str}/list/{name:str}", sync_to_thread=False)
 def show_list(visit: VisitDependency, name: FromPath[str]) -> Response[str]:
-    """Show a list, with a field for the next item."""
+    """Show the shared list `name`, such as `shopping`, with a form for adding an item."""
     if name not in LISTS:
         raise AccessDenied
     items = list_items(visit.service, visit.council, visit.names, name, visit.me)
@@ -38,7 +38,10 @@ def show_list(visit: VisitDependency, name: FromPath[str]) -> Response[str]:
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield a row for each list on the page "Us". The shopping list comes first, and the others by name."""
+    """Yield a row for the council's overview page ("Us") for each shared list, such as things to borrow.
+
+    The page shows the shopping list first, and the others by name.
+    """
     language = get_reader(visit).language
     used = {one.added.to for one in visit.council.lists.all()}
     for name, texts in LISTS.items():

@@ -1,6 +1,6 @@
-"""The minutes of a meeting.
+"""Build the minutes of a meeting from the notes that members wrote and the decisions made during it.
 
-They have sentences that people wrote, and the decisions from the log, so that no one can record these incorrectly.
+The decisions are taken from the council's log, so that no one can record them incorrectly.
 """
 
 from typing import Final, cast

@@ -63,7 +63,7 @@ class PointAnswer(Answer, frozen=True):
 
 
 class NoteAnswer(Answer, frozen=True):
-    """A note in the minutes."""
+    """A note that a member wrote for the minutes of a meeting."""
 
     note: str
     text: str | None
@@ -75,7 +75,7 @@ class NoteAnswer(Answer, frozen=True):
 
 
 class TopicAnswer(Answer, frozen=True):
-    """Something that a meeting discussed."""
+    """One topic in a meeting's minutes, with the notes that were taken on it."""
 
     about: str | None
     """The id to which the notes (operations `meet.note`) refer. Null for notes about nothing in particular."""

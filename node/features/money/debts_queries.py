@@ -123,7 +123,7 @@ def list_debts(council: Council) -> Iterator[tuple[Membership, Membership, str, 
 
 @cached_by_book
 def list_debts_by_member(council: Council) -> dict[Membership, list[tuple[Membership, Membership, str, int]]]:
-    """Map each member to all debts in which they are the debtor or the creditor."""
+    """Map each member to the debts that they owe or are owed, each as (debtor, creditor, currency code, amount)."""
     found = defaultdict[Membership, list[tuple[Membership, Membership, str, int]]](list)
     for one in list_debts(council):
         found[one[0]].append(one)
@@ -238,9 +238,10 @@ def parse_households(council: Council, text: str) -> list[frozenset[Membership]]
 
 
 def list_household_debts(council: Council, names: PeopleNames, me: Membership, text: str) -> list[HomeAnswer]:
-    """Return what the household of `me` and others owe each other.
+    """Return the debts between the household of the member `me` and people outside it, summed by household.
 
-    text: the households, in the form that `parse_households` reads. Without any, the result is empty.
+    text: which members form households, in the form that `parse_households` reads. If there are no households, the
+        result is empty.
     """
     found = parse_households(council, text)
     return [

@@ -64,7 +64,7 @@ def _get_plannable_days(year: int, month: int, current_day: date) -> tuple[date,
 
 
 def parse_month(text: str) -> tuple[int, int] | None:
-    """Return the year and the month of a text such as `2027-05`, or None if it is empty."""
+    """Parse a text such as `2027-05` into `(year, month)`. Return None if it is empty; raise `Refused` if invalid."""
     if not text:
         return None
     found = re.fullmatch(r"([1-9]\d{3})-(0[1-9]|1[0-2])", text, re.ASCII)

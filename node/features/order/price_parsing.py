@@ -1,7 +1,7 @@
-"""Read a wholesaler's price list: what a pack is, what it contains, and what each price refers to.
+"""Parse a wholesaler's price list into articles, and work out whether its prices are per pack or per piece.
 
-If a list has prices for both packs and pieces, one has to be the other times the number of pieces, which proves the
-meaning. Otherwise a person decides, who sees the first rows as sentences.
+If a list has both prices, they can be told apart: the pack price is the piece price times the number of pieces.
+Otherwise the user chooses an interpretation, after seeing the first rows as sentences.
 """
 
 import re
@@ -252,10 +252,12 @@ def _list_tax_rates(kept: Iterable[tuple[int, Mapping[str, str], PackSize]]) -> 
 
 
 def get_pack_size(row: Mapping[str, str]) -> PackSize:
-    """Return the size of a pack.
+    """Return the pack size of one article in a price list, such as 6 x 500 g.
 
-    It is read from the columns for the pack's size (`pack`), for the size of one piece (`unit`), and for the number of
-    pieces (`many`). A word such as `bucket` counts as one piece.
+    A word such as `bucket` counts as one piece.
+
+    row: the article's cells, keyed by the kind of their column. This reads `pack` (the size of the pack), `unit` (the
+        size of one piece) and `many` (the number of pieces).
     """
     whole, each, many = parse_pack_size(row["pack"]), parse_pack_size(row["unit"]), parse_pack_size(row["many"])
     if row["pack"] and whole is None:

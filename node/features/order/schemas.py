@@ -9,7 +9,7 @@ from node.features.money.schemas import EntryState, GivenAnswer
 
 
 class ArticleAnswer(Answer, frozen=True):
-    """An article that can be ordered."""
+    """A product in a group order, with its price, its pack size, and how much of it members want."""
 
     name: str
     unit: str

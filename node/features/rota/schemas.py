@@ -11,7 +11,7 @@ TaskSort = Literal["heavy", "plain", "pleasant", "leading"]
 
 
 class TaskAnswer(Answer, frozen=True):
-    """A task that is done regularly."""
+    """A recurring task on the rota, such as cooking: when it is done, by how many people, and how hard it is."""
 
     task: str
     days: list[int]
@@ -98,9 +98,9 @@ class RotaAnswer(Answer, frozen=True, omit_defaults=True):
 
 
 class NextShiftsAnswer(Answer, frozen=True):
-    """The next list of shifts as it would be proposed.
+    """A draft of the rota's next list of shifts, which a member can propose to the council.
 
-    Everyone has an equal share, and no one has tasks that they cannot do.
+    Everyone has an equal share of the work, and no one has tasks that they cannot do.
 
     The fields are those of the operation `rota.list`.
     """

@@ -1,4 +1,4 @@
-"""Sentences about surveys among communes."""
+"""Describe the results of surveys, in which the members of several councils answer the same questions."""
 
 from typing import Final
 
@@ -8,7 +8,10 @@ from node.i18n.languages import Language, gettext_noop
 
 
 def describe_sums(council: SurveyedCouncil, statement: int, language: Language) -> str:
-    """Describe how many members of a commune said what about a statement, given by its index."""
+    """Describe how many members of a council answered yes, "if need be" or no to one statement of a survey.
+
+    statement: the statement's index.
+    """
     no, accept, yes = council.sums[statement]
     return language.gettext(
         "%(name)s: %(yes)s yes · %(accept)s if need be · %(no)s no or no answer",

@@ -25,7 +25,7 @@ class DecisionNamed(Answer, frozen=True):
 
 
 class MoveAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
-    """An entry about the common fund, as one member recorded it."""
+    """An accounting entry about the common fund (the council's shared money), such as a purchase or a contribution."""
 
     entry: str
     author: PersonAnswer
@@ -100,7 +100,7 @@ class PlaceAnswer(Answer, frozen=True):
 
 
 class PurseAnswer(Answer, frozen=True, omit_defaults=True):
-    """The state of the common fund in one currency."""
+    """The council's shared money in one currency: how much there is, where it is kept, and what is set aside."""
 
     unit: str
     there: int

@@ -29,9 +29,11 @@ def share(
     since: FromQuery[date],
     until: FromQuery[date],
 ) -> ShareAnswer:
-    """Return the draft of a text that shares out an amount according to the ratings of a vote.
+    """Draft a proposal that divides a surplus among the members, by the hours that they worked and how hard that was.
 
-    amount: in the smallest coin of the currency `unit`; since, until: the first and the last day whose hours count.
+    ballot: the id of the ballot in which members rated how hard each task is.
+    amount: the surplus, in the smallest coin of the currency `unit`.
+    since, until: the first and the last day whose hours count.
     """
     found = local.get_council(council)
     names, reader = PeopleNames(local.service, found), Reader(local.clock())

@@ -124,18 +124,19 @@ class Book:
     def begin(self) -> int:
         """Start tracking changes to accounting operations, and return the initial cursor to pass to `moved`.
 
-        Call this after reading all accounts.
+        Call this when reading all entries once; `moved` then reports which ones have to be read again.
         """
         self._ledger.closed()
         return self._moves.begin(self._words)
 
     def moved(self, number: int) -> tuple[int, set[bytes]]:
-        """Return the operations whose state may have changed since an earlier call returned `number`, and the number
-        for the next call.
+        """Return a new cursor, and the ids of the accounting operations that may have changed since cursor `number`.
 
-        The state is everything that a program shows with an operation: whether it counts, who still has to confirm it,
-        its bill and its receipts. An operation is therefore also returned if one to which it refers has changed, or one
-        that refers to it. Some of those returned are new, and some were removed.
+        A change is anything that a program shows with an operation: whether it counts, who still has to confirm it, its
+        bill and its receipts. So an operation is also returned if it refers to a changed one, or the reverse. Added and
+        removed operations are included.
+
+        number: a value that `begin` or an earlier call returned.
         """
         self._ledger.closed()
         number, moved = self._moves.since(number)
@@ -187,12 +188,11 @@ class Book:
         return sorted((bill for bill in self._bills.values() if is_money(bill.body.unit)), key=get_log_position)
 
     def parts(self, bill: SignedEntry[Bill]) -> list[SignedEntry[Entry]]:
-        """Return the entries by which members share a bill, in the order of the log: they name it in `on`, have its
-        unit, and credit the member who paid it.
+        """Return the entries that record members' shares of a bill (an expense that one member paid), in log order.
 
-        Each counts on its own, once the person whose part it is has confirmed it. The amount paid is the bill's `paid`,
-        as soon as one of them counts. The payer's own part is the rest of the bill. The entries can add up to more than
-        the bill, which pages then point out.
+        Such an entry names the bill in `on`, has the same unit, and credits the payer. Each counts on its own, once the
+        member who owes it has confirmed it. As soon as one counts, the amount paid is the bill's `paid`. The payer's
+        own share is the remainder. The entries can add up to more than the bill, which the web pages then point out.
         """
         found = [self.entry(id) for id in self._about.get(bill.id, ())]
         return sorted(
@@ -205,7 +205,7 @@ class Book:
         return self._bills.get(id)
 
     def bill_of(self, entry: SignedEntry[Entry]) -> SignedEntry[Bill] | None:
-        """Return the bill that an entry helps to share, or None if it belongs to no bill."""
+        """Return the bill (a shared expense that one member paid) of which `entry` is someone's share, or None."""
         bill = self._bills.get(entry.body.on or b"")
         return bill if bill is not None and _is_bill_share(entry.body, bill.body) else None
 
@@ -223,10 +223,10 @@ class Book:
         return [(word.id, index) for word in words for index in getattr(word.body, "files", None) or ()]
 
     def marks(self) -> dict[bytes, set[bytes]]:
-        """Return the lines of bank statements that were imported into the accounts: the hash of a line -> its entries.
+        """Map the hash of each imported line of a bank statement to the ids of the accounting entries that record it.
 
-        A line has several entries if two people imported it without knowing of each other. Only imports by treasurers
-        are included, and no entry that its author has withdrawn.
+        A line has several entries if two people imported it independently. Only imports by treasurers are included, and
+        no entry that its author has withdrawn.
         """
         found = defaultdict[bytes, set[bytes]](set)
         for word, marks in self._marked.items():
@@ -239,7 +239,7 @@ class Book:
     # --- confirmations --------------------------------------------------------------------------
 
     def counts(self, id: bytes) -> bool:
-        """Return whether an entry counts, because everyone who has to confirm it has done so."""
+        """Return whether an entry is included in the balances, usually because everyone concerned has confirmed it."""
         return self._ledger.counts(id)
 
     def missing(self, id: bytes) -> frozenset[Account]:
@@ -315,16 +315,18 @@ class Book:
         return {one.latest.author: one for one in measure_silence(entry, self._list_responses_in_time(id), rights)}
 
     def objection_end(self, id: bytes) -> int | None:
-        """Return until when members can object to an entry that `needs_no_answer`, ms, or None if this is not known yet.
+        """Return the deadline (ms) for objecting to an unconfirmed entry, or None if it is not known yet.
 
-        The end is later if the tellers are offline for more than a day.
+        This is for entries that count once the deadline passes (see `needs_no_answer`). The deadline is postponed if
+        the tellers are offline for more than a day.
         """
         times = self.silent_times(id) or {}
         return self._rights.choose_teller_time({teller: one.end for teller, one in times.items()})
 
     def is_unconfirmed(self, id: bytes) -> bool:
-        """Return whether an entry only counts because no one objected in time: not everyone who received something by
-        it has confirmed it.
+        """Return whether an entry is included in the balances only because no one objected to it in time.
+
+        At least one member whose balance it lowers has then not confirmed it.
         """
         if not self.counts(id) or not self._said.is_unopposed(id, self._rights):
             return False
@@ -360,8 +362,9 @@ class Book:
         return self._ledger.between(unit)
 
     def evens(self) -> list[SignedEntry[Even]]:
-        """Return the lists of payments that would settle all balances, as members saved them, in the order of the log.
-        They are not entries, so they change no balance.
+        """Return the settlement plans (lists of payments that would clear all debts) that members saved, in log order.
+
+        They are not accounting entries, so they change no balance.
         """
         return sorted(self._evens.values(), key=get_log_position)
 
@@ -405,8 +408,9 @@ class Book:
         return self._periods.close(self._closes[id], self._said, self._rights.epoch)
 
     def closes(self, version: bytes) -> list[SignedEntry[Close]]:
-        """Return the operations that would close a period once this version of a text is adopted, in the order of the
-        log.
+        """Return the `book.close` operations that end an accounting period if a proposal is adopted, in log order.
+
+        version: the id of the version of the proposal, which is a financial report.
         """
         return sorted((close for close in self._closes.values() if close.body.on == version), key=get_log_position)
 

@@ -1,6 +1,6 @@
-"""The operations of a council's accounts whose state may have changed.
+"""Track which accounting operations may have changed, for example because an entry was confirmed.
 
-Programs that derive something from them only have to update these.
+Code that derives data from the accounts then only has to process those operations again.
 """
 
 from collections.abc import Iterable
@@ -11,8 +11,9 @@ __all__ = ["ChangedEntries"]
 
 
 class ChangedEntries:
-    """A record of which accounting operations may have begun or ceased to count, and when. Nothing is recorded before
-    the first call of `begin`.
+    """A change feed of accounting operations: the ids of those that may have begun or ceased to affect the balances.
+
+    Read it with `since`. Nothing is recorded before the first call of `begin`.
     """
 
     def __init__(self, rights: AccountingRights) -> None:
@@ -31,14 +32,14 @@ class ChangedEntries:
             self._moved += word, *about
 
     def touch(self, entries: Iterable[bytes]) -> None:
-        """Record that these entries may have begun or ceased to count."""
+        """Record that the accounting entries with these ids may have begun or ceased to affect the balances."""
         if self._moved is not None:
             self._moved += entries
 
     def begin(self, words: Iterable[bytes]) -> int:
-        """Start recording changes, and return the first number to pass to `since`.
+        """Start recording changes to accounting operations, and return the initial cursor to pass to `since`.
 
-        words: the ids of all operations in the accounts.
+        words: the ids of all existing accounting operations.
         """
         if self._moved is None:
             self._moved, self._epoch, self._loose = [], self._rights.epoch, self._rights.loose(words)

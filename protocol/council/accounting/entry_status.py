@@ -96,11 +96,10 @@ def compute_entry_status(
 
 
 def can_confirm(who: Membership, account: Account, body: Entry) -> bool:
-    """Return whether `who` could confirm an entry for an account. Whether she has the right to do so, such as that of a
-    treasurer, is checked elsewhere.
+    """Return whether the member `who` could confirm an accounting entry (`body`) on behalf of `account`.
 
-    Only its owner can confirm an entry for a member's account. For the account of the council or a household, it has to
-    be someone who receives nothing by the entry.
+    A member's account can only be confirmed by its owner. The account of the council or of a household needs someone
+    whose own balance the entry does not increase. Other rights, such as being a treasurer, are checked elsewhere.
     """
     if account.sort == MEMBER_ACCOUNT:
         return account.name == who
@@ -135,9 +134,11 @@ def is_household_credited(body: Entry) -> bool:
 
 
 def _count_needed_confirmations(sort: str, body: Entry) -> int:
-    """Return how many people have to confirm a line of an entry, given the type of its account.
+    """Return how many people have to confirm one line of an accounting entry.
 
-    It takes two if the entry credits a household at the expense of the council or of another household.
+    It takes two if the entry credits a household at the expense of the council or of another household, otherwise one.
+
+    sort: the type of the line's account.
     """
     return (
         _HOUSEHOLD_CONFIRMATIONS if sort in (COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT) and is_household_credited(body) else 1

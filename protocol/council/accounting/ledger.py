@@ -53,7 +53,7 @@ class Ledger:
         self._epoch = 0
 
     def touch(self, entries: Iterable[bytes]) -> None:
-        """Record that the status of these entries may have changed."""
+        """Invalidate the cached status of the accounting entries with these ids."""
         touched = dict.fromkeys(entries)
         self._outdated.update(touched)
         self._tell(touched)
@@ -69,7 +69,7 @@ class Ledger:
         return _NO_ACCOUNTS if id in self._counting else self._unconfirmed[id].missing
 
     def waiting(self) -> Iterable[bytes]:
-        """Return the ids of the entries that do not count yet."""
+        """Return the ids of the accounting entries that still lack a confirmation, and so do not count yet."""
         self._update()
         return self._unconfirmed
 
@@ -93,8 +93,9 @@ class Ledger:
         return {(a, b) if amount > 0 else (b, a): abs(amount) for (a, b), amount in found.items()}
 
     def closing(self) -> ClosedPeriod:
-        """Return the period that a `book.close` operation would close if someone signed it now. It is what
-        `ClosedPeriods.sum_up` would return, but is not computed from the beginning.
+        """Return the entries and balances of the current accounting period, as `book.close` would close it now.
+
+        The result equals that of `ClosedPeriods.sum_up`, but comes from the running totals.
         """
         self._update()
         return ClosedPeriod(

@@ -54,7 +54,10 @@ class SilentTime(NamedTuple):
 
     @property
     def end(self) -> int:
-        """When the three days for objections end, in ms by the teller's clock, if it stays online."""
+        """The end of the three-day period for objecting to an accounting entry, in ms by one teller's clock.
+
+        This assumes that the teller stays online.
+        """
         return self.latest.body.at + OBJECTION_PERIOD - self.elapsed
 
 

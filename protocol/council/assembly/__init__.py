@@ -1,1 +1,1 @@
-"""General assemblies: an agenda that all members have in time, short votes on its items, and proxies."""
+"""General assemblies: formal meetings with an agenda announced in advance, a short vote on each item, and proxies."""

@@ -76,7 +76,7 @@ class _Effect(msgspec.Struct):
 
 
 class _EpochRecord(msgspec.Struct):
-    """The only field of an epoch's record that this module reads."""
+    """A partial schema for the record of an epoch (a signed council state): only its list of changes is decoded."""
 
     effects: list[_Effect]
 
@@ -186,9 +186,11 @@ def _read_opening(certificate: Certificate) -> OpenItem:
 
 
 def _find_effect(file: AssemblyFile, certificate: Certificate) -> _Effect | None:
-    """Return the outcome that the epochs (signed council states) in `file` record for a vote.
+    """Return the record of whether a vote's decision took effect, from the epochs (signed council states) in `file`.
 
     Only epochs that a quorum of the vote's own tellers signed are used. None if none of them mentions the vote.
+
+    certificate: the vote's signed result.
     """
     found: dict[bytes, _Effect] = {}
     for record, seals in file.epochs:

@@ -28,7 +28,7 @@ class MajoritySettings(msgspec.Struct, frozen=True, forbid_unknown_fields=True, 
 
 
 class Majority(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):
-    """A majority that items of an agenda can require, by its name."""
+    """A named majority rule in the charter, such as two thirds of the votes, which an agenda item can require."""
 
     name: Annotated[str, msgspec.Meta(min_length=1, max_length=40)]
     settings: MajoritySettings
@@ -65,7 +65,7 @@ class AssemblyRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omi
     of: Counted | None = None
 
     def find_majority(self, name: str) -> MajoritySettings | None:
-        """Return the settings of the majority with this name, or None."""
+        """Return the definition of the majority rule that the charter calls `name`, or None if there is none."""
         return next((majority.settings for majority in self.majorities if majority.name == name), None)
 
 

@@ -57,7 +57,10 @@ class Proxies:
         self.kept[give.id] = self.all[give.id] = give
 
     def list_alike(self, voter: Membership, revision: int) -> set[bytes]:
-        """Return the ids of a member's proxy appointments that have this revision number."""
+        """Return the ids of the operations by which `voter` appointed or revoked a proxy with this revision number.
+
+        revision: counts how often the member has changed her appointment.
+        """
         return {id for id, give in self.kept.items() if (give.voter, give.revision) == (voter, revision)}
 
 
@@ -106,7 +109,10 @@ class ItemBallot(Ballot):
         return (self.place(Membership(give.voter)), self.find_holder(give)) == (self.place(owner), self.place(voter))
 
     def list_alike_proxy_votes(self, body: CastProxy, voter: Membership) -> set[bytes]:
-        """Return the ids of the proxy's votes for the same member that have the same revision number as `body`."""
+        """Return the ids of the votes that the proxy `voter` cast for the same member and revision as the vote `body`.
+
+        A vote's revision number counts how often it was changed.
+        """
         place = voter, body.owner, body.revision
         return {id for id, vote in self.proxy_votes.items() if (vote.voter, vote.owner, vote.revision) == place}
 
@@ -120,16 +126,16 @@ class ItemBallot(Ballot):
         self.proxy_votes[vote.id] = self._all_proxy_votes[vote.id] = vote
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Remove a vote from this ballot, given its id, because the log no longer keeps the operation."""
         self.proxy_votes.pop(operation, None)
         super().discard(operation)
 
     def list_votes(self) -> Set[bytes]:
-        """Return the ids of all votes, including those for others."""
+        """Return the ids of all votes in this ballot, including those that proxies cast for other members."""
         return super().list_votes() | self.proxy_votes.keys()
 
     def votes_of_others(self) -> set[bytes]:
-        """Return the ids of all votes except the one that the opener cast for herself."""
+        """Return the ids of all votes, including proxy votes, except those that the ballot's opener cast as her own."""
         return super().votes_of_others() | self.proxy_votes.keys()
 
     def cast(self, operation: bytes) -> CastVote:
@@ -206,7 +212,7 @@ class ItemBallot(Ballot):
         return {who: sort(some) for who, some in given.items()}, {who: sort(some) for who, some in voted_for.items()}
 
     def find_holder(self, give: CastVote) -> Membership | None:
-        """Return the proxy that an appointment names, or None if it revokes the member's proxy."""
+        """Return the member whom the operation `give` appoints as a proxy, or None if it revokes an appointment."""
         return self.place(Membership(give.choice)) if isinstance(give.choice, bytes) else None
 
     def count_signers(self, casts: Collection[CastVote]) -> int:

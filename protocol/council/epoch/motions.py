@@ -99,11 +99,10 @@ key of the charter's thresholds.
 
 
 def get_matter(effect: object) -> str:
-    """Return the kind of decision that is needed for an effect (a change in the council, such as a removal): a key of
-    the charter's thresholds.
+    """Return the key of the charter's threshold, such as `removal`, that applies to a change in the council (`effect`).
 
-    To let a parent council decide on a subject takes as much as a change of the charter. To end this, the threshold for
-    adopting a text is enough.
+    Delegating a subject to a parent council needs the same threshold as changing the charter. Taking it back only needs
+    the threshold `adoption`, as for a text.
     """
     return "adoption" if isinstance(effect, HandUp) and not effect.handed else MATTERS_BY_EFFECT[type(effect)]
 
@@ -207,9 +206,11 @@ def compute_threshold(
 
 
 def compute_removal_threshold(charter: Charter, of: int) -> int:
-    """Return how many members it takes, under the rules `folkmoot/4`, to remove one of `of` people.
+    """Return how many members have to agree to remove a member, under the rules `folkmoot/4`.
 
-    The person to be removed is one of them, but all others together are always enough.
+    The agreement of all other members is always enough.
+
+    of: the number of members, including the one to be removed.
     """
     return min(charter.thresholds["removal"].needed(of), max(1, of - 1))
 

@@ -1,5 +1,6 @@
-"""The state of a council in one epoch (a numbered state that the tellers sign): its members, tellers and charter, and
-what was moved but not decided.
+"""The state of a council in one epoch (a numbered state that the tellers sign).
+
+It includes the members, the tellers, the charter, and the motions that are still undecided.
 """
 
 from collections.abc import Mapping
@@ -71,7 +72,7 @@ class Decision(Body, frozen=True):
     outcome: who was asked, who voted and who was against; only under the rules `folkmoot/3`.
     item: for an assembly's vote with a result, the agenda item that it decided, which can only be decided once, as (id
         of the operation that called the assembly, position in the agenda, version of the text).
-    announced: the id of that call, if it builds on the text.
+    announced: the id of the operation that called the assembly, if it builds on the item's text; otherwise empty.
     """
 
     ballot: bytes
@@ -85,8 +86,9 @@ class Decision(Body, frozen=True):
 
 
 class EffectVote(Body, frozen=True):
-    """A member's open vote for or against the change in the council that a ballot asks about, under the rules
-    `folkmoot/3`.
+    """A member's public vote for or `against` a ballot's proposed change (`effect`), such as removing a member.
+
+    It is used under the rules `folkmoot/3`.
     """
 
     effect: Any
@@ -289,10 +291,10 @@ class EpochState:
         return self.adopted.get(proposal) if waits is None else waits.before
 
     def waiting(self) -> dict[bytes, str]:
-        """Return the texts and charters that were adopted but are not in force yet, as id -> matter.
+        """Return the texts and charters that were adopted but are not in force yet, as id -> subject.
 
-        The id is that of the text's version, or the digest of the charter. The matter is the delegated subject of a
-        text that only binds the member councils that delegated it, and otherwise empty.
+        The id is that of the text's version, or the digest of the charter. The subject is empty unless the text is
+        about a topic that some member councils have delegated to this council; it then binds only those councils.
         """
         texts = {self.adopted[proposal].version: self.adopted[proposal].matter for proposal in self.referred}
         return texts if self.amendment is None else {**texts, self.amendment.charter.digest(): ""}

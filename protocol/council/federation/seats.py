@@ -1,5 +1,6 @@
-"""The councils that have a seat in this one, and those to which this one belongs: how an epoch (a numbered, signed
-state of the council) changes both.
+"""Apply changes to a council's member councils and parent councils, such as admitting or suspending a member council.
+
+A member council has a *seat* in its parent. The changes take effect in an epoch (a numbered, signed council state).
 """
 
 from collections.abc import Callable

@@ -122,10 +122,10 @@ def _fill_packs(
 
 
 def _reduce_shares(gets: dict[bytes, int], pieces: int, first: Collection[bytes] = ()) -> None:
-    """Take away this many pieces in total, each from the person who has the most at that moment. Those in `first` lose
-    theirs first.
+    """Reduce the members' shares of an article by `pieces` in total, one by one from the largest remaining share.
 
-    gets: person -> how many pieces she has, which is changed.
+    gets: person -> how many pieces she gets. It is updated in place.
+    first: people who lose all their pieces before anyone else loses one.
     """
     most = [(who not in first or not number, -number, who) for who, number in gets.items()]
     heapify(most)

@@ -1,4 +1,4 @@
-"""The founding of a council: its first operation, which binds no one who did not sign it."""
+"""Validate the operation that founds a council, the first in its log. It binds no one who did not sign it."""
 
 from ...errors import Refusal
 from ...keys import ENROLMENT_DOMAIN, verify

@@ -32,7 +32,10 @@ class NodeListing:
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """A program's key, with which it may write some kinds of operations in a member's name."""
+    """The permission for a member's own program, such as a script, to sign operations in that member's name.
+
+    kinds: the kinds of operations that the program's key may sign.
+    """
 
     membership: Membership
     kinds: tuple[str, ...]
@@ -80,7 +83,7 @@ class Member:
 
     @property
     def has_vote(self) -> bool:
-        """True unless this is a suspended seat, or a member without shares."""
+        """True unless this member is a person without voting shares, or a member council whose vote is suspended."""
         return self.shares > 0 if self.seat is None else not self.seat.suspended
 
     def with_node(self, listing: NodeListing) -> "Member":
@@ -110,17 +113,14 @@ class Teller:
 
 
 def build_tellers(keys: list[TellerKeys]) -> tuple[Teller, ...]:
-    """Return the tellers in the order of their keys."""
+    """Convert the keys and addresses of tellers (nodes that count votes) into `Teller` objects, sorted by key."""
     return tuple(sorted([Teller(k.key, k.node, tuple(k.addresses or ())) for k in keys], key=lambda teller: teller.key))
 
 
 def list_departed_members(effects: Iterable[Mapping[str, Any]]) -> dict[bytes, frozenset[bytes]]:
-    """Return the members who leave or are removed by these changes of a council: membership -> the operations that
-    decided it.
+    """Map each member who leaves or is removed by `effects` to the ids of the operations that together decided that.
 
-    The departure is only decided by all of these operations together.
-
-    effects: the changes, as a signed state (epoch) records them.
+    effects: changes to a council, as a signed state (epoch) records them.
     """
     return {
         effect["membership"]: frozenset({effect["reason"], *effect.get("assents", ())})

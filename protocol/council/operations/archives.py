@@ -1,4 +1,4 @@
-"""The bodies of archives: texts from another program or from paper, which one member adds to the council's log."""
+"""The bodies (fields) of operations about archives: collections of old texts that a member imports into the log."""
 
 from typing import Annotated, Final
 

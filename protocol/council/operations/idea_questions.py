@@ -1,5 +1,6 @@
-"""The bodies (fields) of operations about idea questions: the question, the members' ideas, what they think of each,
-and the end.
+"""The bodies (fields) of operations about idea questions, with which a council collects ideas without deciding.
+
+One member asks a question, the others suggest and rate ideas, and the asker ends it.
 """
 
 from typing import Annotated, Final
@@ -36,8 +37,8 @@ class TopicIdea(Body, frozen=True):
     """`topic.idea`: a member suggests an idea as an answer to an open question.
 
     ask: the id of the question.
-    sources: the sorted ids of earlier ideas on which it is based. It replaces those that the same membership wrote. In
-        the log this field is called `from`.
+    sources: the sorted ids of earlier ideas on which the new one is based. It replaces any of them that the same member
+        wrote. In the log this field is called `from`.
     """
 
     ask: Bytes32
@@ -62,7 +63,11 @@ class TopicMark(Body, frozen=True):
 
 
 class TopicEnd(Body, frozen=True):
-    """`topic.end`: the member who asked ends the question. With `back` she withdraws it."""
+    """`topic.end`: the member who asked a question to collect ideas closes it.
+
+    ask: the id of the question.
+    back: True if she withdraws the question instead.
+    """
 
     ask: Bytes32
     back: bool = False

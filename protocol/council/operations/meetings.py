@@ -16,10 +16,11 @@ Count = Annotated[int, msgspec.Meta(ge=0, le=10_000)]
 
 
 class Call(Body, frozen=True):
-    """`meet.call`: announces a meeting that begins at the time `at`. Without `at`, it cancels the meeting.
+    """`meet.call`: announces, changes or cancels a meeting.
 
-    title: its place or name.
-    on: the first `meet.call` of a meeting that this one changes or cancels.
+    at: when the meeting begins, in ms since 1970. None cancels it.
+    title: the index of the attachment with its place or name.
+    on: for a change or a cancellation, the id of the `meet.call` that first announced the meeting.
     """
 
     at: Time | None = None
@@ -41,7 +42,10 @@ class Reply(Body, frozen=True):
 
 
 class Point(Body, frozen=True):
-    """`meet.point`: a topic for the next meeting, whenever that is."""
+    """`meet.point`: a member suggests a topic for the agenda of the next meeting.
+
+    title, text: the indices of the attachments with the topic's title and its optional description.
+    """
 
     title: Index
     text: Index | None = None

@@ -1,5 +1,6 @@
-"""The effects of decisions by which one council reviews another's texts: it asks a question or sends a text back, and
-the other council answers.
+"""Decisions in a review, in which one council examines the texts that its parent council has adopted.
+
+The reviewer asks a question or sends a text back, and the parent council answers.
 """
 
 from typing import Annotated, Final
@@ -15,9 +16,11 @@ Words = Annotated[str, msgspec.Meta(min_length=1, max_length=MAX_REVIEW_TEXT)]
 
 
 class Ask(Body, frozen=True, tag="ask", tag_field="kind"):
-    """A decision's effect: the council asks a question about a text of a parent council that is not in force there.
+    """A council's decision to ask its parent council about a text that it reviews, before the text comes into force.
 
+    parent: the id of the parent council.
     subject: the id of the text's version, or a charter's digest.
+    text: the question.
     """
 
     parent: Bytes32
@@ -26,9 +29,11 @@ class Ask(Body, frozen=True, tag="ask", tag_field="kind"):
 
 
 class Stay(Body, frozen=True, tag="stay", tag_field="kind"):
-    """A decision's effect: the council sends a text back to a parent council for a second reading, and says why.
+    """A council's decision to send a text that it reviews back to its parent council, to be voted on again.
 
+    parent: the id of the parent council.
     subject: the id of the text's version, or a charter's digest.
+    text: the reason.
     """
 
     parent: Bytes32
@@ -37,9 +42,11 @@ class Stay(Body, frozen=True, tag="stay", tag_field="kind"):
 
 
 class Answer(Body, frozen=True, tag="answer", tag_field="kind"):
-    """A decision's effect: the council answers a question that another council asked about one of its own texts.
+    """A council's decision to answer a question that its reviewer (another council) asked about one of its texts.
 
+    subject: the id of the text's version, or a charter's digest.
     question: the question's id.
+    text: the answer.
     """
 
     subject: Bytes32

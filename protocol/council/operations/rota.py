@@ -37,8 +37,8 @@ class Task(Body, frozen=True):
 class Say(Body, frozen=True):
     """`rota.say`: a member's opinion of a recurring task, such as cooking.
 
-    task: its name.
-    was: the type that she gives it: `heavy`, `plain`, `pleasant` or `leading`.
+    task: the task's name.
+    was: how she rates the work: `heavy`, `plain`, `pleasant` or `leading` (deciding, teaching or representing others).
     can: whether she can do it: `yes`, `rather not` or `no`.
     """
 
@@ -59,9 +59,9 @@ class Part(Body, frozen=True):
 
 
 class Week(Body, frozen=True):
-    """`rota.week`: the weekdays on which the author never has a task (0: Monday). An empty list allows all days.
+    """`rota.week`: the weekdays on which a member wants no shifts. Her share of the work stays the same.
 
-    She does as much as before, on the other days.
+    never: those weekdays (0 is Monday). An empty list allows all days.
     """
 
     never: Annotated[list[Annotated[int, msgspec.Meta(ge=0, le=6)]], msgspec.Meta(max_length=7)]
@@ -103,8 +103,9 @@ class Swap(Body, frozen=True):
 
 
 class Take(Body, frozen=True):
-    """`rota.take`: the author does a shift that was offered. The member who offered it uses the same operation to
-    withdraw the offer.
+    """`rota.take`: the author takes over a shift that another member offered, or withdraws her own offer.
+
+    swap: the id of the offer, a `rota.swap` operation.
     """
 
     swap: Bytes32

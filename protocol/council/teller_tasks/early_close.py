@@ -35,10 +35,10 @@ class EarlyCloseTasks:
     surroundings: TellerEnvironment
 
     def wish(self, ballot: Ballot) -> bytes | None:
-        """Return the id of a request to end a ballot once everyone has voted, if this teller should agree to it now.
+        """Return the id of the request to end `ballot` early, if this teller should publish its agreement to it now.
 
-        The request comes from the member who opened the ballot. Return None if there is none, if the teller has already
-        agreed, or if it received another member's vote first and that voter did not know of the request.
+        The member who opened a ballot can request that it ends once everyone has voted. Return None if there is no such
+        request, if the teller has already agreed, or if it first received a vote by a member who had not seen it.
         """
         if not ballot.early or self.key in ballot.heeding.values():
             return None

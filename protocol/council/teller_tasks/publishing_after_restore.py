@@ -45,10 +45,12 @@ def find_missing_peers(state: EpochState, node: bytes, heard: Collection[bytes])
 
 
 def is_recovered(state: EpochState, node: bytes, heard: Collection[bytes]) -> bool:
-    """Return whether a teller's own operations must have come back to its node after an old copy of the disk was
-    restored.
+    """Return whether a teller that was restored from an old backup has synced with enough peers to publish again.
 
-    heard: the nodes whose data it has received since.
+    By then, the operations that it signed after the backup must have come back to it.
+
+    node: the key of the teller's node.
+    heard: the nodes whose data it has received since the restore.
     """
     left = find_missing_peers(state, node, heard)
     return not left.count and not left.tellers

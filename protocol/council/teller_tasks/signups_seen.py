@@ -1,4 +1,4 @@
-"""One teller's confirmations of sign-ups, which fix the order in which members get a place."""
+"""A teller's task of confirming sign-ups for limited places. Its confirmations fix the order of the sign-ups."""
 
 from ..council import Council
 from ..operations.signup import MAX_CONFIRMED
@@ -8,7 +8,10 @@ __all__ = ["find_signup_confirmation"]
 
 
 def find_signup_confirmation(council: Council, key: bytes) -> TellerAction | None:
-    """Return the next confirmation that the teller with this key has to publish for a sign-up list, or None."""
+    """Return the next operation with which the teller `key` confirms that it has received members' sign-ups.
+
+    None if it has confirmed all of them, or is not one of the council's tellers.
+    """
     if key not in {teller.key for teller in council.head.tellers}:
         return None
     for one in council.signups.all():

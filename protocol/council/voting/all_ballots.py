@@ -112,8 +112,8 @@ class BallotBox:
     def judge(self, paper: BallotOperation) -> Refusal | None:
         """Return why an operation about a ballot would have no effect, or None if it would have one.
 
-        This is only for operations by members, and for those that report how a council instructed its seat
-        (`seat.tell`).
+        paper: a member's operation, or a `seat.tell`, which reports how a member council decided to vote. Other
+            operations, such as those of tellers, are not supported.
         """
         judged = self._judge(paper)
         return judged if isinstance(judged, Refusal) else None
@@ -173,10 +173,10 @@ class BallotBox:
             return Refusal(error.rule, error.message)
 
     def closes_of(self, effect: Mapping[str, Any]) -> tuple[Collection[bytes], int]:
-        """Return the closes (tellers' lists of votes) by which a ballot was decided, as ids, and how many of these
-        tellers may be dishonest.
+        """Return the ids of the closes that decided a ballot, and how many of its tellers may be dishonest.
 
-        Only closes of tellers that attended the end are returned, unless none did.
+        A close is one teller's list of the votes that arrived in time. Only those of tellers that were online and in
+        contact with the others at the deadline are returned, or all if there was no such teller.
 
         effect: the change that the ballot made, as the signed record of the council's changes describes it.
         """
@@ -187,8 +187,9 @@ class BallotBox:
         return attended or [close.id for close in closes], ballot.profile.f
 
     def epoch(self, number: int) -> EpochAgreement:
-        """Return the tellers' agreement on the epoch after epoch `number`. An epoch is a numbered, signed state of a
-        council.
+        """Return the state of the tellers' consensus on the epoch that follows epoch `number`, creating it if needed.
+
+        An epoch is a numbered, signed state of a council.
         """
         link = self._ask.link(number)
         if link.digest not in self.epochs:
@@ -302,7 +303,7 @@ class BallotBox:
             self.adopting.setdefault(ballot.adopts, set()).add(ballot.id)
 
     def _may_ask_new_member(self, ballot: Ballot, member: Member, link: BranchEpoch) -> bool:
-        """Return whether a ballot may ask a member who was admitted after it was opened.
+        """Return whether a member who was admitted after `ballot` was opened may be added to its voters.
 
         link: the epoch (a numbered, signed state of the council) that admitted her.
         """

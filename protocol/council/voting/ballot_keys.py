@@ -1,4 +1,4 @@
-"""The keys with which tellers open secret ballots, and which ballots name them."""
+"""Track the encryption keys that tellers publish for secret ballots, and which ballots use each key."""
 
 from collections.abc import Mapping, Sequence
 from math import comb
@@ -14,8 +14,9 @@ __all__ = ["BallotKeyRegister"]
 
 
 class BallotKeyRegister:
-    """The keys with which one council's tellers open secret ballots, by the operation that published each, in order of
-    arrival.
+    """The encryption keys that one council's tellers have published for secret ballots.
+
+    They are indexed by the id of the operation that published each, in order of arrival.
     """
 
     def __init__(self) -> None:
@@ -58,8 +59,7 @@ class BallotKeyRegister:
         return None
 
     def named(self, body: OpenBallot) -> Mapping[bytes, bytes]:
-        """Return the keys that a secret ballot names: each teller's signing key -> the key with which it decrypts the
-        votes.
+        """Map the signing key of each teller of a secret ballot to that teller's public key for encrypting the votes.
 
         body: the fields of the operation that opens the ballot.
         """
@@ -74,15 +74,14 @@ class BallotKeyRegister:
             self._used.setdefault(self.all[id][1], []).append(ballot)
 
     def ballots_of(self, key: bytes) -> list[bytes]:
-        """Return the ids of the secret ballots that name this key."""
+        """Return the ids of the secret ballots whose votes are encrypted with a teller's public key `key`."""
         return self._used.get(key, [])
 
     def to_name(self, tellers: Sequence[bytes]) -> list[bytes]:
-        """Return the ids of the operations with the keys that a new secret ballot should name: for each of these
-        tellers its latest unused key, or its latest key if all were used.
+        """Choose an encryption key of each teller for a new secret ballot; return the ids of the publishing operations.
 
-        Not the oldest: a teller that lost its disk has published new keys since, and can open nothing with those
-        before.
+        The choice is the teller's latest unused key, or its latest key if all were used. Older keys are avoided, since
+        a teller that lost its disk can only decrypt with the keys that it has published since.
         """
         latest: dict[bytes, tuple[bool, int, bytes]] = {}
         for place, (operation, (teller, key)) in enumerate(self.all.items()):

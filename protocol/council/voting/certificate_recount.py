@@ -1,4 +1,4 @@
-"""Counting a certificate's votes again, from what each voter and teller signed."""
+"""Verify a ballot's certificate (its signed result) by recounting the signed votes that it contains."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any

@@ -1,6 +1,6 @@
-"""The people who were admitted or left while a ballot ran, according to the council's signed states (epochs).
+"""Track who joined or left the council while a ballot ran, according to the council's signed states (epochs).
 
-This determines what its tellers can report, and whom it asks now.
+This determines who may vote in the ballot now, and which such changes its tellers may report when they close it.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -35,11 +35,11 @@ class RollChanges(Electorate):
         return self._link(self._persons.since[who]).members[who]
 
     def key(self, who: Membership) -> bytes | None:
-        """Return a member's person key, or None if she was never a member.
+        """Return the public key that a member had when the ballot was opened, or when she was admitted later.
 
-        It is the one that she had when the ballot was opened, or when she was admitted later.
+        None if she was never a member.
 
-        who: any membership of hers.
+        who: any of her membership ids; she has several if she left and joined again.
         """
         if who in self._whole:
             return self._whole[who].person
@@ -63,7 +63,9 @@ class RollChanges(Electorate):
         return {member for member in self.roll if self._persons.first(member) not in here}
 
     def fits(self, people: Iterable[Membership], link: BranchEpoch) -> bool:
-        """Return whether a teller's close (list of votes) can report that these people were admitted or left.
+        """Return whether each of `people` had joined or left the council during the ballot, as of the epoch `link`.
+
+        This validates the changes that a teller reports in its close (its list of the votes that arrived in time).
 
         link: the epoch (a numbered, signed state of the council) on which the close builds.
         """
@@ -82,15 +84,16 @@ class RollChanges(Electorate):
         return self._welcome(self.row(member), self._link(self._persons.since[member]))
 
     def present(self, people: Iterable[bytes], link: BranchEpoch) -> list[bytes]:
-        """Map each of these memberships to the one that the same person has in the council's signed state `link`.
+        """Translate the membership ids `people` to those that the same people have in the signed council state `link`.
 
-        A person who is not a member then keeps the given one. Duplicates are removed.
+        A person gets a new id by leaving and joining again. The ids of people who are not members in `link` stay
+        unchanged. Duplicates are removed.
         """
         here = {self._persons.first(member): member for member in link.members}
         return list(dict.fromkeys(here.get(self._persons.first(Membership(who)), who) for who in people))
 
     def now(self, begun: int | None) -> Mapping[Membership, Member]:
-        """Return who would be asked if the ballot ended now, under their present memberships.
+        """Return the members who would be a ballot's eligible voters if it ended now, by their current membership.
 
         begun: the epoch (a numbered, signed state of the council) on which the ballot began, or None if it has not.
         """

@@ -1,6 +1,6 @@
-"""The lists in tellers' operations about a ballot.
+"""Parse the lists that tellers attach to their operations about a ballot.
 
-They have votes, openings of hidden votes, and people who were admitted or left.
+These list votes, the revealed choices of hidden votes, and the people who joined or left during the ballot.
 """
 
 from typing import Any
@@ -28,13 +28,13 @@ def _check_ids(value: Any) -> list[bytes]:
 
 
 def unpack_lists(part: bytes, *, prompt: bool, proxies: bool = False) -> tuple[list[bytes], list[bytes], list[bytes]]:
-    """Parse the attachment (`part`) of a teller's close, and return its three lists of ids.
+    """Parse the attachment (`part`) with which a teller closes a ballot into `(votes, people, proxy appointments)`.
 
-    They are the votes that were on time, the people who were admitted or left, and the operations that appoint proxies.
-    Raises `Malformed` unless all lists are sorted and unique.
+    Each is a list of ids: of the votes that were on time, of the members who joined or left during the ballot, and of
+    the operations that appoint proxies. Raises `Malformed` unless all lists are sorted and unique.
 
-    prompt: whether the rules `folkmoot/4` apply, under which people are listed.
-    proxies: whether the vote belongs to an assembly, in which there are proxies.
+    prompt: whether the rules `folkmoot/4` apply. If not, only votes are listed.
+    proxies: whether the ballot belongs to an assembly. If not, the third list is empty.
     """
     if not prompt:
         return unpack_ids(part), [], []
