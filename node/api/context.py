@@ -100,7 +100,7 @@ class TellerInterface(Protocol):
     def has_running_copy(self, council: bytes) -> bool:
         """Return whether another computer seems to run with a copy of this node's data folder.
 
-        The teller's key then signed an operation, but not on this node.
+        The evidence is an operation that has this teller's signature but was not signed on this node.
         """
 
     def confirm_no_newer_copy(self, council: bytes) -> None:
@@ -150,11 +150,11 @@ class SignInInterface(Protocol):
 
     @property
     def indoors(self) -> int:
-        """The port for phones in the local network. 0 if there is none."""
+        """The port on which phones in the local network reach the members' web pages. 0 if there is none."""
 
     @property
     def shut(self) -> str:
-        """A sentence that says why phones in the local network cannot open the pages.
+        """A sentence that says why phones in the local network cannot open the members' web pages.
 
         Empty if they can, or if the web server has no host name.
         """
@@ -227,7 +227,7 @@ class HostInterface(Protocol):
 
     @property
     def link(self) -> str:
-        """The address at which people start a council."""
+        """The URL of the page on which people create a new council on this server."""
 
     @property
     def most(self) -> int:
@@ -240,7 +240,7 @@ class HostInterface(Protocol):
         """List all hosted councils, the oldest first."""
 
     def replace_link(self) -> str:
-        """Replace the address at which people start a council, and return the new one."""
+        """Replace the URL at which people create a new council on this server, and return the new URL."""
 
     async def close_council(self, name: str, reason: str) -> HostedCouncilStatus:
         """Close a council, whose members can still read the reason and download everything."""
@@ -284,7 +284,7 @@ class GateInterface(Protocol):
 
     @property
     def host(self) -> HostInterface | None:
-        """The councils that this computer hosts, or None if it hosts none."""
+        """The interface for managing the councils that this server hosts, or None if it hosts none."""
 
     @property
     def trouble(self) -> str:

@@ -30,7 +30,7 @@ _TOKEN = re.compile("[!-~]+")  # what a header can carry
 
 
 class _NoToken(Refused):
-    """The error for a token file that contains no token, such as a failing disk can leave."""
+    """Raised if the API's token file exists but contains no token, for example after a disk failure."""
 
 
 def ensure_token(path: Path) -> str:
@@ -70,7 +70,7 @@ class TokenGuard:
         self._open = tuple(open_paths)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Refuse the request, or pass it on."""
+        """Answer an HTTP request with 401 or 403 if its token or `Host` header is wrong. Otherwise call the app."""
         if scope["type"] == "http":
             refusal = self._check(scope["path"], scope["headers"])
             if refusal is not None:

@@ -75,11 +75,15 @@ class SignatureJob:
 
 
 class SignaturePool:
-    """A pool of up to `most` worker processes that verify signatures.
+    """A pool of worker processes that verify signatures.
 
-    A worker ends after `idle` seconds without work, or `patience` seconds without an answer. One is started once
-    `worth` operations are expected, or have arrived with no pause of `idle` seconds between them. Jobs can be submitted
-    whether or not `run` is active. Without it, or if no process can be started, `wait_for_result` does all the work.
+    Jobs can be submitted whether or not `run` is active. If it is not, or if no process can be started,
+    `wait_for_result` verifies them in this process.
+
+    most: the maximum number of workers.
+    idle: the seconds without work after which a worker ends.
+    patience: the seconds without an answer after which a worker is stopped.
+    worth: a worker is started once this many operations are expected, or have arrived with no pause of `idle` seconds.
     """
 
     def __init__(

@@ -22,9 +22,11 @@ _CHECK_INTERVAL: Final = 64 * 1024  # bytes of one member after which the limit 
 class StorageQuota:
     """Counts the bytes that each member, teller and invitation of one council takes on this disk.
 
-    A member is identified by their membership, a teller or an invitation by its key. `sizes` returns `(row, bytes)` for
-    the stored operations, where a row is a position in the council's log. `taken` returns the total size of the store.
-    The bytes are only assigned to authors when it matters: if the total is small, everyone has room.
+    A member is identified by their membership, a teller or an invitation by its key. Bytes are only attributed to
+    authors once the store is so large that someone could exceed the limit.
+
+    sizes: returns `(position in the council's log, bytes)` for each stored operation.
+    taken: returns the total size of the store.
     """
 
     def __init__(
@@ -50,9 +52,10 @@ class StorageQuota:
     def has_room(self, row: int, sizes: Sequence[int]) -> bool:
         """Return whether consecutive operations can be stored without exceeding the limit of any of their authors.
 
+        The check is conservative: each author must have room for the total size of all the operations.
+
         row: the first operation's position in the council's log.
-        sizes: the bytes of each operation. This can return False although there is room, because all bytes are counted
-            for each author.
+        sizes: the bytes of each operation.
         """
         size = sum(sizes)
         if size <= self.get_guaranteed_room():
@@ -165,9 +168,11 @@ class StorageQuota:
         return self._get_owner(self._council.dag.standing[row])
 
     def _get_owner(self, right_number: int) -> bytes:
-        """Return whose quota is charged for operations that are written under a right to write, given its number.
+        """Return whose storage quota an author's operations count against: a membership id, or else the author's key.
 
-        The owner is a membership id or, for a teller or an invitation, its key.
+        The key is used for tellers and invitations.
+
+        right_number: the index in `council.standings.all` of the author's right to write to the log.
         """
         of = self._council.standings.all[right_number]
         return of.membership or of.key

@@ -24,7 +24,7 @@ _HELPED: Final = (
 def record_demo_hours(there: OperationBatch, people: Mapping[str, Neighbour], who: Mapping[str, bytes]) -> None:
     """Add sample entries about neighbours helping each other to the demonstration's time bank.
 
-    Two entries still need confirmation: one from Priya, and one, which Nina recorded, from other members.
+    Two entries are left unconfirmed: Priya has yet to confirm one, and other members one that Nina recorded.
 
     there: the batch that collects the signed operations.
     people: the neighbours by name.

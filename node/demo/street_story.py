@@ -37,7 +37,7 @@ class StreetStory:
     def play(self) -> dict[str, Any]:
         """Play the demonstration, from five empty data folders to one decision.
 
-        Return the results under the names that the documentation lists.
+        Return its results as plain data, such as `decided` and `verified`. `_collect_results` describes the keys.
         """
         village = self.village
         self._say(

@@ -101,7 +101,12 @@ def _remove_remark(number: int, line: str, *, listed: bool) -> str:
 
 @dataclass(slots=True)
 class _Parameters:
-    """The parameters in the file, such as the number of seats, with the format's defaults for missing ones."""
+    """The ``#/Name: value`` settings of a ``.cvotes`` file, with the format's defaults for missing ones.
+
+    implicit: whether candidates who are missing in a vote are ranked last.
+    weighed: whether the weights of votes count.
+    seen: the names of the settings read so far, to detect duplicates.
+    """
 
     candidates: tuple[str, ...] = ()
     seats: int | None = None

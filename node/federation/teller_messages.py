@@ -36,12 +36,13 @@ E = TypeVar("E", bound=_Errand)
 
 
 class TellerErrands(ABC, Generic[E]):
-    """The base class for writing operations that any one teller has to write into a council's log, such as the opening
-    of an endorsement ballot or the proof of a parent council's decision. Each subclass writes one type, in the councils
-    in which this node is a teller.
+    """The base class for background tasks that write an operation which is needed from just one of a council's tellers.
 
-    teller_seed: the teller's key.
-    patience: seconds to wait for each other teller, which may write the same message.
+    Examples are the opening of an endorsement ballot and the proof of a parent council's decision. Each subclass writes
+    one type of operation, in the councils in which this node is a teller.
+
+    teller_seed: the teller's secret key.
+    patience: seconds to wait for each other teller, which may write the same operation.
     waits: called with a council's id. Returns whether the teller must not sign there yet, because what it signed before
         a restart may still have to arrive from other nodes.
     """

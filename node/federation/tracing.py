@@ -1,8 +1,7 @@
 """Trace a decision down through the logs on this node, to one person's vote.
 
-Each council's part is built from its log. For councils further up that this node cannot read, the log of their child
-has the chain of their decisions (a trace), which was delivered there (`node.federation.decision_delivery`) and is
-continued from there.
+Each council's part of the trace is built from its log. This node may not have the logs of councils further up. Their
+parts come from the traces that `node.federation.decision_delivery` has written into the logs of their member councils.
 """
 
 from collections.abc import Iterator, Sequence
@@ -84,10 +83,14 @@ def extend_trace(service: CouncilService, given: Trace, person: bytes | None) ->
 def list_delivered_traces(
     service: CouncilService, council: Council
 ) -> Iterator[tuple[bytes, Trace, VerifiedTrace, TraceLeg]]:
-    """Yield the valid proofs of higher councils' decisions (traces) that were delivered to a council's log from its
-    parent.
+    """Yield the valid proofs (traces) of higher councils' decisions that are stored in a council's log.
 
-    Each item is `(id of the ballot at the top, trace, what it proves, its continuation in this council)`.
+    Each item is `(ballot, trace, verified, leg)`:
+
+    ballot: the id of the ballot in the highest council.
+    trace: the stored proof, which leads from that ballot down to the parent of `council`.
+    verified: the decisions that the trace proves.
+    leg: the proof of how `council` voted in its parent, which extends the trace by one step.
     """
     for id, ballot in sorted(council.fold.brought.items()):
         try:
@@ -125,7 +128,8 @@ def list_parent_decisions(service: CouncilService) -> dict[bytes, tuple[Trace, V
 def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -> Iterator[TracePath]:
     """Yield each chain of decisions (trace) that leads from a ballot's result down to the decision of `council`.
 
-    Each item is `(the parts of the trace, its verified last step)`.
+    Each item is `(legs, step)`. `legs` has one proof for each council, from the one that held the ballot down to
+    `council`. `step` is the verified decision of `council`, from which the trace can be continued.
 
     ballot: the id of a ballot of `council` itself, or of a council above it.
     """
@@ -194,11 +198,13 @@ def _list_ends(
     person: bytes | None,
     included_vote: bytes | None,
 ) -> Iterator[_TraceEnd]:
-    """Yield a trace (the chain of decisions from a result towards a vote), and every way to extend it with the logs on
-    this node.
+    """Yield a partial trace, and then each longer one that the logs of member councils on this node allow.
 
-    legs, steps: its parts, and what they prove.
-    person: the key of the person whose vote it should reach.
+    A trace is the chain of decisions from a ballot's result down towards one person's vote.
+
+    legs: the trace so far, with one proof for each council from the top down.
+    steps: the verified decision of each of these councils.
+    person: the key of the person whose vote the trace should reach.
     included_vote: the envelope of a vote that came with the trace, or None.
     """
     step = steps[-1]

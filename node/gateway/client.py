@@ -228,8 +228,8 @@ class GatewayClient:
     def _check_name(self, loan: NameLease, instead: bool) -> None:
         """Raise `Refused` if this web server cannot take the host name in `loan`.
 
-        That is the case if it has two other names, or has one and `instead` is False: phones store their keys under the
-        current name, and would have to sign in again.
+        It can have at most two names, and only takes a second one if `instead` is True. The reason is that phones store
+        their keys under the current name, and would have to sign in again under a new one.
 
         instead: whether the new name replaces the current one, from which phones can transfer their keys.
         """

@@ -276,9 +276,9 @@ class Gossip:
         ]
 
     async def _listen(self, stream: Stream) -> None:
-        """Receive the operations that a peer pushes, unless it is not on the roll of any council here.
+        """Receive the operations that a peer pushes on a stream.
 
-        A roll is a council's list of members and their nodes.
+        The stream is reset if the peer has too many open, or may not read any council on this node.
         """
         peer = stream.peer
         if self._open_streams[peer] >= _STREAMS or not any(c.entitled(peer) for c in self._service.councils.values()):

@@ -239,7 +239,10 @@ class Syncer:
         """Do nothing, because gossip announces the attachment to other nodes, which then fetch it."""
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
-        """Ask the nodes that an invitation names for their council until it is on this node."""
+        """Start downloading the log of a council that this node wants to join, from the nodes in its invitation.
+
+        The nodes are asked again until the log has arrived.
+        """
         self._downloads.start_download(pending)
 
     def _list_peers_of(self, council: Council) -> set[bytes]:
@@ -305,10 +308,11 @@ class Syncer:
                         self.sync_soon(council, peer)
 
     def _choose_round(self, council: bytes) -> list[bytes]:
-        """Return the peers with which to sync a council in this regular round.
+        """Return the peers with which to sync a council in this round of periodic syncs.
 
-        Without new operations, some are asked in the 1st, 2nd, 4th ... round and then in every 16th, since a phone pays
-        for each question. Tellers always ask each other, because they rely on recent contact.
+        While there are no new operations, a sample of peers is only asked in rounds 1, 2, 4 ... and then in every 16th,
+        because each sync costs a phone data. Tellers sync with each other in every round, because they rely on recent
+        contact.
         """
         rounds = self._quiet_rounds[council] = self._quiet_rounds.get(council, 0) + 1
         if (

@@ -36,7 +36,10 @@ def _is_amount(text: str) -> bool:
 
 
 def split_cost(line: str) -> tuple[str, str] | UnclearCost:
-    """Split a line into the name of an answer and the amount after it, as it was typed."""
+    """Split a ballot option such as `A bench = 300` into its name and its unparsed amount: `("A bench", "300")`.
+
+    Returns `UnclearCost` if there is no amount, or if it is unclear where the amount begins.
+    """
     for sign in reversed(list(_SEPARATORS.finditer(line))):
         name, amount = line[: sign.start()].strip(), line[sign.end() :].strip()
         if name and _is_amount(amount):
@@ -52,7 +55,7 @@ def split_cost(line: str) -> tuple[str, str] | UnclearCost:
 
 
 def parse_whole_cost(text: str) -> int | UnclearCost:
-    """Parse an amount without cents, since votes can only use whole numbers."""
+    """Parse the cost of a ballot option, such as `1,250`. It must be a whole number, since ballots allow no cents."""
     amount = parse_money(text)
     if amount is None and suggest_money_format(text, "") != "":
         return UnclearCost("ways", text, re.sub(r"\D", "", text))

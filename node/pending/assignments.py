@@ -1,4 +1,4 @@
-"""Tasks that members took on, decisions to look at again, and hidden comments whose authors want them shown."""
+"""Reminders for members: tasks that they took on, decisions due for review, and appeals to show hidden comments."""
 
 from collections.abc import Iterator
 from datetime import date, timedelta

@@ -1,4 +1,4 @@
-"""Read dates in the cells of a table. Other cells of the table decide what is ambiguous."""
+"""Parse dates in the cells of a table. The table's other dates show whether `3/4/2026` is in March or in April."""
 
 import re
 from collections.abc import Iterable
@@ -67,7 +67,7 @@ class DateReader:
 
 
 def _is_month_first(cell: str) -> bool | None:
-    """Return whether the month comes first, if one of the two numbers cannot be a month. Otherwise return None."""
+    """Return True for a date like `3/25/2026`, False for `25/3/2026`, and None if the cell does not show the order."""
     match = _YEAR_LAST.fullmatch(_normalize_date(cell))
     if match is None or match[2] != "/":
         return None
@@ -89,10 +89,10 @@ def _build_date(year: str, month: str, day: str) -> date | None:
 
 
 def _convert_year(year: int, digits: int) -> int:
-    """Convert a year in a table to the Western calendar.
+    """Convert a year that may be Taiwanese or Thai (Buddhist), or have only two digits, to a full Gregorian year.
 
-    digits: how many digits it was written with. Three digits are a Taiwanese year, and two can be a Thai one: `70` is
-    2570, which is 2027, since no table is from 1970 or 2070.
+    digits: how many digits the year was written with. Three digits mean a Taiwanese year. Two can mean a Thai one: `70`
+        is read as 2570, which is 2027, since no table is from 1970 or 2070.
     """
     if digits == 3:
         return year + _MINGUO_OFFSET

@@ -55,10 +55,10 @@ If a text that was read as Windows-1252 has them, it is in Cyrillic, Greek, Arab
 
 
 def decode_lines(data: bytes) -> tuple[list[str], bool]:
-    """Return the lines of a text without line ends, and whether names in it may contain wrong letters.
+    """Decode a text file of unknown encoding. Return `(lines without line ends, whether the encoding is uncertain)`.
 
-    That is possible since the same bytes are Polish letters in one encoding and French ones in another. Raises
-    `Malformed` if letters would certainly be wrong.
+    If it is uncertain, names may contain wrong letters: the same bytes are Polish letters in one encoding and French
+    ones in another. Raises `Malformed` if letters would certainly be wrong.
     """
     try:
         lines, notes = split_lines(data)

@@ -28,11 +28,12 @@ class PeerClocks:
         self._offsets[peer] = (ahead, time.monotonic())
 
     def find_offset(self, nodes: Iterable[bytes] | None = None) -> int | None:
-        """Return how far other nodes' clocks are ahead of this one, in ms, if most of them are off by too much.
+        """Return how far peers' clocks are ahead of ours, in ms, if most of them differ from it by more than a minute.
 
-        Otherwise return None. Only nodes with a recent contact count.
+        The result is the median of the differing clocks, and negative if they are behind. None if most clocks agree
+        with ours. Only peers with a recent contact count.
 
-        nodes: the nodes to compare with, or None for all.
+        nodes: the peers to compare with, or None for all.
         """
         since = time.monotonic() - RECENT_MS / 1000
         told = [self._offsets[node] for node in (self._offsets if nodes is None else nodes) if node in self._offsets]
@@ -57,9 +58,9 @@ class PeerClocks:
         )
 
     def describe_peer_offset(self, node: bytes) -> str | None:
-        """Return a clause which says that another teller's clock is far from this computer's.
+        """Return a warning that the clock of the teller on `node` is over a minute off, with advice on how to fix it.
 
-        Return None if it is not, or if most nodes' clocks are far from this computer's too.
+        Return None if it is not, or if this computer's own clock seems to be the wrong one.
         """
         far = self.find_offset({node})
         if far is None or self.describe_own_offset() is not None:

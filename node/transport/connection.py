@@ -59,11 +59,11 @@ class Connection:
         self.muxer.abandon()
 
     def add_stream(self) -> None:
-        """Increase the number of open streams that the peer opened."""
+        """Count a stream that the peer has opened on this connection."""
         self.streams += 1
 
     def remove_stream(self) -> None:
-        """Decrease the number of open streams that the peer opened."""
+        """Stop counting a stream that the peer opened, because it has ended."""
         self.streams -= 1
         if not self.streams:
             self._idle.set()
@@ -119,7 +119,7 @@ class Connection:
                 await StreamChannel(stream).reset()
 
     async def _agree(self, stream: NetStream, protocol: str) -> None:
-        """Agree with the peer on the protocol of a new stream. This takes one round trip, and two in libp2p."""
+        """Negotiate the protocol of a new stream with the peer, in one round trip where libp2p's own code takes two."""
         await stream.write(encode_delim(MULTISELECT_PROTOCOL_ID.encode()) + encode_delim(protocol.encode()))
         answers = MultiselectCommunicator(stream)
         if await answers.read() != MULTISELECT_PROTOCOL_ID:

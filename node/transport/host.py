@@ -1,7 +1,7 @@
 """The network interface of a node: connected peers, streams to and from them, and gossip.
 
-Other modules see only this class and its values. libp2p stays behind `connections`, `incoming_streams` and `gossipsub`,
-which are imported when a host is opened and not before.
+Other modules only use `Host` and the values that it returns. libp2p is confined to `connections`, `incoming_streams`
+and `gossipsub`, which are not imported until a host is opened.
 """
 
 import math
@@ -187,7 +187,7 @@ class Host:
         """Connect to a node by its multiaddr with PeerId. Return its key, at once if it is already connected.
 
         Raise `Unreachable` with the reason: `WrongPeer` if another node answers there, `PeerRejected` if the peer is
-        blocked or all places are taken. Raise `Malformed` if the text is not such an address.
+        blocked or no connection slot is free. Raise `Malformed` if the text is not such an address.
         """
         return await self._connections.dial(address, timeout)
 
@@ -202,7 +202,7 @@ class Host:
     async def fetch_addresses(self, peer: PeerKey) -> list[str]:
         """Ask a connected peer for its addresses, and return them as multiaddrs without PeerId.
 
-        Raise what `open` raises, and `Malformed`.
+        Raise the same errors as `Host.open`, and `Malformed` if the answer is invalid.
         """
         from .identify import IDENTIFY, read_addresses
 

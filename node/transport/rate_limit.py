@@ -33,7 +33,7 @@ class RateLimiter:
 
     @property
     def is_idle(self) -> bool:
-        """Whether the limiter would let a whole burst start at once."""
+        """True if the limiter is back at full capacity: `burst` new requests could start without waiting."""
         return self._through + self._slack <= self._clock()
 
 

@@ -65,9 +65,10 @@ def _summarize_assemblies(head: EpochState, box: BallotBox) -> dict[str, Any]:
 
 
 def _summarize_committees(head: EpochState) -> dict[str, Any]:
-    """Return the keys `committees` and `resolved` for the summary of the council's state. An empty one is left out.
+    """Return `{"committees": ..., "resolved": ...}` for the summary of the council's state, omitting empty lists.
 
-    The first has `[name, remit, members, since]` for each committee, and the second the committees' decisions.
+    `committees` has `[name, what it may decide, members, since which epoch]` for each committee. `resolved` has
+    `[ballot id, committee name]` for each decision of a committee that the council has not overruled.
     """
     told: dict[str, list[Any]] = {
         "committees": [[name, c.remit, list(c.members), c.since] for name, c in sorted(head.committees.items())],
@@ -117,17 +118,20 @@ def _summarize_federation(head: EpochState, pending: EpochState) -> dict[str, An
 
 
 def _summarize_waiting(pending: PendingText | PendingCharter) -> list[bool]:
-    """Return the flags of a text or charter that is not in force yet: `[returned]`, or `[returned, True]`.
+    """Return why an adopted text or charter is not in force yet, as flags for the summary of the council's state.
 
-    `returned` says that the member councils were asked and did not endorse it. The second item is only there if they
-    did endorse it, but questions of the reviewing council are unanswered.
+    `[False]`: the member councils have yet to agree to it (endorse it).
+    `[True]`: they were asked, and did not endorse it.
+    A second item, `True`, is added if they endorsed it, but another council that reviews such texts has asked questions
+    that are still unanswered.
     """
     return [pending.returned, *([True] if pending.endorsed else [])]
 
 
 def _summarize_matters(head: EpochState) -> list[Any]:
-    """Return the subjects (matters) on which parent councils decide, as `[[parent, [matters]] ...]`, with texts sorted
-    by code points, which is also the order of their UTF-8.
+    """Return the subjects (matters) that the council lets its parent councils decide, as `[[parent, [matters]] ...]`.
+
+    The subjects are sorted by code points, which gives the same order as sorting their UTF-8 bytes.
     """
     parents = sorted({parent for parent, _ in head.matters})
     return [[parent, sorted(matter for at, matter in head.matters if at == parent)] for parent in parents]

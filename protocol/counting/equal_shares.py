@@ -82,18 +82,18 @@ not bought, in the order of the list.
 
 
 def value_by_cost(election: BudgetElection) -> VoterBudgets:
-    """Return the voters' budgets, where a project is worth its cost to those who support it."""
+    """Return the voters and their utilities, where a project's utility to each of its supporters is its cost."""
     costs = [project.cost for project in election.projects]
     return VoterBudgets(election, lambda project, points: costs[project] if points > 0 else 0)
 
 
 def value_by_number(election: BudgetElection) -> VoterBudgets:
-    """Return the voters' budgets, where every project is worth 1 to those who support it."""
+    """Return the voters and their utilities, where every project has a utility of 1 to each of its supporters."""
     return VoterBudgets(election, lambda _, points: 1 if points > 0 else 0)
 
 
 def value_by_points(election: BudgetElection) -> VoterBudgets:
-    """Return the voters' budgets, where a project is worth the points that a voter gave it."""
+    """Return the voters and their utilities, where a project's utility to a voter is the points that she gave it."""
     return VoterBudgets(election, lambda _, points: points)
 
 
@@ -111,10 +111,10 @@ def equal_shares_cost(
 def equal_shares_cardinality(
     election: BudgetElection, *, decider: Decider = LISTED_ORDER, all_ties: bool = False
 ) -> Result[EqualSharesRound]:
-    """Count by ``equal-shares-cardinality/1``: a voter's benefit is the number of projects that she supports.
+    """Count by ``equal-shares-cardinality/1``: a voter's benefit is how many of the funded projects she supports.
 
-    ``decider`` decides the ties that the rule leaves open. ``all_ties``: whether to list every other result to which
-    these ties could have led.
+    decider: breaks the ties that the rule leaves open.
+    all_ties: whether to list every other result to which these ties could have led.
     """
     return _count_rule("equal-shares-cardinality/1", value_by_number(election), decider, all_ties)
 

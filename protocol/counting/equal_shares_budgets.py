@@ -79,11 +79,11 @@ class VoterBudgets:
         self.spread = [lcm(*us) for us in self.worth]
 
     def weight_of(self, groups: Iterable[int]) -> Fraction:
-        """Return the weight of the voters in ``groups``."""
+        """Return the total voting weight of ``groups``, the indexes of groups of voters who vote alike."""
         return Fraction(sum(self.weights[g] for g in groups), self.ones)
 
     def value(self, project: int) -> Fraction:
-        """Return what a project is worth to all voters together for each unit of its cost, which must not be 0."""
+        """Return a project's value for money: its total utility to all voters, divided by its cost (which is not 0)."""
         return Fraction(
             self.total[project] * self.base[project] * self.scale, self.ones * self.grain * self.costs[project]
         )
@@ -148,7 +148,10 @@ class BudgetSpending:
         return Fraction(sum(weights[g] * money[g] for g in chosen), self.unit * self.purses.scale)
 
     def rho(self, offer: ProjectOffer) -> Fraction:
-        """Return the price, for a voter of weight 1, of one unit of what the project is worth to her."""
+        """Return rho, the price that a voter of weight 1 pays for one unit of utility from the offered project.
+
+        The Method of Equal Shares buys the project with the lowest rho first.
+        """
         return Fraction(offer.need * self.purses.grain * self.purses.ones, offer.parts * self.purses.scale)
 
     def best(self) -> list[ProjectOffer]:
@@ -194,8 +197,9 @@ class BudgetSpending:
         return [offer for offer in offers if offer.project in chain]
 
     def buy(self, offer: ProjectOffer) -> tuple[list[int], list[int]]:
-        """Buy a project: take its price from the purses. Return the groups of voters that paid, and those of them that
-        spent all they had.
+        """Buy a project with its supporters' money, and return ``(groups that paid, groups that spent all they had)``.
+
+        A group is the index of a set of voters who value all projects alike.
         """
         common = gcd(offer.need, offer.many)
         return self._pay(offer.project, offer.need // common, offer.many // common)

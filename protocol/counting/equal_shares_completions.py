@@ -118,11 +118,11 @@ class _Draws(Draws):
     def pick(
         self, among: Iterable[int], *, round: int, purpose: str, favours: bool, state: Callable[[], Hashable]
     ) -> int:
-        """Return one of the tied projects `among`, and always the same one for the same tie.
+        """Return one of the tied projects in `among`, and always the same one for the same tie.
 
-        round: that of the count.
-        purpose: what the choice is for.
-        favours: whether it is good for the project to be chosen.
+        round: the round of the count in which the tie occurs.
+        purpose: what the choice is for, such as `elect`.
+        favours: whether being chosen is good for the project.
         state: returns everything on which the rest of the count depends.
         """
         tied = tuple(sorted(among))

@@ -40,13 +40,16 @@ Action = Literal["first preferences", "surplus", "exclusion"]
 
 @dataclass(frozen=True, slots=True)
 class Stage:
-    """One stage of the count, with all votes in units of 1/100,000.
+    """One stage of a count by the single transferable vote. All votes are in units of 1/100,000.
 
-    ``candidate`` is the one whose papers were transferred (None at the first stage). ``transfers`` are ``(to, votes)``
-    in ascending order of candidate. ``votes`` are those credited to each candidate at the end of the stage.
-    ``exhausted`` is the value of the papers set aside so far because they have no next preference, and ``lost`` is what
-    the cut to five decimals has removed so far. With ``votes`` they add up to all the votes cast. ``elected`` are those
-    deemed elected at the end of this stage, in order.
+    ``votes``, ``exhausted`` and ``lost`` add up to all the votes cast.
+
+    candidate: the candidate whose ballot papers were transferred, or None at the first stage.
+    transfers: ``(receiving candidate, votes)`` pairs, sorted by candidate.
+    votes: each candidate's votes at the end of the stage.
+    exhausted: the value of the papers set aside so far because they have no next preference.
+    lost: the votes lost so far by truncating to five decimals.
+    elected: the candidates deemed elected at the end of this stage, in order.
     """
 
     action: Action

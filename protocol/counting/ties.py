@@ -62,10 +62,10 @@ class Decider(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class ByOrder:
-    """Decides ties by a fixed order, best first, such as seniority: the first is favoured, and the last is excluded.
+    """Breaks ties by a fixed order, such as seniority: the first candidate is favoured, and the last is excluded.
 
-    ``order`` has tiers of candidates who are equal. Those in no tier come last, and are equal too. ``then`` decides
-    among equals. If it is None, those whom the election lists first are favoured.
+    order: tiers of equally ranked candidates, the best first. Candidates in no tier form a last tier.
+    then: breaks ties within a tier. If it is None, the candidate whom the election lists first is favoured.
     """
 
     order: Ranking = ()
@@ -155,11 +155,15 @@ class Draws:
     def pick(
         self, among: Iterable[int], *, round: int, purpose: str, favours: bool, state: Callable[[], Hashable]
     ) -> int:
-        """Return one of ``among``. A single candidate is returned without asking the decider.
+        """Break a tie: let the decider choose one of the candidates in ``among``, and record and return its choice.
 
-        ``round``: that of the count, from 0. ``purpose``: what the choice is for, such as ``elect``. ``favours``:
-        whether it is good for a candidate to be chosen. ``state`` returns everything on which the rest of the count
-        depends, so that `add_all_outcomes` can skip ways that lead to the same.
+        A single candidate is returned without asking the decider.
+
+        round: the round of the count, from 0.
+        purpose: what the choice is for, such as ``elect``.
+        favours: True if being chosen is good for the candidate (a seat), False if it is bad (exclusion).
+        state: returns everything on which the rest of the count depends, so that `add_all_outcomes` does not explore
+            the same state twice.
         """
         tied = tuple(sorted(among))
         if len(tied) == 1:
@@ -236,13 +240,15 @@ def add_all_outcomes(
 def fill_seats(
     ranking: Ranking, seats: int, *, round: int, decider: Decider, all_ties: bool
 ) -> tuple[tuple[int, ...], Ties | None]:
-    """Return the candidates who get the seats, and the ties that were decided for this, or None if there were none.
+    """Elect the top ``seats`` candidates of a ranking. Return them, and the ties that had to be broken (or None).
 
-    ``ranking`` has the best first. Only the tier in which the seats run out has to be decided. If all candidates of a
-    tier get a seat, they are elected in the order in which the election lists them.
+    Only a tie for the last seats has to be broken. Tied candidates who all get a seat are elected in the order in which
+    the election lists them.
 
-    ``round``: the round of the count to which the decision belongs. ``decider``: decides it. ``all_ties``: whether to
-    list every other set of elected candidates that was possible.
+    ranking: tiers of equally ranked candidates, the best first.
+    round: the round of the count, which is recorded with each broken tie.
+    decider: breaks ties, for example by lot.
+    all_ties: whether to also list every other set of candidates that could have been elected.
     """
     elected: list[int] = []
     for tier in ranking:

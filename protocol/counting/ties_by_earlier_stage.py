@@ -1,4 +1,4 @@
-"""Decide ties by the earlier stages of a count, the most recent first."""
+"""Break a tie between candidates by comparing their votes at earlier stages of the count, the most recent first."""
 
 from __future__ import annotations
 

@@ -92,9 +92,9 @@ class EpochLink:
         return replace(self, people=None, nodes=(), counted=None)
 
     def counting(self, roll: RollSummary) -> "EpochLink":
-        """Return a copy with the number of people and the nodes from a list of members (`roll`).
+        """Return a copy of this epoch summary with `people` and `nodes` filled in from a list of members (`roll`).
 
-        If the list does not match this signed state's digest of it, return the link unchanged.
+        Return the summary unchanged if the list's digest differs from the one that the epoch records.
         """
         if roll.digest != self.roll:
             return self
@@ -207,12 +207,12 @@ def _check_member_signatures(
 
 
 def _read_tellers(link: EpochLink, fields: EpochRecord) -> tuple[str, tuple[tuple[bytes, bytes], ...]] | Refusal:
-    """Return the name of the tellers' profile and the tellers, as `(key, node)`, from this epoch (a numbered, signed
-    state of a council) on, or why the epoch is refused.
+    """Return a council's tellers after a new epoch (signed state) as `(profile, ((key, node), ...))`, or a refusal.
 
-    They are those of `link`, the epoch before, unless an effect of the epoch changes them.
+    The profile is a key of `TELLER_PROFILES`, and fixes how many tellers there are and how many must agree.
 
-    fields: the record of the epoch.
+    link: the previous epoch, whose tellers stay unless the new one replaces them.
+    fields: the record of the new epoch.
     """
     profile, tellers = link.profile, link.tellers
     for effect in fields.effects:

@@ -1,4 +1,4 @@
-"""The subjects on which a council lets its parent councils decide (matters), as read by those who follow its epochs."""
+"""Track which subjects (matters) a council lets its parents decide, from its signed states alone, without its log."""
 
 from typing import Any, Final
 

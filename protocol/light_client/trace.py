@@ -1,8 +1,8 @@
-"""A trace: the way from a decision at the top down to one's own vote, as a file that anyone can verify.
+"""A trace: a file that proves how a top council's decision follows from the councils below, down to one's own vote.
 
-Each council's part (`TraceLeg`) is linked to the one above it: the ballot there counted this council's decision how its
-seat votes, or its delegate's vote. So a trace can be divided between two councils, and put together from what each of
-them wrote.
+Anyone can verify it. It has one part (`TraceLeg`) for each council. Each part is linked to the one above it, where the
+ballot counted either this council's decision on how to vote, or its delegate's vote. So a trace can be split between
+any two councils, and assembled from the parts that each of them wrote.
 """
 
 from collections.abc import Mapping

@@ -219,7 +219,10 @@ def decode_header(header: bytes, signature: bytes) -> Operation:
 
 
 def _read_references(contents: list[Any]) -> tuple[ContentRef, ...]:
-    """Return what a header says about its contents. Raises `Malformed` if it breaks the format."""
+    """Parse the `[type, hash, size]` entries by which an operation's header refers to its attachments and parts.
+
+    Raises `Malformed` if an entry is invalid, or if the sizes exceed the limits.
+    """
     refs = []
     parts = 0
     for content in contents:
@@ -287,10 +290,11 @@ def _read_operation(value: Any, header: bytes, signature: bytes) -> Operation:
 
 
 def verify_content(data: bytes, salt: bytes, ref: ContentRef) -> Content:
-    """Return an attachment that arrived without its operation. Raises `Malformed` if it is not the one that `ref`
-    names.
+    """Check an attachment that arrived separately from its operation, and return it as a `Content`.
 
-    data, salt: its bytes, and the salt with which they were hashed.
+    Raises `Malformed` if its size or hash differs from `ref`, the reference in the operation's header.
+
+    salt: the bytes that were hashed together with `data`.
     """
     if len(data) != ref.size or len(salt) != (0 if ref.sort else SALT_SIZE) or sha256(salt + data).digest() != ref.hash:
         raise Malformed("content-hash", "a content does not match the hash that was signed.")

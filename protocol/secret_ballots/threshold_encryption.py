@@ -184,13 +184,12 @@ def verify_sealed_vote(sealed: bytes, sums: list[bytes], width: int, context: by
 
 
 def encode_turn_context(ballot: bytes, value: bytes, quorum: int, teller: bytes) -> bytes:
-    """Return the bytes to which the proofs in one teller's turn in opening the votes (her shuffle) are bound, so that
-    they are not valid anywhere else.
+    """Return the bytes that bind a teller's shuffle and decryption proofs to one count, so they cannot be reused.
 
-    value: the hash by which the tellers agreed on the votes that count.
-    quorum: the number of the quorum that opens them.
-    teller: the one whose turn it is.
     ballot: the ballot's id.
+    value: the hash by which the tellers agreed on the votes that count.
+    quorum: the number of the group of tellers that decrypts the votes.
+    teller: the teller who makes the proofs.
     """
     return ballot + value + quorum.to_bytes(8, "big") + teller
 
@@ -211,8 +210,9 @@ class Turn:
     proof_of_layers: bytes
 
     def parts(self) -> tuple[bytes, bytes]:
-        """Return this turn as the two byte strings of a `teller.unseal` operation: the shuffled votes with the removed
-        layers, and the proofs.
+        """Serialize this teller's decryption step as `(shuffled votes + her layers of encryption, proofs)`.
+
+        A `teller.unseal` operation carries these two byte strings.
         """
         proof = self.proof
         return self.rows + self.layers, proof.places + proof.chain + proof.scalars + self.proof_of_layers
@@ -244,13 +244,14 @@ def _compute_layer_weights(key: bytes, context: bytes, points: list[bytes], laye
 
 
 def _combine_layers(key: bytes, context: bytes, points: list[bytes], layers: list[bytes]) -> tuple[bytes, bytes]:
-    """Combine all ciphertexts into one, and their layers of encryption into one, with weights that no one chose. One
-    proof is then enough for all of them.
+    """Return weighted sums of `points` and of `layers`, so that one proof covers a teller's decryption of all votes.
 
-    key: that of the teller who removes the layers.
-    context: the bytes to which the proofs in her turn are bound.
+    The weights are derived from the arguments, so no one can choose them.
+
+    key: the teller's public key.
+    context: the bytes to which the teller's proofs are bound, from `encode_turn_context`.
     points: the first half of each ciphertext.
-    layers: the teller's layer of encryption for each.
+    layers: the teller's layer of encryption for each ciphertext, which is her secret times its point.
     """
     weights = _compute_layer_weights(key, context, points, layers)
     return sum_products(weights, points), sum_products(weights, layers)

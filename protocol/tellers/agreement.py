@@ -158,7 +158,7 @@ class Agreement:
         return out
 
     def add(self, message: AgreementMessage) -> Refusal | None:
-        """Add a message. Return why it has no effect, or None."""
+        """Add a teller's proposal, prevote or precommit. Return why it is invalid and was ignored, or None."""
         if message.id in self.valid:
             return None
         refusal = self.judge(message)
@@ -198,8 +198,9 @@ class Agreement:
         return {teller for voters in table.get(round, {}).values() for teller in voters}
 
     def highest_round(self, above: int) -> int:
-        """Return the highest round beyond `above` in which more tellers sent messages than may be dishonest, or `above`
-        if there is none.
+        """Return the latest consensus round that an honest teller has certainly reached, or `above` if that is higher.
+
+        A round qualifies once more than `f` tellers have sent messages in it, since at most `f` are dishonest.
         """
         f = self.outlook.f
         return max([r for r, who in self._spoken.items() if r > above and len(who) > f], default=above)
@@ -236,8 +237,11 @@ class Agreement:
         return tuple(list(chosen.values())[: self.outlook.q])
 
     def precommitted(self, value: bytes, deps: Collection[bytes]) -> bool:
-        """Return whether `deps`, which are ids of operations, include precommits for a value by a quorum of tellers in
-        one round.
+        """Return whether some operations prove that the tellers decided on `value`.
+
+        The proof is a quorum of final votes (precommits) for that value, all from one round.
+
+        deps: the ids of the operations.
         """
         named = [votes.get(value, {}).values() for votes in self.precommits.values()]
         return any(sum(1 for ids in voters if not set(ids).isdisjoint(deps)) >= self.outlook.q for voters in named)

@@ -29,7 +29,11 @@ Some banks state both the opening balance and the previous closing one.
 
 
 def read_camt(data: bytes) -> Statement:
-    """Return the payments that are booked. An entry for several payments is split into them."""
+    """Parse a CAMT.053 bank statement, and return its payments and its closing balance.
+
+    Entries that are still pending at the bank are only counted. A batch entry is split into its payments. Raises
+    `Malformed` if the file is not a bank statement.
+    """
     root = _parse_xml(data)
     entries = list(root.iter("Ntry"))
     if not entries and not root.findall(".//Stmt") and not root.findall(".//Rpt"):

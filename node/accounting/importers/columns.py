@@ -1,4 +1,4 @@
-"""Find out what the columns of a table contain, by their headings."""
+"""Identify the columns of an imported table by their headings, such as the column with the amounts."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Final, NamedTuple
@@ -13,11 +13,11 @@ _CURRENCY_PREPOSITIONS: Final = ("in", "en", "em")
 
 
 class Table(NamedTuple):
-    """A table whose columns are known.
+    """An imported table whose columns have been identified by their headings.
 
-    columns: content -> index of the column.
+    columns: kind of content, such as `amount` -> index of its column.
     header: the row with the headings.
-    above, below: the rows around it.
+    above, below: the rows before and after the header row.
     """
 
     columns: Mapping[str, int]
@@ -26,7 +26,7 @@ class Table(NamedTuple):
     below: Sequence[Row]
 
     def cell(self, row: Sequence[str], sort: str) -> str:
-        """Return a row's cell in the column with the content `sort`, or an empty string if there is no such column."""
+        """Return a row's cell in the column for `sort`, such as `amount`, or an empty string if there is none."""
         place = self.columns.get(sort)
         return row[place] if place is not None and place < len(row) else ""
 

@@ -40,9 +40,9 @@ _BALANCE: Final = re.compile(r"([CD])(\d\d)(\d\d)(\d\d)([A-Z]{3})(\d{1,15}(?:[,.
 
 
 def read_mt940(lines: Sequence[str], usual: str | None = None) -> Statement:
-    """Return the payments that are booked.
+    """Parse an MT940 bank statement, and return its payments and its closing balance.
 
-    usual: the currency, if no balance before the payments names one.
+    usual: the currency to assume if the file names none before the payments.
     """
     payments = list[Payment]()
     unit, open_, account = usual or "", False, ""
@@ -122,7 +122,7 @@ def _find_booking_day(value_date: date, month: int, day: int) -> date:
 
 
 def _split_details(text: str) -> tuple[str, str]:
-    """Return the other side and the purpose of a payment.
+    """Parse the text of a payment's `:86:` field into `(name of the payer or payee, purpose)`.
 
     German banks number the parts: `?20` to `?29` and `?60` to `?63` are the purpose, `?32` and `?33` the name.
     """

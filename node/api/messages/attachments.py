@@ -79,7 +79,7 @@ def proposal_title(
 ) -> str | None:
     """Return a proposal's title as of `version`, or else as of the adopted or the latest version.
 
-    If that version has no title of its own, this is the title of the closest earlier one. None if no title is here.
+    A version without a title of its own has that of the closest earlier one. None if this node has no title for it.
     """
     versions = proposal.versions
     if version is None:
@@ -123,9 +123,11 @@ _TITLE_CACHE: "WeakKeyDictionary[Council, dict[bytes, str]]" = WeakKeyDictionary
 
 
 def load_title(service: CouncilService, council: Council, id: bytes, index: int | None) -> str | None:
-    """Return the title of a version or a ballot on one line.
+    """Return the title of a proposal's version or of a ballot, on one line.
 
-    None if it has none, or if it was erased or is not here yet.
+    None if it has no title, or if the title was erased or has not reached this node yet.
+
+    id, index: the operation, and the index of its attachment that contains the title.
     """
     known = _TITLE_CACHE.setdefault(council, {})
     if id in known and id not in council.talk.erasures and (id, index) not in council.head.erased:
@@ -138,7 +140,7 @@ def load_title(service: CouncilService, council: Council, id: bytes, index: int 
 
 
 def version_number(proposal: Proposal, version: bytes) -> int:
-    """Return the position of a version in the order of the log, from 1. 0 if it is not here."""
+    """Return the number of a proposal's version, counted from 1 in log order. 0 if this node lacks the version."""
     return next((number for number, v in enumerate(proposal.ordered(), start=1) if v.id == version), 0)
 
 

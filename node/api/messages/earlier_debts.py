@@ -1,4 +1,4 @@
-"""Debts from before the council used Folkmoot, in whole sentences."""
+"""Messages about importing the debts that members had with each other before the council used Folkmoot."""
 
 from collections.abc import Sequence
 
@@ -19,7 +19,10 @@ def describe_debt(one: OpeningDebt, language: Language) -> str:
 
 
 def describe_participants(names: Sequence[str], language: Language) -> str:
-    """Say who shared the expenses for which no participants are named. Empty if they are named for all."""
+    """Tell the user among whom (`names`) imported expenses were split if the file did not say who shared them.
+
+    Empty if `names` is empty.
+    """
     return (
         language.gettext("Where no one was named, it was split between %(people)s.", people=language.join_parts(names))
         if names

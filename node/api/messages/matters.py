@@ -7,9 +7,10 @@ from protocol.council.operations.seats import HandUp
 
 
 def format_matter_question(council: Council, parent: str, effect: HandUp, language: Language) -> str:
-    """Return the question that a motion about a subject asks.
+    """Phrase a motion to delegate a subject as a question: `Should we let Valley decide on “roads” for us?`
 
     parent: the name of the parent council.
+    effect: the proposed change, which delegates the subject, takes it back, or confirms that it is not delegated.
     """
     if effect.handed:
         words = gettext_noop("Should we let %(council)s decide on “%(matter)s” for us?")

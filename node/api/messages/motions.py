@@ -48,7 +48,6 @@ def describe_motion(
     """Describe what a motion would do, as a phrase that starts with a verb.
 
     effect: the change that it proposes.
-
     before: the charter that was in force when the motion was made; None if that is the present one.
     """
     language = names.language
@@ -140,10 +139,10 @@ def _describe_charter_change(
 
 
 def format_text_with_matter(names: PeopleNames, text: str, matter: str) -> str:
-    """Name a text together with its matter, such as `'Ferry' about “transport”`.
+    """Append a proposal's subject (matter) to its title (`text`), as in `'Ferry' about “transport”`.
 
-    matter: a subject that councils can delegate to their parent. The text then only binds those that did. Empty for
-    none.
+    matter: a subject that councils can delegate to their parent; the proposal then binds only those that did. If it is
+        empty, `text` is returned unchanged.
     """
     if not matter:
         return text

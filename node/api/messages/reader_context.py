@@ -47,7 +47,7 @@ ACTION_LABELS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Reader:
-    """The reader of a text.
+    """The person for whom a message is worded, which determines its language, relative times, and who is "you".
 
     now: the time of reading, in ms.
     me: the reader's membership, if they are a member.

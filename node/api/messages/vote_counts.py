@@ -58,7 +58,10 @@ def format_choice(question: QuestionAnswer | BallotQuestion, chosen: Any, langua
 def _drop_unranked_tier(
     question: QuestionAnswer | BallotQuestion, tiers: Sequence[Sequence[int]]
 ) -> Sequence[Sequence[int]]:
-    """Return a voter's ranking without its last tier, if that has all the options that the voter did not name."""
+    """Remove the last tier of a voter's ranking if it only collects the options that the voter left unranked.
+
+    A tier is a group of equally ranked options. With four options, `[[0], [2], [1, 3]]` becomes `[[0], [2]]`.
+    """
     whole = sum(map(len, tiers)) == len(question.options)
     return tiers[:-1] if whole and len(tiers) > 1 and len(tiers[-1]) > 1 else tiers
 

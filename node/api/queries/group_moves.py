@@ -44,7 +44,11 @@ class GroupsStatus(NamedTuple):
 
 
 def save_planned_move(service: CouncilService, council: bytes, node: bytes) -> None:
-    """Store to which node a council moves. The time for the groups' answers begins now, unless it is the same node."""
+    """Record that a hosted council is to move from this server to the computer with the key `node`.
+
+    This starts the period in which its private groups can say whether they move too. Recording the same move again
+    does not restart it.
+    """
     known = _load_move(service)
     if known is None or (known.council, known.node) != (council, node):
         service.save_fact(_FACT_NAME, msgspec.json.encode(PlannedMove(council, node, service.clock() + _ANSWER_MS)))
@@ -79,20 +83,23 @@ def is_moving_along(group: Council, move: PlannedMove) -> bool:
 
 
 def get_staying_fact(move: PlannedMove, member: Membership) -> str:
-    """Return the name under which this node stores that a group's member does not want to take the group along."""
+    """Return the database key for a member's answer that their private group should stay when its council moves."""
     return f"stays:{move.node.hex()}:{format_operation_id(member)}"
 
 
 def has_answered(service: CouncilService, move: PlannedMove, group: Council, member: Membership) -> bool:
-    """Return whether a member of a private group need not be asked if the group moves to its council's new computer.
+    """Return whether `member` no longer needs to be asked about moving a private group to a new computer.
 
-    That is the case if the group is already set to move, or if this member has declined.
+    That is the case if the group is already set to move there with its council, or if this member has declined.
     """
     return is_moving_along(group, move) or service.load_fact(get_staying_fact(move, member)) is not None
 
 
 def get_groups_status(local: NodeContext) -> GroupsStatus:
-    """Return whether a hosted council's move to its own computer still waits for its members' private groups."""
+    """Return what delays the move of a hosted council from this server to a computer of its own.
+
+    The move waits for its members' private groups to decide whether they move too, and for their open ballots.
+    """
     service = local.service
     move = find_planned_move(service)
     if move is None:
@@ -109,10 +116,11 @@ def get_groups_status(local: NodeContext) -> GroupsStatus:
 
 
 def skips_groups(service: CouncilService, council: Council, tellers: set[bytes]) -> bool:
-    """Return whether new tellers would move a council off this server before its groups were asked to move along.
+    """Return whether a change of tellers would move a hosted council away and leave its private groups behind unasked.
 
-    That is the case if the council has a teller here, this server has groups, and the new tellers include neither this
-    server nor the computer of the planned move. Always False for a council that consists only of councils.
+    That is the case if the council has a teller on this server, this server has private groups, and the new tellers
+    include neither this server nor the computer of the planned move. Always False for a council that consists only of
+    councils.
 
     tellers: the keys of the nodes that would count the council's votes.
     """

@@ -67,7 +67,7 @@ def list_news(service: CouncilService, council: Council, me: bytes | None, since
 
 
 def _list_unopened_votes(service: CouncilService, council: Council, me: bytes, since: int) -> Iterator[NewsAnswer]:
-    """Yield the votes that the member asked for, and that the tellers did not open."""
+    """Yield a news item for each ballot that the member `me` started after `since` (ms) and the tellers declined."""
     for ballot in council.box.running.values():
         if ballot.opener == me and ballot.refused() and (time := signed_at(service, council, ballot.id)) > since:
             yield NewsAnswer(
@@ -83,7 +83,10 @@ def _list_unopened_votes(service: CouncilService, council: Council, me: bytes, s
 def _list_hide_requests(
     service: CouncilService, council: Council, names: PeopleNames, me: bytes, since: int
 ) -> Iterator[NewsAnswer]:
-    """Yield who wants the member's comments hidden, and why. No one's comments are hidden behind their back."""
+    """Yield a news item for each text by the member `me` that others asked to hide after `since` (ms).
+
+    The item says who asked and why, so that no one's comments are hidden without their knowledge.
+    """
     found = defaultdict[bytes, list[Annotation]](list)
     for annotation in council.beside.hides.values():
         if (
@@ -109,7 +112,7 @@ def _list_hide_requests(
 def _list_replies(
     service: CouncilService, council: Council, names: PeopleNames, me: bytes, since: int
 ) -> Iterator[NewsAnswer]:
-    """Yield the replies to what the member wrote."""
+    """Yield a news item for each discussion in which others replied to the member `me` after `since` (ms)."""
     found = defaultdict[bytes, list[tuple[int, bytes, CommentRecord]]](list)
     for id in council.talk.since(since):
         remark = council.talk.remarks[id]
@@ -145,7 +148,7 @@ def _find_author(council: Council, operation: bytes) -> bytes | None:
 def _list_new_members(
     service: CouncilService, council: Council, names: PeopleNames, me: bytes | None, since: int
 ) -> Iterator[NewsAnswer]:
-    """Yield who joined and is still a member."""
+    """Yield one news item that names everyone but `me` who joined after `since` (ms) and is still a member."""
     people: list[PersonAnswer] = []
     latest = 0
     for time, link in _iterate_epochs(service, council, me, since):
@@ -171,7 +174,10 @@ def _list_departed_members(
 def _list_departed_councils(
     service: CouncilService, council: Council, names: PeopleNames, me: bytes | None, since: int
 ) -> Iterator[NewsAnswer]:
-    """Yield the councils that left and have not returned. They decide that alone, so no one here was asked."""
+    """Yield a news item for each member council that left `council` after `since` (ms) and has not returned.
+
+    A member council needs no consent to leave, so there was no decision from which members would know of it.
+    """
     sitting = {link.council for link in council.head.seats.values()}
     for time, link in _iterate_epochs(service, council, me, since):
         for effect in link.effects:

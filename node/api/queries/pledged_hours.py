@@ -40,10 +40,10 @@ def list_hours_ballots(council: Council) -> list[tuple[Ballot, PledgeQuestion, t
 def count_pledged_hours(
     council: Council, ballot: Ballot, asked: PledgeQuestion, long: Mapping[str, int] | None = None
 ) -> PromisedWork | None:
-    """Return how many hours each current member gives in a period, according to the ballot that asked for pledges.
+    """Return how much each current member has pledged to work in a period, or None until the ballot is counted.
 
-    Each member pledges three increasing amounts. The level that applies is the first whose sum covers the need, or else
-    the highest. None until the ballot is counted.
+    In the ballot, each member pledges a low, a medium and a high amount. The lowest level whose total covers the need
+    applies to everyone, or the highest level if none does.
 
     long: task -> how many minutes it takes, for callers that make or check a list of shifts.
     """

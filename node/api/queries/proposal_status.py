@@ -55,10 +55,11 @@ def get_adoption(fact: GoverningOperation) -> Adopt:
 
 
 def find_proposed_matter(council: Council, proposal: Proposal, version: bytes) -> str:
-    """Return the subject (matter) with which a version of a proposal is, or would be, adopted. Empty for none.
+    """Return the subject (matter), such as `transport`, under which a proposal's version is or would be adopted.
 
-    A version without a motion keeps the subject of the adopted text, or else that of the latest earlier version.
-    Otherwise correcting a word would make the text bind all member councils.
+    Empty if it has none. A text with a subject binds only the member councils that delegated that subject, and one
+    without binds all of them. So that correcting a word does not change who is bound, a version that no one has moved
+    to adopt inherits the subject of the adopted version, or else that of the latest earlier one.
     """
     adopted = council.adopted(proposal.id)
     if adopted is not None and adopted.version == version:
@@ -175,7 +176,10 @@ class ProposalStatuses:
 
     @cached_property
     def needed(self) -> int:
-        """The number of members who have to agree to a text that has no support yet."""
+        """The number of members who have to agree to a proposal for the council to adopt it.
+
+        This is the figure for a proposal that no one has moved to adopt yet.
+        """
         head = self._council.head
         motion = Motion(b"", head.number, Adopt(head.council, head.council), {})
         return count_assents(head, motion).needed

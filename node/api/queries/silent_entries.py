@@ -6,9 +6,10 @@ from protocol.council.accounting.book import Book
 
 
 def find_silence(book: Book, id: bytes) -> SilenceAnswer | None:
-    """Return how an accounting entry came to count, or will count, without a confirmation.
+    """Return the status of an accounting entry that counts without confirmation if no one objects for three days.
 
-    None if it was confirmed, or if it cannot count without that.
+    The status includes the deadline for objections, if there still is one. None if the entry was confirmed, or if it
+    cannot count without a confirmation.
     """
     if book.counts(id):
         return SilenceAnswer(until=None, away=False) if book.is_unconfirmed(id) else None

@@ -23,7 +23,7 @@ def list_mandates(local: NodeDependency, council: FromPath[str]) -> list[Mandate
 def list_stands(local: NodeDependency, council: FromPath[str]) -> list[StandAnswer]:
     """List how the council votes in the ballots of its parent councils, and whether its delegate votes as it decided.
 
-    This includes the ballots of councils further up, as far as their logs are here.
+    This includes the ballots of councils further up, if this node has their logs.
     """
     return list_seat_standings(local.service, local.get_council(council))
 

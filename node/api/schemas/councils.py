@@ -38,7 +38,7 @@ class TellerAnswer(Answer, frozen=True):
 
 
 class CharterAnswer(Answer, frozen=True):
-    """The charter in force."""
+    """A council's current charter: the rules that it has set for itself, such as the majorities for decisions."""
 
     council: str
     digest: str
@@ -190,7 +190,7 @@ class SideAnswer(Answer, frozen=True):
 
 
 class SidesAnswer(Answer, frozen=True):
-    """The contradictory histories (branches) of a council, and what would be lost if this node left its own."""
+    """The conflicting histories (branches) of a council that has split, and what this node would lose by switching."""
 
     sides: list[SideAnswer]
     """The contradictory histories (branches) of the council. The one that this node follows comes first.

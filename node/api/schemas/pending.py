@@ -11,7 +11,7 @@ Section = Literal["waiting", "news", "day"]
 
 
 class TurnAnswer(Answer, frozen=True):
-    """A vote, question or task that a member is asked about. `says` is what the member is asked to do."""
+    """An item on a member's to-do list, such as a ballot to vote in, a question to answer or a task to do."""
 
     kind: str
     """The kind of what the member is asked, such as `vote`."""

@@ -13,9 +13,9 @@ from node.errors import Refused
 def submit_and_report(caller: CommandContext, file: str, *, signed: bool = False) -> None:
     """Submit the operations in a file to the node on this computer, and report the outcome.
 
-    file: a bundle, or a slip, which is a text that contains a few operations.
-
-    signed: whether a person signed the operations some time ago, so that those that come too late are reported too.
+    file: the path of a bundle (a file with operations) or of a slip (a short bundle as text).
+    signed: True for operations that a person signed offline some time ago. Those that came too late to have an effect
+        are then reported too, and the file is kept in the data folder if some still lack their dependencies.
     """
 
     client = connect_to_node(caller)
@@ -65,9 +65,10 @@ def submit_and_report(caller: CommandContext, file: str, *, signed: bool = False
 
 
 def _store_bundle(caller: CommandContext, bundle_file: BinaryIO) -> None:
-    """Copy a bundle (a file with operations) into the node's data folder.
+    """Copy a bundle (a file with operations) into the node's data folder, from which the node submits it again later.
 
-    When a node stops, it forgets operations that wait for missing ones, and perhaps no other node has them.
+    This preserves operations whose dependencies are still missing. The node would forget them when it stops, and
+    perhaps no other node has them.
     """
     from hashlib import sha256
 

@@ -34,9 +34,11 @@ def check_options(asked: Mapping[str, Any]) -> None:
 
 
 def set_pledge_secrecy(signer: Signer, asked: Mapping[str, Any], roll: Sequence[MemberAnswer]) -> dict[str, Any]:
-    """Return the options of a ballot that asks what members can give, with a default for who sees the amounts.
+    """Return a ballot's command options (`asked`), with `secret` or `hidden` set if it collects pledges.
 
-    The default is no one if votes can be secret, and otherwise all members after the end.
+    A pledge is the amount that a member can give. Pledges are secret if the council can hold secret votes, and
+    otherwise hidden until the ballot ends. A choice that the user made is kept. Without one, raise `Refused` if a voter
+    is a council.
 
     roll: the members who are asked.
     """
@@ -52,8 +54,11 @@ def set_pledge_secrecy(signer: Signer, asked: Mapping[str, Any], roll: Sequence[
 
 
 def build_needs_question(charter: CharterAnswer, asked: Mapping[str, Any], people: int) -> BallotQuestion:
-    """Build the question of a ballot that asks members what they can give.
+    """Build the question of a ballot in which members pledge how much they can give, such as money or hours.
 
+    Raise `Refused` if votes have different weights, since the amounts could then not be added up.
+
+    asked: the options of the command. `need` says what is needed, and how much.
     people: the number of people who are asked.
     """
     from node.parsing.pledges import build_pledge_question

@@ -1,4 +1,4 @@
-"""`moot device add`: enrol a phone that shows digits, without the 24 recovery words."""
+"""`moot device add`: let a phone sign for a member, by typing a code from its screen instead of the recovery words."""
 
 import click
 

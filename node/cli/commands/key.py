@@ -294,8 +294,9 @@ def _line(descriptor: int) -> str:
 
 
 def _ask_words() -> str:
-    """Ask for the 24 recovery words, in one line or in rows as they are on paper. Rows left unread would go to the
-    shell.
+    """Prompt for the 24 recovery words, and keep prompting until all of them have been entered.
+
+    People may paste them in several lines, as they are on paper. Lines left unread would be run by the shell.
     """
     from node.home import recovery_words
 

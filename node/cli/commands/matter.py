@@ -117,7 +117,8 @@ def _decide(caller: CommandContext, given: str, asked: dict[str, Any], *, handed
     given: the matter, as the user typed it.
     asked: the options of the command.
     handed: True to delegate the matter, False to take it back.
-    never: whether to state only that the matter is not delegated, as `moot matter certify` does.
+    never: with `handed=False`, propose to confirm that the matter is not delegated (`moot matter certify`). It is then
+        an error if the matter is delegated, rather than if it is not.
     """
     from protocol.council.operations.seats import HandUp
     from protocol.ids import parse_operation_id

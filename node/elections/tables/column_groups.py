@@ -17,11 +17,11 @@ from .vocabulary import WEIGHT_HEADINGS
 
 
 class ColumnGroup(NamedTuple):
-    """The columns of a table that belong to one question.
+    """The columns of a table that belong to one question, such as ``Chair [Ann]`` and ``Chair [Bo]``.
 
-    ``question`` is the common part of their headings, or empty if they share none. ``columns`` has the index of each,
-    and the rest of its heading. ``sure`` are the indexes of columns without a common part that are certainly
-    candidates, because someone put brackets around the name.
+    question: the common part of their headings (``Chair``), or empty if they share none.
+    columns: the index of each column, and the rest of its heading (``Ann``).
+    sure: the indexes of columns whose whole heading is in brackets, like ``[Ann]``, and so certainly names a candidate.
     """
 
     question: str

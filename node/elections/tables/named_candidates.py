@@ -81,7 +81,10 @@ def _build_ranked_ballots(
 
 
 def normalize_arrows(cells: Sequence[str]) -> list[str]:
-    """Replace ``Ann -> Bo`` and ``Ann, then Bo`` with ``Ann > Bo``. Words are only replaced if most cells have them."""
+    """Replace ``Ann -> Bo`` and ``Ann, then Bo`` with ``Ann > Bo`` in each cell.
+
+    Words such as ``then`` are only replaced if most cells contain one.
+    """
     cells = [_ARROW.sub(" > ", cell) for cell in cells]
     if sum(_ORDER_WORD.search(cell) is not None for cell in cells) * 2 > len(cells):
         return [_ORDER_WORD.sub(" > ", cell) for cell in cells]
@@ -167,7 +170,10 @@ def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind |
 
 
 def _unify_answers(votes: Sequence[BallotRow]) -> Sequence[BallotRow]:
-    """Replace answers with the most frequent word of the same meaning, if all mean yes or no, such as ``Ja``."""
+    """Return yes/no ballots with one spelling for each answer: ``Ja`` and ``yes`` become whichever is more frequent.
+
+    The ballots are returned unchanged if a cell has any other kind of answer.
+    """
     said = Counter(vote.cells[0] for vote in votes if not is_blank(vote.cells[0]))
     words: dict[Tick, str] = {}
     for cell, _ in said.most_common():

@@ -1,4 +1,4 @@
-"""Parse places as people write them: ``1``, ``1st``, ``2nd choice``, ``Erstwahl``, ``premier choix``, ``الخيار ٢``."""
+"""Parse ranks as people write them: ``1``, ``1st``, ``2nd choice``, ``Erstwahl``, ``premier choix``, ``الخيار ٢``."""
 
 from __future__ import annotations
 

@@ -28,9 +28,9 @@ _GRADE_HEADINGS = parse_phrases("""
 
 
 def group_by_voter(rows: list[Row]) -> list[Row]:
-    """Return the rows with one column for each candidate and one row for each voter.
+    """Pivot a table of ``voter,candidate,rank`` rows into one with a row per voter and a column per candidate.
 
-    A table without a row for each voter and candidate is returned unchanged.
+    A table in any other layout is returned unchanged.
     """
     line, headings = rows[0]
     places = [

@@ -49,9 +49,12 @@ def _note_skipped_row(row: Row) -> str:
 
 
 def remove_non_ballots(headings: list[str], rows: list[Row], columns: Sequence[int]) -> tuple[list[Row], list[str]]:
-    """Return the rows that are ballots, and notes on the others. ``columns`` are those with votes.
+    """Remove totals, remarks, unsubmitted answers and duplicates from a table of votes.
 
-    Raises `Malformed` if one person has answered twice, and differently.
+    Return the remaining rows, and notes for the user about the removed ones. Raises `Malformed` if one person has given
+    two different answers.
+
+    columns: the indexes of the columns with votes.
     """
     notes: list[str] = []
     rows = list(rows)
@@ -112,7 +115,12 @@ def _is_total_or_remark(rows: list[Row], columns: Sequence[int]) -> bool:
 
 
 def _adds_up(above: list[list[str]], last: list[str], columns: Sequence[int]) -> bool:
-    """Return whether every number in the last row is the sum of those above it."""
+    """Return whether the row `last` contains the column sums of the rows `above`, and so is a total and not a ballot.
+
+    Always False with fewer than three rows above.
+
+    columns: the indexes of the columns with votes.
+    """
     if len(above) < 3:
         return False
     for column in columns:

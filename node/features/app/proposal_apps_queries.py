@@ -98,7 +98,7 @@ def _is_app(service: CouncilService, council: Council, version: bytes, file: int
 
 
 def load_app_html(service: CouncilService, council: Council, app: App) -> str | None:
-    """Return the HTML of an app, or None if its file is no longer here."""
+    """Return the HTML of an app (a page attached to a proposal), or None if this node no longer has the file."""
     content = service.find_attachment(council.id, app.version, app.file)
     return None if content is None else decode_app_html(content.data)
 

@@ -127,10 +127,13 @@ def _get_day(time: str) -> str | None:
 
 
 class ChangedPage(msgspec.Struct, frozen=True):
-    """A page of an archive entry without the posts to be removed, ready to be signed as a replacement.
+    """The replacement for one page of an archived discussion or document, after some of its content was removed.
 
-    entry, page, day: the number of its entry, its number within the entry, and the entry's date.
-    old: the operation and the attachment index of the earlier page, which is then deleted.
+    text: the new content, which the archive's owner has yet to sign.
+    entry: the number of the discussion or document in the archive.
+    page: the number of the page within that entry.
+    day: the entry's date.
+    old: `(operation id, attachment index)` of the page to be replaced, which is then deleted.
     """
 
     text: str
@@ -185,7 +188,10 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:
-    """Return the path of the page of the archive to which the operation `id` belongs, or None if it belongs to none."""
+    """Return the URL path of the archive (imported discussions and documents) that the operation `id` belongs to.
+
+    None if the operation is not part of an archive.
+    """
     said: Any = council.archives.said.get(id)
     return None if said is None else f"archive/{format_operation_id(getattr(said.body, 'on', id))}"
 

@@ -13,7 +13,10 @@ INSTRUCTIONS: Final = gettext_noop(
 
 
 def describe_balance(answer: AboveHours, reader: Reader) -> str:
-    """Describe whether our council has given the others in a parent council more hours than it received, or fewer."""
+    """Describe our council's balance of hours of help with the other councils that have the same parent council.
+
+    An example is `We have given the others 3 hours more than we have received.`
+    """
     language, minutes = reader.language, answer.balance
     if not minutes:
         return language.gettext("We have given the others as much as we have received.")

@@ -1,4 +1,4 @@
-"""Build the agenda of a meeting from what is waiting for an answer."""
+"""Build a meeting's agenda from the council's open questions and the points that members have added."""
 
 from collections.abc import Iterator
 from typing import Final, Literal

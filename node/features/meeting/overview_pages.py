@@ -1,6 +1,7 @@
-"""Show meetings on other pages.
+"""Show meetings on pages other than their own.
 
-Those of the next days are on the home page, minutes are under "Decided", and ballots can end with a meeting.
+The home page lists upcoming meetings, the page "Decided" lists minutes, and the form for a new ballot offers a deadline
+shortly after each meeting.
 """
 
 from collections.abc import Iterator
@@ -25,9 +26,9 @@ _VOTE_END_DELAY: Final = 2 * _HOUR
 
 
 def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]:
-    """Yield the meetings of a number of `days`, from the day `first` on.
+    """Yield a calendar entry for each upcoming meeting in the `days` days that start at `first`.
 
-    One that is in progress is today's, whenever it began.
+    A meeting in progress is listed under today, even if it began earlier.
     """
     reader = get_reader(visit)
     language, here = reader.language, today(reader.now, reader.language.zone)
@@ -41,9 +42,9 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
 
 
 def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
-    """Return the buttons with which the reader says whether they come to a meeting.
+    """Return the form "Are you coming to the meeting?" for the meeting with this id.
 
-    None if it has begun or was cancelled, or if the id belongs to something else.
+    None if the meeting has begun or was cancelled, or if the id is not a meeting's.
     """
     operation, reader = visit.council.meetings.said.get(parse_operation_id(id)), get_reader(visit)
     if operation is None or not isinstance(operation.body, Call):
@@ -60,7 +61,10 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
 
 
 def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
-    """Yield the future meetings about which the reader has said whether they come, with the number of people."""
+    """Yield a home page row for each upcoming meeting to which the reader has replied whether they will attend.
+
+    The row also says how many people have replied, out of how many.
+    """
     reader, council = get_reader(visit), visit.council
     for meeting in queries.list_upcoming_meetings(council, reader.now):
         it = queries.build_meeting_line(visit.service, council, meeting, reader.now)
@@ -78,7 +82,7 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
 
 
 def list_past_events(visit: Visit) -> Iterator[PastEvent]:
-    """Yield the minutes of past meetings, for "Decided"."""
+    """Yield a link to the minutes of each past meeting, for the page "Decided", which lists the council's history."""
     reader = get_reader(visit)
     for begun, line in queries.list_past_lines(visit.service, visit.council):
         title = status.describe_minutes(begun, reader)

@@ -203,9 +203,9 @@ def _join_refutable_entries(visit: Visit, parts: Sequence[PartAnswer], reader: R
 
 
 def _join_undoable_entries(parts: Sequence[PartAnswer], reader: Reader) -> str:
-    """Return the ids, separated by spaces, of the reader's own payments that count, which she can reverse alone.
+    """Return the ids, separated by spaces, of the valid payments that the reader made.
 
-    No one else loses anything if she reverses them.
+    The reader can reverse these without anyone's consent, since no one else loses anything by that.
     """
     return " ".join(one.entry for one in parts if one.state == "counts" and one.gave.membership == reader.me)
 
@@ -247,9 +247,9 @@ def _describe_payment(visit: Visit, one: Transfer, unit: str, reader: Reader) ->
 
 @post("/c/{council:str}/money/homes", status_code=200, sync_to_thread=False)
 def set_household(visit: VisitDependency, data: JSONBody[HouseholdRequest]) -> Response[Accepted]:
-    """Treat some people as one household on this phone only.
+    """Group some members into one household, or split them up again, when debts are shown in this browser.
 
-    The browser stores that, like the list of muted members.
+    The grouping is stored in a cookie, so other members do not see it.
     """
     named = frozenset(one for one in visit.council.head.members if format_operation_id(one) in data.people)
     kept = visit.hall.get_households(visit.browser)

@@ -24,7 +24,7 @@ def format_quantity(number: int, article: ArticleAnswer, language: Language) -> 
 
 
 def describe_offer(article: ArticleAnswer, money: str, language: Language) -> str:
-    """Describe what a pack costs, what it contains, and how many pieces the supplier sends at least.
+    """Describe an article's price and pack size, and the supplier's minimum quantity: `€7.74 for 6 kg, at least 12`.
 
     money: the currency of the order.
     """

@@ -69,9 +69,10 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _get_sent_time(one: Order) -> int:
-    """Return when the order was placed, in ms.
+    """Return when a group order was placed with the supplier, in ms.
 
-    It is never before anyone joined, even if the clock of the person who placed it was wrong.
+    The result is never earlier than a member's request for goods, even if the clock of the person who placed the order
+    was wrong.
     """
     return max(one.time, one.sent.time if one.sent else 0, *(said.time for said in one.wants.values()))
 

@@ -50,7 +50,10 @@ def list_best_answers(question: QuickAnswer) -> list[ChoiceAnswer]:
 
 
 def sort_answers(it: QuickAnswer) -> list[ChoiceAnswer]:
-    """Return the answers, those that suit the most people first. Answers about members stay in their own order."""
+    """Return a poll's options, starting with the one that suits the most people.
+
+    If the poll is about members, its options keep their original order, so that people are not ranked.
+    """
     return it.choices if it.of_people else sorted(it.choices, key=_get_rank, reverse=True)
 
 

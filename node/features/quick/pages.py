@@ -34,13 +34,13 @@ def build_text_functions(reader: Reader) -> dict[str, Any]:
         "choice_words": partial(messages.format_answer, reader=reader),
         "mine": partial(messages.describe_own_answers, reader=reader),
         "result": partial(messages.describe_result, reader=reader),
-        "rest": _join_unanswered_places,
+        "rest": _join_unanswered_indexes,
         "sorted": messages.sort_answers,
     }
 
 
-def _join_unanswered_places(question: QuickAnswer) -> str:
-    """Return the indexes of the options that the reader has not responded to, separated by spaces."""
+def _join_unanswered_indexes(question: QuickAnswer) -> str:
+    """Return the indexes of a poll's options that the reader has not answered yet, as a string such as `"0 2"`."""
     return " ".join(str(place) for place, one in enumerate(question.choices) if one.mine is None)
 
 
@@ -49,7 +49,8 @@ def ask(visit: VisitDependency, title: FromQuery[str] = "", sort: FromQuery[str]
     """Show the form for a new quick question (an informal poll), and the earlier questions.
 
     title: the initial text of the question.
-    sort: its initial type: `yes`, `words`, `days` or `ideas`.
+    sort: the preselected type of answer: `yes` (yes or no), `words` (options that the asker types), `days` (dates) or
+        `ideas` (members' own suggestions).
     """
     reader = get_reader(visit)
     found = queries.list_questions(visit.service, visit.council, visit.me, reader.now, most=_MAX_EARLIER)
@@ -58,10 +59,11 @@ def ask(visit: VisitDependency, title: FromQuery[str] = "", sort: FromQuery[str]
 
 
 def build_question_form(visit: Visit, title: str = "", sort: str = "yes") -> dict[str, Any]:
-    """Return the variables of `quick_form.html`.
+    """Return the template variables of `quick_form.html`, the form for asking a quick question (an informal poll).
 
     title: the initial text of the question.
-    sort: its initial type: `yes`, `words`, `days` or `ideas`.
+    sort: the preselected type of answer: `yes` (yes or no), `words` (options that the asker types), `days` (dates) or
+        `ideas` (members' own suggestions).
     """
     reader = get_reader(visit)
     times, usual = list_end_times(reader.now, reader.language.zone)

@@ -58,7 +58,7 @@ def show_signup_lists(visit: VisitDependency) -> Response[str]:
 
 @get("/c/{council:str}/signup/new", sync_to_thread=False)
 def show_signup_form(visit: VisitDependency) -> Response[str]:
-    """Show the form with which a member offers places."""
+    """Show the form for creating a sign-up list, such as for a trip or a workshop with limited places."""
     first = _get_today(visit)
     return render_page(visit, "new_signup.html", "new", first=first, last=first + timedelta(days=_MAX_DAYS_AHEAD))
 
@@ -91,7 +91,7 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield what sign-up lists add to the menu behind the button "New"."""
+    """Yield the entry "Offer places", which creates a sign-up list, for the menu of the button "New"."""
     gettext = get_reader(visit).language.gettext
     if _is_person(visit):
         yield Beginning(4, "signup/new", gettext("Offer places"), gettext("A trip, a workshop, seats in a car"))

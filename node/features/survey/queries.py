@@ -1,6 +1,6 @@
-"""Surveys as the API shows them: the answers of each commune, and where all of them agree.
+"""Surveys as the API shows them: the answers of each member council, and the statements on which they agree.
 
-The computers that counted a commune's answers have signed them.
+Each council's totals are signed by its tellers, the computers that counted them.
 """
 
 from functools import lru_cache
@@ -177,9 +177,9 @@ def find_local_vote(service: CouncilService, council: Council, survey: Survey, s
 
 
 def find_local_proof(service: CouncilService, council: Council, survey: Survey, seat: bytes) -> SumProof | None:
-    """Return the proof of a commune's answers to a survey, or None if there is none that can be published.
+    """Return a member council's signed survey totals, from its log on this node. None if there are none to publish.
 
-    seat: the id of the commune's membership in the council that asks.
+    seat: the id of the member council's membership in `council`, which runs the survey.
     """
     asked, child = read_statements(service, council, survey), service.councils.get(council.head.seats[seat].council)
     ballot = None if child is None or asked is None else _find_ballot(child, asked)

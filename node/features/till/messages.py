@@ -193,7 +193,7 @@ def get_place_names(language: Language) -> dict[str, str]:
 
 
 def describe_payment(answer: SampledAnswer | MoveAnswer, language: Language) -> str:
-    """Describe the money that an entry moved, in a form that fits every entry: `€12.34 from Ben to kitchen`."""
+    """Describe an accounting entry by its amount, its payers and its recipients: `€12.34 from Ben to kitchen`."""
     amount = language.money(abs(answer.amount), answer.unit)
     if answer.due:
         return language.gettext("%(amount)s requested from %(had)s", amount=amount, had=language.join_parts(answer.had))

@@ -47,8 +47,8 @@ class AmountResult(msgspec.Struct, frozen=True):
     """An amount of money that someone typed on the page of the common fund, after parsing.
 
     amount: in the smallest coin of the currency `unit`, such as 1250 for €12.50.
-    more: if the amount is the money that was counted in the fund, how much higher it is than the recorded balance.
-    words: this difference as a question.
+    more: after a count of the fund's cash, the counted amount minus the recorded balance; otherwise 0.
+    words: a sentence that describes `more` to the member.
     """
 
     amount: int
@@ -108,9 +108,9 @@ def show_common_fund(visit: VisitDependency) -> Response[str]:
 
 @post("/c/{council:str}/till/amount", status_code=200, sync_to_thread=False)
 def parse_typed_amount(visit: VisitDependency, data: JSONBody[AmountRequest]) -> Response[Any]:
-    """Parse an amount, or say what is unclear.
+    """Parse an amount of money that a member typed on the page of the common fund. Respond with 400 if it is unclear.
 
-    If the fund was counted, also return the difference from the recorded balance.
+    If the amount is the result of counting the fund's cash, also return its difference from the recorded balance.
     """
     language, found = get_reader(visit).language, parse_amount(data.amount, data.unit)
     if isinstance(found, UnclearAmount):

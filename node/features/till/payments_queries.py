@@ -45,9 +45,9 @@ def build_payment(council: Council, names: PeopleNames, one: NamedEntry) -> Samp
 
 
 def is_due(one: NamedEntry) -> bool:
-    """Return whether an accounting entry asks households for contributions.
+    """Return whether an accounting entry only charges contributions to households, rather than recording a payment.
 
-    No money has moved yet, and there is no receipt to check.
+    Such an entry moves no money, so it has no receipt to check.
     """
     return one.heading == CONTRIBUTIONS_HEADING and all(line.account.sort != PLACE_ACCOUNT for line in one.lines)
 

@@ -36,7 +36,9 @@ def build_title(amount: int, unit: str, days: tuple[date, date], reader: Reader)
 def add_proposal_text(
     answer: ShareAnswer, ratings: HeavyAnswer, names: Sequence[str], days: tuple[date, date], reader: Reader
 ) -> ShareAnswer:
-    """Return `answer` with the text of the proposal, which lists the ratings, everyone's share and the total.
+    """Return a plan for sharing out a surplus (`answer`), with `text` set to the proposal that members will decide on.
+
+    The proposal lists the ratings, everyone's share and the total.
 
     ratings: how hard each task was rated.
     names: the people's names, in the order of the shares.

@@ -46,8 +46,10 @@ class Choice(msgspec.Struct, frozen=True):
 
 
 class DuplicateEntry(msgspec.Struct, frozen=True):
-    """The data for reversing an entry that was recorded twice.
+    """An accounting entry that records a bank payment a second time, with the data that is needed to reverse it.
 
+    entry: the duplicate's id.
+    unit: the currency.
     lines: the lines of the reversal, each as (type of account, its name in hex, amount).
     """
 
@@ -96,7 +98,7 @@ class Statement(msgspec.Struct, frozen=True):
 
 @get("/c/{council:str}/year/bank", sync_to_thread=False)
 def show_bank_import(visit: VisitDependency) -> Response[str]:
-    """Show the import page to a treasurer."""
+    """Show a treasurer the page for importing a bank statement."""
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
     banks = [one for one in list_account_names(visit.council, PLACE_ACCOUNT) if one.encode() != TILL]

@@ -55,7 +55,8 @@ def compare_statement(
     """Compare a bank statement with the accounts: which payments are new, and which account each belongs to.
 
     place: the name of the bank account in the council's accounts.
-    is_remembered: whether the file was parsed as someone chose for an earlier one.
+    is_remembered: whether an ambiguous file was parsed with the interpretation that someone chose for an earlier file.
+        This is only copied to the result's `said`.
     anonymous_payers: payers whose names are kept out of the accounts -> the account for their payments.
     """
     known = council.book.marks()
@@ -147,8 +148,8 @@ def _resolve_choices(statement: Statement, imported: Collection[bytes]) -> State
 def list_account_names(council: Council, sort: str) -> list[str]:
     """Return the names of all accounts of one type, without duplicates and in their most recent spelling.
 
-    sort: the type, such as `home` (households), `ours` (money set aside) or `held` (people whose money is held), or
-    that of the places where money is kept.
+    sort: the type, such as `home` (households), `ours` (money set aside), `held` (people whose money is held) or
+        `PLACE_ACCOUNT` (cash and bank accounts).
     """
     if sort == "held":
         return [
@@ -228,7 +229,7 @@ class _Book:
         }
 
     def get_expected_amounts(self) -> dict[str, int]:
-        """Return the contribution for which each household was last asked."""
+        """Map each household's normalized name to the amount that it was last asked to contribute."""
         return {normalize_words(one.name): one.amount for one in get_last_contributions(self._council).homes}
 
     def has_opening_balance(self) -> bool:

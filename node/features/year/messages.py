@@ -1,4 +1,4 @@
-"""The report of a period in sentences, as the council adopts it. It only contains sums, and no personal accounts."""
+"""The text of a council's financial report for a period. It contains only totals, and no personal accounts."""
 
 import re
 from collections.abc import Mapping, Sequence

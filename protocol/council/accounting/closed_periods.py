@@ -77,24 +77,22 @@ class BookContents:
     def is_unopposed(
         self, id: bytes, rights: AccountingRights, at: int | None = None, there: Callable[[bytes], bool] = _is_present
     ) -> bool:
-        """Return whether no one objected to an entry in time.
+        """Return whether a quorum of tellers has signed that no one objected to an accounting entry for three days.
 
-        at: the number of the epoch (a numbered, signed state of the council) as of which this is judged, or None for
-            the latest.
-        there: returns whether to take an operation into account.
-        rights: who may sign what about entries.
+        rights: who had the right to sign these statements and objections.
+        at: the number of the epoch (signed state) as of which this is judged, or None for the latest.
+        there: a filter: operations for whose id it returns False are ignored.
         """
         return is_objection_period_over(self.entries[id], self.responses(id), rights, at, there)
 
     def takes_back(
         self, id: bytes, rights: AccountingRights, at: int | None = None, there: Callable[[bytes], bool] = _is_present
     ) -> bool:
-        """Return whether an entry is a treasurer's reversal of a charge to households, and the first one for that
-        charge.
+        """Return whether the accounting entry `id` is the first by which a treasurer reverses a charge to households.
 
-        Under the rules `folkmoot/4` she can reverse it alone, since she could also charge them alone.
+        Under the rules `folkmoot/4` such a reversal needs no one else's confirmation, since the charge needed none.
 
-        rights: who may sign what about entries.
+        rights: who may sign and confirm entries.
         at: the number of the epoch (signed state) as of which this is judged, or None for the latest.
         there: a filter: operations for whose id it returns False are ignored.
         """
@@ -138,9 +136,9 @@ class ClosedPeriod:
 
 
 def compute_balances_digest(balances: Balances) -> Digest:
-    """Return the digest of the balances, as a `book.close` operation, which closes a period, contains it.
+    """Return the hash of all account balances, which a `book.close` operation states when it closes a period.
 
-    It is the hash of `[unit, sort, name, amount]` of each account, ascending.
+    The hash covers a sorted list with one `[currency or unit, account type, account name, amount]` for each balance.
     """
     rows = [[unit, *account, amount] for unit, some in balances.items() for account, amount in some.items()]
     return digest(encode(sorted(rows)))
@@ -200,11 +198,13 @@ class ClosedPeriods:
         return self._dag.past_holds([rows[decision]], [rows[close]])
 
     def close(self, close: SignedEntry[Close], said: BookContents, number: int) -> ClosedPeriod | None:
-        """Return the period that a `book.close` operation would close, or None if it would close nothing.
+        """Return the accounting period that the `book.close` operation `close` would close.
 
-        said: the contents of the accounts.
-        number: the epoch (a numbered, signed state of the council) that would adopt the text to which the operation
-            belongs.
+        None if the operation does not follow the last closed period, or if its digest of the balances is wrong.
+
+        said: the entries and confirmations in the accounts.
+        number: the number of the epoch (signed state of the council) in which the period would be closed. The council
+            closes it by adopting the text to which `close` is attached.
         """
         body = close.body
         if body.after != self.last.close:
@@ -272,12 +272,12 @@ class ClosedPeriods:
         return self._before[of]
 
     def _build_past_test(self, operation: bytes | None, epoch: int) -> Callable[[bytes], bool]:
-        """Return a predicate that tells, for an id, whether `operation` builds on that operation, directly or not.
+        """Return a function that takes an operation's id, and returns whether that is an ancestor of `operation`.
 
-        If `operation` is None, the predicate is always true.
+        If `operation` is None, the function always returns True.
 
-        epoch: the number of the epoch (signed state) on which `operation` builds. It builds on everything that this
-        epoch or an earlier one includes.
+        epoch: the number of the epoch (signed state) on which `operation` builds. Everything in that epoch or an
+            earlier one is an ancestor.
         """
         rows, absorbed = self._dag.rows, self._dag.absorbed
         if operation is None:

@@ -1,6 +1,6 @@
-"""Check whether an operation by a member fits what it builds on.
+"""Check that an operation is consistent with its ancestors in the log: for example, an assent must name a motion.
 
-Votes, seats of other councils, and accounting have their own rules elsewhere.
+Votes, memberships of other councils (seats), and accounting are checked in other modules.
 """
 
 from collections.abc import Callable, Container

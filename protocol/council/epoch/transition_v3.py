@@ -93,9 +93,9 @@ Under the rules `folkmoot/4` this includes motions, and signatures in favour of 
 
 
 def is_retraction(fact: GoverningOperation) -> bool:
-    """Return whether an operation withdraws something: a device, a membership, or support for a motion or a change.
+    """Return whether an operation revokes a device, leaves the council, withdraws support, or votes against a change.
 
-    Among operations that became known at the same time, these come first, with everything on which they build.
+    If several operations became known at the same time, such retractions and their ancestors are applied first.
     """
     body = fact.body
     return isinstance(body, RevokeDevice | Leave | Withdraw) or (isinstance(body, EffectVote) and body.against)
@@ -239,10 +239,10 @@ class DecisionSequence:
                 self._apply_if_due(motion, by)
 
     def _list_postponed(self, facts: list[GoverningOperation]) -> tuple[GoverningOperation, ...]:
-        """Return these operations, which did not fit into this signed state (epoch), adjusted for the next one.
+        """Return copies of the operations (`facts`) that did not fit into this epoch, for use in the next epoch.
 
-        They take effect after everything that this epoch decides. So those that build on the previous epoch are treated
-        as if they built on this one.
+        An epoch is a numbered, signed state of the council. The operations take effect after everything that this epoch
+        decides, so if their `epoch` field names the previous epoch, it is changed to this one.
         """
         now = self._previous.number
         return tuple(replace(fact, epoch=self._number) if fact.epoch == now else fact for fact in facts)
@@ -420,10 +420,11 @@ class DecisionSequence:
             self._refused.pop((member, self._encode_wanted_effect(body.effect)), None)
 
     def _refuse_effect(self, effect: Any, people: Iterable[Membership], by: bytes) -> None:
-        """Record that these people oppose a change (`effect`), such as an admission, and end their support for motions
-        that propose it.
+        """Record that `people` oppose a change, and cancel their signatures under open motions that propose it.
 
-        by: the vote or decision that shows their opposition. A later signature that builds on it counts again.
+        effect: the change, such as admitting a member.
+        by: the id of the vote or decision that shows their opposition. If one of them signs such a motion again
+            afterwards, knowing of that operation, the new signature counts.
         """
         wanted, people = self._encode_wanted_effect(effect), frozenset(people)
         self._refused.update({(member, wanted): by for member in people})
@@ -439,10 +440,9 @@ class DecisionSequence:
         return self._before + len(self._turns) - motion.after >= self._state.charter.durations.motion_epochs
 
     def _apply_if_due(self, id: bytes, by: bytes) -> None:
-        """Let a motion take effect if enough members support it now.
+        """Apply the open motion with this id if enough members support it now.
 
-        id: that of the motion.
-        by: the operation that may have made the difference.
+        by: the id of the operation that prompted this check, such as the latest signature in favour.
         """
         motion = self._open[id]
         if self._is_stale(motion) or (self._state.forming and not isinstance(motion.effect, FORMING_EFFECTS)):
@@ -470,13 +470,13 @@ class DecisionSequence:
         self._record_decision({**effect, "reason": id, "assents": list(standing.assents)}, by)
 
     def _absorb_unknown_erasures(self, effect: Any, last_assent: bytes) -> EpochState:
-        """Return the state to which a motion's change (`effect`) is applied, after adding erasures of its text that its
-        supporters did not know of.
+        """Return the council's state for applying a motion, including any concurrent erasure of the text to be adopted.
 
         Under the rules `folkmoot/5`, a text that its author has erased is not adopted, even if the last supporter did
-        not know of the erasure.
+        not know of the erasure. For older rules and other motions, the current state is returned.
 
-        last_assent: the id of that supporter's operation.
+        effect: the change that the motion proposes.
+        last_assent: the id of the last supporter's signature.
         """
         if not self._previous.charter.lasting or not isinstance(effect, Adopt):
             return self._state
@@ -492,11 +492,10 @@ class DecisionSequence:
         }
 
     def _is_stronger(self, motion: Motion, count: MotionCount) -> bool:
-        """Return whether a motion prevails over decisions that were made about the same subjects, such as the same
-        office, since it was moved.
+        """Return whether a motion overrides every competing decision that was made after the motion was proposed.
 
-        It prevails over one if it has more supporters, or if those who signed it knowing of that decision are enough by
-        themselves.
+        Decisions compete if they are about the same thing, such as who holds an office. The motion overrides one if it
+        has more supporters, or if enough members to pass it signed it although they knew of that decision.
 
         count: the motion's present supporters.
         """
@@ -521,9 +520,11 @@ class DecisionSequence:
         return len(settled.people & self._state.members.keys() if self._state.charter.prompt else settled.people)
 
     def _end_rival_assents(self, subjects: frozenset[EffectSubject], decision: SettledSubject) -> None:
-        """Record that a decision settled `subjects`, such as an office, and cancel the support for rival open motions.
+        """Record a decision, and cancel the members' signatures (assents) under open motions that compete with it.
 
         Only signatures that the decision builds on are cancelled. Later or concurrent ones stay valid.
+
+        subjects: what the decision settled, such as who holds an office. Motions about any of these compete with it.
         """
         self._settled.update(dict.fromkeys(subjects, decision))
         rivals = [id for id, motion in self._open.items() if subjects & list_subjects(motion.effect)]
@@ -591,14 +592,13 @@ class DecisionSequence:
         )
 
     def _is_outvoted(self, ballot: bytes, outcome: BallotOutcome, effect: Any) -> bool:
-        """Return whether a ballot loses against a conflicting decision that was made after it opened and has at least
-        as many supporters as the ballot has voters.
+        """Return whether a conflicting decision, made after a ballot opened, overrides the ballot's result.
 
-        Of two ballots with the same number of votes, the one that was opened with knowledge of the other holds,
-        whichever ended first.
+        It does if it has at least as many supporters as the ballot has voters. If two ballots have the same number of
+        votes, the one that was opened with knowledge of the other wins, whichever ended first.
 
         outcome: who voted in the ballot.
-        effect: what it would decide.
+        effect: the change that the ballot would make, such as filling an office.
         """
         knows, wanted = self._notice.knows, self._encode_wanted_effect(effect)
         for thing in list_subjects(effect):

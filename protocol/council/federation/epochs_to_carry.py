@@ -158,10 +158,9 @@ def _find_last_carried(parent: Council, child: Council, seat: bytes) -> tuple[in
 
 
 def _find_last_roll(parent: Council, child: Council, seat: bytes) -> ShownRoll | None:
-    """Return how many people and which nodes belong to the child, according to the last list of its members that the
-    parent has seen, or None. The child has a seat in the parent.
+    """Return a member council's number of people and its nodes, as last reported to its parent. None if never reported.
 
-    seat: the id of its application there.
+    seat: the id of the child's application to join the parent.
     """
     links = child.branch.links
     numbers = {bytes(link.digest): link.number for link in links}

@@ -20,10 +20,10 @@ Step = tuple[EpochState, dict[str, Any]]
 
 
 def list_eligible_delegates(state: EpochState) -> dict[bytes, int | None]:
-    """Return who can represent this council in others: the key of a person -> until when, ms, or None for as long as
-    she is a member.
+    """Map the key of each person who can be this council's delegate to the time (ms) at which that eligibility ends.
 
-    Delegates of the councils with a seat in this one are included, so that a council of councils can find delegates.
+    The time is None for the council's own members, who are eligible until they leave. The delegates of its member
+    councils are eligible too, so that a council that consists only of councils can find delegates.
     """
     delegates: dict[bytes, int] = {}
     for application, link in state.seats.items():
@@ -95,7 +95,9 @@ def recall_delegate(state: EpochState, number: int, effect: Recall) -> Step:
 
 
 def _remove_delegate(state: EpochState, parent: bytes, person: bytes) -> EpochState:
-    """Return the state without this delegate. The next one takes over.
+    """Return the council's state after removing one of its delegates to a parent council.
+
+    The next delegate in the list, if there is one, then votes for the council.
 
     parent: the id of the parent council.
     person: the delegate's key.

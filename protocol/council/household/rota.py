@@ -1,5 +1,6 @@
-"""The rota: what members say about their tasks, and who does a shift in place of whom. The order in which these
-operations arrive does not matter.
+"""The rota, the plan of who does which task when: tasks, members' availability, shift lists and swaps.
+
+The result is the same in whichever order the operations arrive.
 """
 
 from collections.abc import Container

@@ -1,7 +1,7 @@
-"""Surveys: statements on which this council asks the members of all councils that send delegates to it. Each of these
-councils collects the answers of its members.
+"""Surveys, in which a council asks the people in all its member councils what they think of some statements.
 
-They decide nothing. Readers check the answers that arrive (`light_client/survey_sums.py`).
+Each member council collects its own members' answers and reports the totals. Surveys decide nothing. The totals are not
+verified here, but by the code that reads them (`light_client/survey_sums.py`).
 """
 
 from dataclasses import dataclass, field

@@ -23,10 +23,12 @@ class LogAdmission:
     def place(
         self, operation: Operation, *, verified: bool
     ) -> tuple[list[int], int] | KnownOperation | WaitingOperation | RefusedOperation:
-        """Return the rows of the operations on which this one builds, and the number of the latest epoch (a numbered,
-        signed state of the council) among them, or why it does not enter the log.
+        """Return where an operation attaches to the log, or that it is already known, has to wait, or is refused.
 
-        verified: whether its signature was checked already.
+        The position is `(indexes in the log of the operations on which it directly builds, epoch number)`. The epoch is
+        the latest signed state of the council on which it builds.
+
+        verified: True to skip the check of its signature.
         """
         if operation.id in self._dag.rows:
             return KnownOperation()
@@ -55,8 +57,11 @@ class LogAdmission:
         return None
 
     def standing(self, operation: Operation, epoch: int) -> Standing | Refusal:
-        """Return the author's right to write to the log in the epoch (a numbered, signed state of the council) with
-        this number, or why she has none.
+        """Return the right (`Standing`) by which an operation's author may write it to the log, or a refusal.
+
+        For example, the author can be a member's device, a teller, or an invitation.
+
+        epoch: the number of the council's signed state in which the author must have that right.
         """
         if operation.kind in REQUEST_KINDS:
             return self.uninvited(operation) or self._standings.invitation(operation.author, epoch)

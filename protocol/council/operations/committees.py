@@ -91,8 +91,9 @@ class Committee:
 
 
 def prune_committees(roll: Mapping[Membership, Any], committees: Mapping[str, Committee]) -> dict[str, Committee]:
-    """Return the committees with those of their members who are still members of the council. Committees that have none
-    left are left out.
+    """Return the committees without people who have left the council, and drop committees that become empty.
+
+    roll: the council's current members.
     """
     left = {name: tuple(m for m in committee.members if m in roll) for name, committee in committees.items()}
     return {name: replace(committees[name], members=members) for name, members in left.items() if members}
@@ -113,10 +114,10 @@ def check_committee_opener(committee: Committee | None, opener: Membership) -> R
 
 
 def find_committee_lapse_reason(committees: Mapping[str, Committee], name: str, opened: int) -> str | None:
-    """Return why a committee's ballot can have no effect any more, or None if it can.
+    """Return why a committee's ballot is void, such as that the committee was dissolved, or None if it is not.
 
-    committees: those that the council has now.
-    name: the committee's.
+    committees: the council's current committees, by name.
+    name: the name of the committee that votes.
     opened: the number of the epoch (a numbered, signed state of the council) on which the ballot was opened.
     """
     committee = committees.get(name)

@@ -75,7 +75,7 @@ class AssemblyTasks:
         return any(teller == self.key for teller, _ in assembly.confirmed.values())
 
     def _list_call_words(self, assembly: Assembly) -> Iterator[Words]:
-        """Yield (operation id, attachment index) for each text of an invitation, and of the proposals on its agenda."""
+        """Yield (operation id, attachment index) for each text of an assembly's invitation and of its proposals."""
         for index in (*assembly.body.titles, assembly.body.where, assembly.body.text):
             if index is not None:
                 yield assembly.id, index
@@ -120,7 +120,10 @@ class AssemblyTasks:
         return "item" if self._is_busy(assembly, ballot) else ""
 
     def _is_cancelled(self, assembly: Assembly) -> bool:
-        """Return whether the caller cancelled an assembly before it began, and before this teller accepted a vote in it."""
+        """Return whether an assembly's cancellation reached this teller in time.
+
+        It must arrive before the assembly begins, and before this teller accepts a ballot on its agenda.
+        """
         accepts = [id for vote in assembly.votes.values() for id, (who, _) in vote.accepts.items() if who == self.key]
         until = min([assembly.body.begins, *(self.surroundings.received(accept) or 0 for accept in accepts)])
         times = [self.surroundings.received(operation) for operation in assembly.cancelled]

@@ -79,11 +79,11 @@ class TellerTasks:
         return found
 
     def look(self, now: int) -> TellerAction | DeferredWork | None:
-        """Return the next action, like `poll`, or work that has to be done before it.
+        """Like `poll`, but return slow work that the next action depends on (`DeferredWork`) instead of doing it.
 
-        This is for callers who want to do other things while the work is done. Call this again after it.
+        The caller can then do other things while that work runs, and calls this method again afterwards.
 
-        now: ms.
+        now: the teller's clock, ms.
         """
         return self._find_next(now, patient=True)
 

@@ -214,7 +214,11 @@ class BallotTerms:
 def filter_voters(
     roll: Mapping[Membership, Member], voters: frozenset[Membership] | None
 ) -> Mapping[Membership, Member]:
-    """Return the members on the roll who are asked, without suspended seats and members without shares."""
+    """Return the members who can vote in a ballot, which excludes suspended member councils and people without shares.
+
+    roll: all members of the council.
+    voters: the members whom the ballot asks, or None for all.
+    """
     return {who: member for who, member in roll.items() if (voters is None or who in voters) and member.has_vote}
 
 
@@ -272,8 +276,9 @@ def get_petition_threshold(effect: object, charter: Charter) -> Threshold | None
 
 
 def get_notice_period(effect: object, charter: Charter) -> int:
-    """Return the shortest time from the arrival of a ballot with this effect, such as an admission, to its deadline, in
-    seconds.
+    """Return the minimum time between a ballot reaching the tellers and its deadline, in seconds.
+
+    effect: the change that the ballot would make. The charter can allow less time for recalling a delegate.
     """
     if isinstance(effect, Recall) and charter.mandates is not None:
         return min(charter.mandates.notice, charter.durations.notice)
@@ -290,11 +295,13 @@ def _is_majority(sort: str, a: int, b: int) -> bool:
 def check_opening(
     body: OpenBallot, whole: Mapping[Membership, Member], charter: Charter, voters: frozenset[Membership] | None = None
 ) -> Refusal | None:
-    """Return why a ballot's own terms are not valid, or None. Who opens it, and on which epoch (a numbered, signed
-    state of the council) it is opened, is checked elsewhere.
+    """Return why a new ballot's question, voters, weights or other terms are invalid, or None if they are valid.
 
-    body: that of the operation that opens it.
-    whole, voters: all members, and those of them who are asked (None for everyone).
+    Who opens the ballot, and on which epoch (a numbered, signed state of the council), is checked elsewhere.
+
+    body: the fields of the operation that opens the ballot.
+    whole: all members of the council.
+    voters: the members whom the ballot asks, or None for all.
     """
     roll = filter_voters(whole, voters)
     if not roll:

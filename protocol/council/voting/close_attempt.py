@@ -72,7 +72,10 @@ class CloseAttempt:
         return self.number > 0 and (self.lasting or not self.secret) and self.deadline > now + longest
 
     def is_cut_short(self, close: TellerClose) -> bool:
-        """Return whether a teller published its list of votes before the end of this attempt to close the ballot."""
+        """Return whether a teller closed the ballot (published its list of votes, `close`) before the deadline.
+
+        False if the deadline was so far ahead that it must have come from a wrong clock.
+        """
         return close.at < self.deadline and not self.is_misdated(close.at)
 
     def closes_of(self, value: bytes) -> list[TellerClose]:
@@ -96,11 +99,12 @@ class CloseAttempt:
         return self._outcomes[value]
 
     def _get_extension(self, closes: list[TellerClose], f: int) -> int:
-        """Return how much longer the ballot runs if too few tellers attended its end, in seconds.
+        """Return by how many seconds a ballot is extended if too few tellers were online at its deadline.
 
         An assembly's ballot gets a short extension, unless more than `f` tellers closed it over an hour late, since the
         people have then gone home.
 
+        closes: the tellers' lists of votes, each with the time at which that teller closed the ballot.
         f: how many tellers may be dishonest.
         """
         late = sum(close.at > self.deadline + _LONGEST_BREAK for close in closes)
@@ -163,10 +167,9 @@ class CloseAttempt:
         return None if decided is None else self.outcome(decided[1])
 
     def extended_in(self, deps: frozenset[bytes]) -> bool:
-        """Return whether these operations prove that the tellers extended the ballot. They do if they include the final
-        votes of a quorum for this, all in one round.
+        """Return whether the operations with the ids `deps` prove that the tellers extended the ballot's deadline.
 
-        deps: the ids of the operations.
+        The proof is a quorum of final votes (precommits) for an extension, all from one consensus round.
         """
         agreement = self.agreement
         for votes in agreement.precommits.values():

@@ -21,10 +21,12 @@ __all__ = ["find_needed_proof", "find_unproven_votes"]
 
 
 def find_unproven_votes(ballot: Ballot, instance: CloseAttempt, value: bytes) -> DeferredWork | None:
-    """Return the checks that are still needed to know which sealed votes can be counted, or None.
+    """Return the pending work of verifying the proofs of a secret ballot's encrypted votes, or None if there is none.
 
-    instance: the attempt to close the ballot.
-    value: the hash of the agreed closes (tellers' lists of votes).
+    A vote only counts if its proof is valid.
+
+    instance: the tellers' attempt to end the ballot and agree on which votes arrived in time.
+    value: the hash of the tellers' lists of votes on which they agreed.
     """
     what = instance.outcome(value)
     if ballot.votes is None or not isinstance(what, CountedCasts):

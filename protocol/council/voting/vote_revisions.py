@@ -22,9 +22,12 @@ class _Revised(Protocol):
 
 
 def judge_revision(body: _Revised, earlier: CastVote | None, deps: tuple[bytes, ...]) -> Refusal | None:
-    """Return why a vote does not continue the voter's earlier votes, or None if it does.
+    """Return why a vote's `revision` and `replaces` fields are invalid, or None if they are valid.
 
-    earlier: the vote that it names in `replaces`, or None if there is none by the same voter.
+    A first vote replaces nothing. A changed vote must replace the voter's earlier one, and have the next revision.
+
+    earlier: the vote that `body.replaces` names, or None if the same voter has no such vote.
+    deps: the ids of the operations on which the vote directly builds. They must include the earlier vote.
     """
     if not body.revision:
         if body.replaces is not None:
