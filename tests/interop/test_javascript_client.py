@@ -111,7 +111,14 @@ def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
         check("--log", log)
 
 
-@pytest.mark.parametrize("seeds", [range(1), pytest.param(range(1, 20), marks=pytest.mark.long)], ids=["few", "many"])
+SEEDS = [
+    pytest.param(range(1), id="one"),
+    pytest.param(range(1, 6), id="few", marks=pytest.mark.long),
+    pytest.param(range(6, 20), id="many", marks=[pytest.mark.long, pytest.mark.exhaustive]),
+]
+
+
+@pytest.mark.parametrize("seeds", SEEDS)
 def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     """The councils have false signed states, forks, backdated and unknown operations, former tellers, and replaced
     ones.
@@ -135,7 +142,7 @@ def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds
     check(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", [range(1), pytest.param(range(1, 20), marks=pytest.mark.long)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", SEEDS)
 def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     for seed in seeds:
         evening = Evening(invent(Random(seed)), "4", seed)

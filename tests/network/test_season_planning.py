@@ -31,6 +31,7 @@ def together(said: list[str]) -> list[list[int]]:
     return [[sum(one[thing][place] for one in everybody) for place in range(3)] for thing in range(2)]
 
 
+@pytest.mark.exhaustive
 def test_a_farm_and_two_councils_below_it_plan_a_season(tmp_path: Path) -> None:
     with valley_of(tmp_path) as valley:
         valley.mandate("ben")

@@ -147,6 +147,7 @@ def vote(hall: Hall, ballot: str, question: BallotQuestion, chance: Random) -> l
     return chosen
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
 def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: Hall, village_clock: Clock) -> None:

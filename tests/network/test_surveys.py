@@ -84,7 +84,9 @@ def compute_outside(log: Path) -> list[dict[str, Any]]:
     return found
 
 
-@pytest.mark.parametrize("people", [(5, 6, 4), pytest.param((5,) * 11 + (4,), id="twelve")])
+@pytest.mark.parametrize(
+    "people", [(5, 6, 4), pytest.param((5,) * 11 + (4,), id="twelve", marks=pytest.mark.exhaustive)]
+)
 async def test_all_nodes_find_the_same_common_ground(tmp_path: Path, clock: Clock, people: tuple[int, ...]) -> None:
     above = valley(*people)
     with trio.fail_after(HASTE * GUARD * 2):

@@ -13,6 +13,7 @@ import pytest
 from tests.package.disposable_computer import ROOT
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
 def test_the_wheel_has_all_that_the_demonstration_needs(tmp_path: Path) -> None:

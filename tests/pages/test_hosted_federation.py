@@ -73,6 +73,7 @@ def put(host: HostHome, label: str, name: str, *people: Person) -> None:
 HILL, DOCK = "hjkhjkhjkh", "dcfdcfdcfd"
 
 
+@pytest.mark.exhaustive
 def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) -> None:
     with contextlib.ExitStack() as stack:
         moot = stack.enter_context(warm_here(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))

@@ -68,6 +68,7 @@ def house(tmp_path: Path) -> Iterator[Street]:
         yield made
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(house: Street, browser: Browser) -> None:
     with Phones(browser, house.url) as phones:

@@ -90,6 +90,7 @@ def street(tmp_path: Path) -> Iterator[Month]:
         yield made
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_large_council_stays_in_sync_for_a_month(street: Month, browser: Browser) -> None:
     with (

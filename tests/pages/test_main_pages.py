@@ -221,6 +221,7 @@ def _only_text(page: Page) -> None:
     )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_every_place_from_the_smallest_phone_to_a_desk_light_and_dark(phones: Phones, hall: Street) -> None:
     phone = phones.of(BEN)

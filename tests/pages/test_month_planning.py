@@ -46,6 +46,7 @@ def gives(phone: Page, *hours: int) -> None:
     expect(phone.get_by_text("You have voted.")).to_be_visible()
 
 
+@pytest.mark.exhaustive
 def test_a_month_in_the_kitchen(browser: Browser, tmp_path: Path, warm_moot: Warm) -> None:
     moot = warm_moot
     with moving(moot.clock), commune(tmp_path, moot, browser, "Hill Farm", *SIX, durations=QUICK) as farm:

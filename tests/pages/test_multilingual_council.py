@@ -45,6 +45,7 @@ def again(node: NodeProcess) -> None:
     node.ready()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser, tmp_path: Path) -> None:
     with computer(tmp_path / "hall") as (node, here), Phones(browser, f"http://localhost:{here.port}") as phones:

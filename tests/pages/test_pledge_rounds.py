@@ -62,6 +62,7 @@ def over(farm: Commune, moot: Warm, phone: Page) -> BallotAnswer:
     return look()
 
 
+@pytest.mark.exhaustive
 def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -> None:
     with (
         warm(tmp_path) as moot,

@@ -169,6 +169,7 @@ def reach(home: Path, other: Path) -> None:
     Client(load_config(home)).post("/v1/peers", AddPeer(address=address), Accepted)
 
 
+@pytest.mark.exhaustive
 def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Path) -> None:
     """Ben's own computer has a newer copy of the council.
 

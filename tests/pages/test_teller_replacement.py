@@ -42,6 +42,7 @@ def epoch(place: Commune) -> tuple[int, str]:
     return answer.epoch, answer.epoch_digest
 
 
+@pytest.mark.exhaustive
 def test_a_commune_leaves_and_switches_off_the_computer_that_counts(
     browser: Browser, tmp_path: Path, warm_moot: Warm
 ) -> None:

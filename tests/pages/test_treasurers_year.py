@@ -116,6 +116,7 @@ def house(tmp_path: Path, browser: Browser) -> Iterator[Year]:
         yield Year(place, moot)
 
 
+@pytest.mark.exhaustive
 def test_treasurer_manages_the_accounts_for_a_year(house: Year) -> None:
     page = house.goes("/year")
     for home, (_, cents) in RENTS.items():

@@ -69,7 +69,9 @@ TESTS = (
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("kind", [(), ("lend.offer",)], ids=["existing kinds", "a new kind"])
+@pytest.mark.parametrize(
+    "kind", [pytest.param((), marks=pytest.mark.exhaustive), ("lend.offer",)], ids=["existing kinds", "a new kind"]
+)
 def test_created_feature_works_and_passes_the_tests(tmp_path: Path, kind: tuple[str, ...]) -> None:
     house = tmp_path / "house"
     for name in ("bench", "docs", "node", "protocol", "scripts", "tests"):

@@ -63,6 +63,7 @@ def test_secret_votes_are_opened_once_despite_missing_or_lying_tellers() -> None
     assert owed > 0
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_secret_votes_in_every_scene() -> None:
     scenes = ("any", "attack", "torn", "stall")

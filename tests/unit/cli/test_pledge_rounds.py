@@ -34,6 +34,7 @@ def test_a_round_at_the_terminal(tmp_path: Path) -> None:
         assert "the amounts cannot be added up" in weighed.err
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_a_council_pledges_in_its_parent_what_its_people_pledged(tmp_path: Path) -> None:
     with valley_of(tmp_path) as valley:
