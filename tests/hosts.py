@@ -23,7 +23,7 @@ from protocol.codec import encode
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.keys import SESSION_DOMAIN, sign
-from protocol.log.operation import Draft
+from protocol.log.operation import Content, Draft
 from tests.homes import SETTINGS, Home
 from tests.network.councils import keys_of
 from tests.small_councils import Person, World, attachment, small_charter, wire
@@ -148,18 +148,25 @@ class Phone:
         return trust.wrap_socket(line, server_hostname=self.name)
 
     def say(
-        self, council: bytes, kind: str, body: dict[str, Any], needs: Sequence[str] = (), texts: Sequence[str] = ()
+        self,
+        council: bytes,
+        kind: str,
+        body: dict[str, Any],
+        needs: Sequence[str] = (),
+        texts: Sequence[str] = (),
+        parts: Sequence[bytes] = (),
+        at: dict[str, Any] | None = None,
     ) -> str:
         """Sign an operation on the phone and send it to the council's web server, which must accept it; return its id.
 
-        needs: the ids of operations to which it refers. texts: its attachments.
+        needs: the ids of operations to which it refers. texts, parts: its attachments. at: its `deps` and `depth`, if
+        they are not those of the end of the log.
         """
         assert self.who is not None
-        place = self.ask(f"/c/{format_operation_id(council)}/draft", {"needs": needs})[1]
+        place = self.ask(f"/c/{format_operation_id(council)}/draft", {"needs": needs})[1] | (at or {})
         deps = tuple(map(parse_operation_id, place["deps"]))
-        draft = Draft(
-            council, self.who.device(), place["depth"], deps, place["now"], kind, body, tuple(map(attachment, texts))
-        )
+        contents = (*map(attachment, texts), *(Content(b"", part) for part in parts))
+        draft = Draft(council, self.who.device(), place["depth"], deps, place["now"], kind, body, contents)
         answer = self.ask("/operations", draft.signed(self.who.device_seed()).encode())[1]
         assert answer.get("state") == "accepted", answer
         return str(answer["id"])

@@ -10,7 +10,7 @@ from typing import Final
 
 from node.p2p import group_move
 from node.p2p.resting_peers import REST_PROTOCOL
-from node.p2p.sync_session import CLOSED_REFUSAL
+from node.p2p.sync_session import CLOSED_REFUSAL, SyncReport
 from node.run import Node
 from node.transport.errors import HostError
 from node.transport.events import Connected
@@ -63,24 +63,31 @@ class PeerExchange:
         Return whether that teller has stored the decision to replace this server. From then on it refuses to sync,
         since this server is no longer one of the council's nodes.
         """
-        had_copy, host = self._connections.resting.had_copy(council.id, teller.node), self._node.host
-        if not await self._connect(teller.node, teller.addresses):
-            return False
-        report = await self._node.syncer.sync_now(teller.node, council.id)
-        if report is None or teller.node not in host.list_connected_peers():
-            return False
-        return report.complete or (had_copy and report.refused == CLOSED_REFUSAL)
+        had_copy = self._connections.resting.had_copy(council.id, teller.node)
+        report = await self._sync(council, teller)
+        return report is not None and (report.complete or (had_copy and report.refused == CLOSED_REFUSAL))
 
     async def hand_over_group(self, group: Council, teller: Teller) -> bool:
         """Sync a subgroup of the hosted council with the computer to which the council has moved.
 
-        Return whether the move can be completed: the sync succeeded, or that computer never had a copy of the subgroup.
+        Return whether the move can be completed: the sync succeeded, or that computer does not want the subgroup. If it
+        is off or the sync is cut off, the move waits, since this server may have the only copy.
 
         group: the subgroup, which is a council of its own.
         teller: that computer.
         """
         had_copy = self._connections.resting.had_copy(group.id, teller.node)
-        return await self.hand_over(group, teller) or not had_copy
+        report = await self._sync(group, teller)
+        if report is None or report.refused is None:
+            return report is not None and report.complete
+        return report.refused == CLOSED_REFUSAL or (not had_copy and report.refused.rule != "later")
+
+    async def _sync(self, council: Council, teller: Teller) -> SyncReport | None:
+        """Connect to a teller and sync a council with it. Return None if it cannot be reached, or disconnects."""
+        if not await self._connect(teller.node, teller.addresses):
+            return None
+        report = await self._node.syncer.sync_now(teller.node, council.id)
+        return report if teller.node in self._node.host.list_connected_peers() else None
 
     async def ask_to_follow(self, node: bytes, group: bytes, membership: bytes) -> group_move.ListingProof | None:
         """Ask the computer to which the hosted council is moving to fetch the log of one of its subgroups too.

@@ -8,7 +8,14 @@ from typing import TypeVar
 
 import msgspec
 
-from node.api.queries.group_moves import find_planned_move, get_groups_status, is_moving_along, skips_groups
+from node.api.queries.group_moves import (
+    find_planned_move,
+    get_groups_status,
+    has_lost_its_server,
+    is_moving_along,
+    list_open_votes,
+    skips_groups,
+)
 from node.errors import Refused
 from node.web.visits import Hall
 from protocol.council.council import Council
@@ -86,14 +93,20 @@ def check_move_rules(hall: Hall, operation: Operation) -> None:
 
     No vote can begin while members decide about the move, and the move cannot be decided while votes are open, so that
     no vote depends on two computers. This includes the subgroups that move with the council. The move also waits until
-    all subgroups have said whether they move too.
+    all subgroups have said whether they move too. After the move, no vote can begin in a subgroup until it has a new
+    teller.
     """
     if operation.kind not in ("ballot.open", "assembly.open", "motion.move", "motion.assent"):
         return
     council = hall.service.councils[operation.council]
+    opens_vote = operation.kind in ("ballot.open", "assembly.open")
+    if has_lost_its_server(hall.service, council):
+        if opens_vote:
+            raise Refused("group-uncounted", "No vote can begin until the group has a new counting computer.")
+        return  # open votes will never end, so the new teller cannot wait for them
     if not is_counted_by_host(hall, council):
         return
-    if operation.kind in ("ballot.open", "assembly.open"):
+    if opens_vote:
         move = find_planned_move(hall.service)
         if move is not None and is_moving_along(council, move):
             council = hall.service.councils[move.council]
@@ -111,7 +124,7 @@ def check_move_rules(hall: Hall, operation: Operation) -> None:
         raise Refused("group-unasked", "The groups have to be asked before the council leaves this server.")
     groups = get_groups_status(hall.local)
     is_ours = (move := find_planned_move(hall.service)) is not None and move.council == council.id
-    if council.box.running or (is_ours and groups.has_votes):
+    if list_open_votes(council) or (is_ours and groups.has_votes):
         raise Refused("moving-votes", "Another computer can only take over once all votes have ended.")
     if is_ours and groups.until is not None:
         raise Refused("group-moving", "Some groups have not said whether they move along, or are being copied.")

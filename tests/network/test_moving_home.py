@@ -55,9 +55,13 @@ class Move:
 
     def start(self) -> None:
         """Start the server and the computer at home."""
+        self.start_home()
+        self._running.enter_context(self.host.running(self.moot))
+
+    def start_home(self) -> None:
+        """Start the computer at home."""
         self.home.begin()
         self.home.ready()
-        self._running.enter_context(self.host.running(self.moot))
 
     def stop(self) -> None:
         """Stop the server and the computer at home."""
@@ -66,13 +70,27 @@ class Move:
 
     def crash(self) -> None:
         """Kill the server and the computer at home at the same moment, and start them again."""
+        self._kill_server(self.home.pid)
+        self.home.end(signal.SIGKILL)
+        self.start()
+
+    def crash_server(self) -> None:
+        """Kill only the server, and start it again."""
+        self._kill_server()
+        self._running.enter_context(self.host.running(self.moot))
+
+    def crash_home(self) -> None:
+        """Kill only the computer at home, and start it again."""
+        self.home.end(signal.SIGKILL)
+        self.start_home()
+
+    def _kill_server(self, other: int | None = None) -> None:
+        """Kill the processes of the server. other: the id of a process to kill at the same moment."""
         host = json.loads((self.host.path / "run.json").read_bytes())["pid"]
-        for process in (find_process(self.host, MILL), host, self.home.pid):
+        for process in (find_process(self.host, MILL), host, other):
             if process is not None:
                 os.kill(process, signal.SIGKILL)
         self._running.close()
-        self.home.end(signal.SIGKILL)
-        self.start()
 
     def until(self, look: Callable[[], Any]) -> Any:
         """Return what `look` finds, as soon as it finds something. It is called again and again, also after connection
@@ -122,30 +140,34 @@ class Move:
         """Ask all members, as Ada, whether the computer at home should count the council's votes from now on; return
         the motion's id.
         """
-        ada = self.phone(ADA)
-        offer = ada.ask(f"{self.page}/move", {})[1]
+        motion = self.propose_teller(ADA, self.council, f"{self.page}/move")
+        self.agree(ADA, motion)
+        return motion
+
+    def propose_teller(self, who: Person, council: bytes, page: str) -> str:
+        """Propose that the computer which a page offers counts the votes of a council; return the motion's id."""
+        phone = self.phone(who)
+        offer = phone.ask(page, {})[1]
         keys = {name: bytes.fromhex(offer[name]) for name in ("key", "node", "possession")}
         teller = {**keys, "addresses": offer["addresses"]}
         replaces = bytes.fromhex(offer["replaces"])
         effect = {"kind": "tellers", "profile": offer["profile"], "tellers": [teller], "replaces": replaces}
-        motion = ada.say(self.council, "motion.move", {"effect": effect})
-        self.agree(ADA, motion)
-        return motion
+        return phone.say(council, "motion.move", {"effect": effect})
 
-    def agree(self, who: Person, motion: str) -> None:
-        """Let a member agree to a motion."""
-        self.phone(who).say(self.council, "motion.assent", {"motion": parse_operation_id(motion)}, (motion,))
+    def agree(self, who: Person, motion: str, group: bytes | None = None) -> None:
+        """Let a member agree to a motion of the council, or of a group."""
+        self.phone(who).say(group or self.council, "motion.assent", {"motion": parse_operation_id(motion)}, (motion,))
 
-    def ask_for_vote(self, who: Person) -> tuple[str, int]:
-        """Open a vote that ends in an hour, as `who`; return its id and its end in ms."""
-        phone, ends = self.phone(who), round(time.time() + 3600) * 1000
-        epoch = bytes.fromhex(phone.ask(f"{self.page}/draft", {"needs": []})[1]["epoch_digest"])
+    def ask_for_vote(self, who: Person, group: bytes | None = None, seconds: int = 3600) -> tuple[str, int]:
+        """Open a vote that lasts `seconds`, in the council or in a group; return its id and its end in ms."""
+        phone, ends, council = self.phone(who), round(time.time() + seconds) * 1000, group or self.council
+        epoch = bytes.fromhex(phone.ask(f"/c/{format_operation_id(council)}/draft", {"needs": []})[1]["epoch_digest"])
         terms = {"epoch": epoch, "question": {"rule": "majority-simple/1"}, "deadline": ends}
-        return phone.say(self.council, "ballot.open", {"title": 0, **terms}, texts=("A bench?",)), ends
+        return phone.say(council, "ballot.open", {"title": 0, **terms}, texts=("A bench?",)), ends
 
-    def vote(self, who: Person, ballot: str) -> None:
+    def vote(self, who: Person, ballot: str, group: bytes | None = None) -> None:
         body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
-        self.phone(who).say(self.council, "ballot.cast", body, (ballot,))
+        self.phone(who).say(group or self.council, "ballot.cast", body, (ballot,))
 
 
 @pytest.mark.long

@@ -12,6 +12,7 @@ from node.api.context import NodeContext
 from node.councils.council_service import CouncilService
 from node.p2p import group_move
 from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
 
 _ANSWER_MS: Final = 7 * 86_400_000
@@ -111,8 +112,16 @@ def get_groups_status(local: NodeContext) -> GroupsStatus:
         not has_answered(service, move, one, member) for one in groups for member in one.head.members
     )
     return GroupsStatus(
-        move.until if is_waiting and service.clock() < move.until else None, any(one.box.running for one in coming)
+        move.until if is_waiting and service.clock() < move.until else None, any(map(list_open_votes, coming))
     )
+
+
+def list_open_votes(council: Council) -> list[Ballot]:
+    """List the ballots that still need their tellers.
+
+    Those that the tellers declined never get a signed result, so a move must not wait for them.
+    """
+    return [one for one in council.box.running.values() if not one.refused()]
 
 
 def skips_groups(service: CouncilService, council: Council, tellers: set[bytes]) -> bool:

@@ -18,6 +18,7 @@ REFUSED: Final = {
     "group-computer": gettext_noop("The new computer does not answer. Ask for it to be switched on, and try again."),
     "group-alone": gettext_noop("A group can only move together with its council."),
     "group-moving": gettext_noop("Some groups have not said yet whether they move along, or are still being copied."),
+    "group-uncounted": gettext_noop("No computer counts this group’s votes at the moment. Choose the hall’s computer first, under “Now”."),
     "group-unasked": gettext_noop("Some of us have a group of their own, which would be lost. Use “Move to a computer of our own”, so that they are asked."),
     "group-phone": gettext_noop("This phone cannot join by itself. Ask someone in the group for an invitation."),
 }  # fmt: skip

@@ -10,17 +10,18 @@ from node.api.queries.group_moves import PlannedMove
 from node.api.schemas import Accepted
 from node.errors import Refused
 from node.features import AnswerForm
-from node.web.components.tellers import NodeKeyProof, find_teller_motion
+from node.web.components.tellers import NodeKeyProof, find_teller_motion, is_signing_unfinished
+from node.web.council_move import find_replacement
 from node.web.rendering import get_reader
 from node.web.visits import AccessDenied, Visit, VisitDependency
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 
 def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
     """Yield a card for the home page about each of the reader's groups, while their council moves to a new computer.
 
     The card asks whether the group should move along, or says that it does. After the move, it says that the group
-    needs a new teller, until someone has proposed one.
+    needs a new teller, until someone has proposed one and the reader's answer, if any, is complete.
     """
     move, language = group_moves.find_planned_move(visit.service), get_reader(visit).language
     for group, me in visit.hall.list_device_memberships(visit.device):
@@ -43,11 +44,27 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
                 else language.gettext("Should the group “%(name)s” move along to the new computer?", name=name)
             )
             yield AnswerForm("group_move.html", what, title)
-        elif group_moves.has_lost_its_server(visit.service, group) and not find_teller_motion(
-            Visit(visit.hall, visit.browser, group, me, visit.device)
-        ):
-            title = language.gettext("The group “%(name)s” needs a new counting computer.", name=name)
-            yield AnswerForm("group_moved.html", {"id": f"move-{id}", "group": id}, title)
+        elif group_moves.has_lost_its_server(visit.service, group):
+            page = _find_teller_page(Visit(visit.hall, visit.browser, group, me, visit.device))
+            if page is not None:
+                title = language.gettext("The group “%(name)s” needs a new counting computer.", name=name)
+                yield AnswerForm("group_moved.html", {"id": f"move-{id}", "page": page}, title)
+
+
+def _find_teller_page(visit: Visit) -> str | None:
+    """Return the address of the page on which the reader has to act, so that their group gets a new teller.
+
+    None if a motion asks the members for that, unless the reader's own answer to it was cut off.
+    """
+    motion = find_teller_motion(visit)
+    if motion is None:
+        return f"{visit.path}/computers"
+    is_unsupported = find_replacement(visit.council) is None
+    return (
+        f"{visit.path}/m/{motion}"
+        if is_unsupported or is_signing_unfinished(visit, parse_operation_id(motion))
+        else None
+    )
 
 
 def _get_move(visit: Visit) -> PlannedMove:

@@ -17,7 +17,7 @@ from node.api.messages.attachments import signed_at
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.queries.ballots import find_ballot_title
-from node.api.queries.group_moves import has_lost_its_server
+from node.api.queries.group_moves import has_lost_its_server, list_open_votes
 from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.queries.seats import find_seat
 from node.api.queries.teller_replacements import list_replacements
@@ -202,7 +202,7 @@ def list_replacement_warnings(visit: Visit) -> list[str]:
     language, of = get_reader(visit).language, len(visit.council.head.members)
     lost = [
         capitalize(title)
-        for one in visit.council.box.running.values()
+        for one in list_open_votes(visit.council)
         if (title := find_ballot_title(visit.service, visit.council, one))
     ]
     return [
@@ -322,8 +322,23 @@ def get_signing_step(visit: VisitDependency, data: JSONBody[MotionReference]) ->
 
     Empty if the tellers are not offline, or while other members still have to sign.
     """
+    return _find_signing_step(visit, parse_operation_id(data.motion))
+
+
+def is_signing_unfinished(visit: Visit, motion: bytes) -> bool:
+    """Return whether the reader has agreed to replace offline tellers, but their phone has not signed all it has to.
+
+    That happens if the connection breaks, or this computer stops, between the steps that follow one press.
+    """
+    found = visit.council.pending().motions.get(motion)
+    if found is None or visit.me not in visit.council.count(found).yes:
+        return False
+    return _find_signing_step(visit, motion) != SigningStep()
+
+
+def _find_signing_step(visit: Visit, motion: bytes) -> SigningStep:
     council = visit.council
-    found = council.motions.get(parse_operation_id(data.motion))
+    found = council.motions.get(motion)
     effect = found.body.effect if found is not None and isinstance(found.body, Move) else None
     if not isinstance(effect, TellersChange) or find_silence_start(visit.hall.local, council) is None:
         return SigningStep()

@@ -26,7 +26,7 @@ from node.i18n.languages import Language
 from node.pending.registry import list_pending_items
 from node.web.components.matters import list_affected_texts
 from node.web.components.pending_items import describe_silent_members, find_next_item, is_recently_decided
-from node.web.components.tellers import list_leaving_warnings, list_replacement_warnings
+from node.web.components.tellers import is_signing_unfinished, list_leaving_warnings, list_replacement_warnings
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.operations.base import Body
@@ -96,6 +96,7 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
         else None,
         joining=request is not None,
         counts=isinstance(effect, TellersChange),
+        unfinished=isinstance(effect, TellersChange) and is_signing_unfinished(visit, about[-1]),
         communes=is_common_council(visit.council),
         said=[
             said

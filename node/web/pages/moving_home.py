@@ -8,7 +8,7 @@ from msgspec import Struct, json
 
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import list_invitation_addresses
-from node.api.queries.group_moves import get_groups_status, save_planned_move
+from node.api.queries.group_moves import get_groups_status, list_open_votes, save_planned_move
 from node.errors import Refused
 from node.web.components.tellers import TellerOffer
 from node.web.council_move import HomeComputer, MovingCouncil, find_replacement, format_move_text, parse_move_text
@@ -50,7 +50,7 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         "moving_home.html",
         "us",
         allowed=bool(room.move),
-        votes=[find_ballot_title(visit.service, council, one) for one in council.box.running.values()],
+        votes=[find_ballot_title(visit.service, council, one) for one in list_open_votes(council)],
         others=[" ".join(one.charter.name.split()) for one in others],
         bring=_HOME_PAGE + quote(format_move_text(_build_move(visit, room.move))),
         answer=computer,
