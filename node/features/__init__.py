@@ -178,6 +178,7 @@ class FormDefaults(NamedTuple):
     rule: how the votes are counted; empty for the default.
     budget: how much there is to spend.
     sees: empty if everyone can see the votes at once, `hidden` if only after the ballot ends, `secret` if never.
+    sources: the ids of the operations from which the form was filled in. The new operation builds directly on them.
     """
 
     title: str
@@ -186,6 +187,7 @@ class FormDefaults(NamedTuple):
     rule: str = ""
     budget: str = ""
     sees: str = ""
+    sources: tuple[str, ...] = ()
 
 
 class PastEvent(NamedTuple):

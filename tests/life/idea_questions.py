@@ -69,7 +69,8 @@ def propose_idea(c: Commune, who: str, on: bytes, _: int) -> bytes:
     if first is None:
         raise No("there are no ideas")
     reasons = f"{len(first.marks.no)} said no."
-    proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, texts=(first.title or "", reasons))
+    sources = on, parse_operation_id(first.idea)
+    proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, *sources, texts=(first.title or "", reasons))
     c.agree(who, proposal)
     return proposal
 

@@ -8,6 +8,7 @@ from typing import Final
 
 from node.api.messages.reader_context import Reader
 from node.features import AnsweredQuestion, AnswerForm, FormDefaults, PastEvent
+from node.features.ideas.follow_ups import list_follow_ups
 from node.features.ideas.messages import describe_marks, describe_result, is_readable
 from node.features.ideas.pages import (
     MAX_TITLE,
@@ -48,6 +49,7 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
         "rows": rows,
         "fits": _fits_on_card(ideas),
         "best": find_best(it),
+        "follow_ups": list_follow_ups(visit.service, visit.council, parse_operation_id(id)),
         **build_text_functions(get_reader(visit)),
     }
     return AnswerForm("ideas_answer.html", what, it.title, it.until)
@@ -131,7 +133,7 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
         "“%(idea)s” was an idea for “%(title)s”", idea=" ".join((chosen.title or "").split()), title=it.title or ""
     )
     text = "\n\n".join(filter(None, (chosen.text, f"{asked}: {_describe_idea(chosen, reader)}")))
-    return FormDefaults((chosen.title or "")[:MAX_TITLE], text, "")
+    return FormDefaults((chosen.title or "")[:MAX_TITLE], text, sources=(it.ask, chosen.idea))
 
 
 def _prefill_vote(
@@ -149,7 +151,10 @@ def _prefill_vote(
     if others:
         left = language.format_list([(one.title or "")[:MAX_TITLE] for one in others])
         text.append(language.gettext("Not among the answers: %(ideas)s", ideas=left))
-    return FormDefaults(question.title or "", "\n\n".join(text), "\n".join(options) if shown else "")
+    if not shown:
+        return FormDefaults(question.title or "", "\n\n".join(text))
+    sources = (question.ask, shown[0].idea)
+    return FormDefaults(question.title or "", "\n\n".join(text), "\n".join(options), sources=sources)
 
 
 def _describe_idea(one: IdeaAnswer, reader: Reader) -> str:

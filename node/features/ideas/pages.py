@@ -14,6 +14,7 @@ from msgspec import Struct
 from node.api.messages.reader_context import Reader
 from node.api.queries import comments
 from node.features.ideas import messages, queries
+from node.features.ideas.follow_ups import list_follow_ups
 from node.features.ideas.schemas import IdeaAnswer, IdeaQuestionAnswer
 from node.i18n.languages import Language
 from node.pending.ballots import list_allowed_openers
@@ -126,6 +127,7 @@ def show_idea_question(visit: VisitDependency, ask: FromPath[str]) -> Response[s
         asks_first=bool(rows) and not answered,
         marked=list_marked_rows(it),
         best=find_best(it),
+        follow_ups=list_follow_ups(visit.service, visit.council, id),
         may_vote=not visit.council.head.forming and visit.me in list_allowed_openers(visit.council),
         comments=comments.list_comments(visit.service, visit.council, visit.names, id),
         **build_text_functions(reader),

@@ -12,16 +12,18 @@ const name = async ({ say }, on, files) =>
   files.length && say("talk.names", { on: parseOperation(on), names: 0 }, { needs: [on], texts: [files.map((file) => file.name).join("\n")] });
 
 const line = (text) => text.trim().replace(/\s+/g, " ");
+// sources: the ids of the operations from which the form was filled in, so that their page can link to the result.
+const listed = (sources = "") => sources.split(" ").filter(Boolean);
 
 // Say that a proposal or a vote is about a rule (`yes`) or something to do (`no`). Otherwise, it is neither.
 export const classify = ({ say }, { on }, _, __, { value }) =>
   say("talk.rule", { on: parseOperation(on), ...(value && { rule: value === "yes" }) }, { needs: [on] });
 
 // Open a proposal, and agree to it as its author. If the title says everything, it is the text, too.
-export async function propose(here, { large }, given, form, button) {
+export async function propose(here, { large, sources }, given, form, button) {
   const files = await chosen(form, large);
   const texts = [line(given.get("title")), given.get("text").trim()].filter(Boolean);
-  const proposal = await here.say("proposal.open", { title: 0, text: texts.length - 1, ...attached(texts, files) }, { texts, files: files.map(({ data }) => data) });
+  const proposal = await here.say("proposal.open", { title: 0, text: texts.length - 1, ...attached(texts, files) }, { needs: listed(sources), texts, files: files.map(({ data }) => data) });
   if (button.value) await classify(here, { on: proposal }, given, form, button);
   await name(here, proposal, files);
   await agree(here, { what: proposal, matter: given.get("matter") });
@@ -48,7 +50,7 @@ export async function amend(here, { proposal, replaces, titled, large }, given, 
 export const withdraw = ({ say }, { proposal }) => say("proposal.withdraw", { proposal: parseOperation(proposal) }, { needs: [proposal] });
 
 // Open a vote: yes or no if there are no answers, and otherwise counted as the page says.
-export async function ask({ path, say }, { proposal, version, matter, few, twice, alone, looks, dear, large }, given, form) {
+export async function ask({ path, say }, { proposal, version, matter, few, twice, alone, looks, dear, large, sources }, given, form) {
   let options = (given.get("options") ?? "").split("\n").map((one) => one.trim().replace(/\s+/g, " ")).filter(Boolean);
   if (options.length === 1) throw new Error(few);
   let settings = null;
@@ -80,7 +82,7 @@ export async function ask({ path, say }, { proposal, version, matter, few, twice
     Object.assign(body, { proposal: id, pins: [text], effect: { kind: "adopt", proposal: id, version: text, ...(matter && { matter }) } });
   }
   await settled(path);
-  const needs = [...new Set([...(proposal ? [proposal, version] : []), ...keys])];
+  const needs = [...new Set([...(proposal ? [proposal, version] : []), ...keys, ...listed(sources)])];
   const contents = { texts: [line(given.get("title")), ...(why ? [why] : [])], files: files.map(({ data }) => data) };
   const ballot = await say("ballot.open", (at) => ({ ...body, deadline: ends(given.get("deadline"), at), epoch: unhex(at.epoch_digest) }), { needs, ...contents });
   // Do this before anyone votes, so that all know it. If someone was faster, the vote lasts until its deadline.

@@ -1,0 +1,40 @@
+"""The proposals and ballots that were made from an idea question.
+
+Such an operation builds directly on both the question and one of its ideas. That never happens by chance: other
+operations only build on the ends of the log, and a question that has an idea is no longer one of them.
+"""
+
+from typing import NamedTuple
+
+from node.api.queries.operations import find_title
+from node.councils.council_service import CouncilService
+from node.features.ideas.queries import get_question
+from protocol.council.council import Council
+from protocol.ids import format_operation_id
+
+
+class FollowUp(NamedTuple):
+    """A proposal or a ballot that was made from an idea question.
+
+    title: None if it was erased or has not arrived.
+    """
+
+    id: str
+    title: str | None
+    is_ballot: bool
+
+
+def list_follow_ups(service: CouncilService, council: Council, ask: bytes) -> list[FollowUp]:
+    """List the proposals and ballots that were made from the question `ask`, oldest first, except withdrawn ones."""
+    dag, ballots = council.dag, council.box.ballots
+    question, ideas = dag.rows[ask], {dag.rows[id] for id in get_question(council, ask).ideas}
+    made = [
+        id
+        for id in (*council.talk.proposals, *ballots)
+        if question in (deps := dag.deps(dag.rows[id])) and not ideas.isdisjoint(deps)
+    ]
+    return [
+        FollowUp(format_operation_id(id), find_title(service, council, id), id in ballots)
+        for id in sorted(made, key=lambda id: (council.time_of(id), id))
+        if not (ballots[id].called_off() if id in ballots else council.withdrawn(id))
+    ]
