@@ -81,7 +81,7 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(ho
         ada, ben, cleo, dora, emil, finn, gul, hugo = everyone = [neighbour(number) for number in range(8)]
         ada.opens()
         ada.new()
-        ada.type("Ask everyone", QUESTION)  # the form guesses that it asks for ideas
+        ada.type("Ask a quick question", QUESTION)  # the form guesses that it asks for ideas
         ada.type("What do you suggest?", "Quiet after ten")
         ada.press(ada.button("Ask"))
         expect(ada.phone.get_by_role("heading", name=QUESTION)).to_be_visible()

@@ -28,7 +28,7 @@ def test_neighbours_find_an_answer_together(phones: Phones, hall: Street) -> Non
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
     ada.get_by_role("link", name="New", exact=True).click()
     form = ada.locator(".begins form")
-    form.get_by_label("Ask everyone").fill("What do we do about the noise?")
+    form.get_by_label("Ask a quick question").fill("What do we do about the noise?")
     expect(form.get_by_role("radio", name="Everyone’s ideas")).to_be_checked()
     expect(form.locator("[name=until] option:checked")).to_have_text("Until 8 pm tomorrow")
     form.get_by_label("What do you suggest?").fill("Quiet after ten")
@@ -86,8 +86,13 @@ def test_neighbours_find_an_answer_together(phones: Phones, hall: Street) -> Non
     expect(ada.locator("[name=options]")).to_have_value("Felt under all chairs\nQuiet after ten\nLeave it as it is")
     expect(ada.locator("[name=text]")).to_have_value(re.compile("Cleo said no: “I come home at eleven.”"))
     ada.go_back()
+    question = ada.url
     ada.get_by_role("link", name="Ask everyone to agree to “Felt under all chairs”").click()
     expect(ada.locator("[name=title]")).to_have_value("Felt under all chairs")
+    ada.get_by_role("button", name="Propose something to do").click()
+    ada.wait_for_url("**/p/*")
+    ada.goto(question)
+    expect(ada.get_by_role("link", name="Go to the proposal “Felt under all chairs”")).to_be_visible()
 
 
 @pytest.mark.long

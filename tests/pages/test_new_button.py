@@ -17,7 +17,7 @@ def test_a_question_takes_three_presses_from_any_page(phones: Phones, hall: Stre
     proposal = dialog.get_by_role("link", name="Propose something")
     expect(proposal).to_be_visible()
     assert barriers(ada) == []
-    question = dialog.get_by_label("Ask everyone")
+    question = dialog.get_by_label("Ask a quick question")
     expect(question).not_to_be_focused()  # no keyboard covers the list
     for text, answers in (("When do we meet?", "Days"), ("Is Ben in?", "Yes or no"), ("Tea or juice?", "Answers")):
         question.fill(text)

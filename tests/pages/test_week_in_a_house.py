@@ -117,13 +117,13 @@ def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> N
         expect(ada.phone.locator("#day")).to_contain_text("Cooking")
         found["see who cooks today"] = ada.presses
         ada.new()
-        ada.type("Ask everyone", "Pizza or soup?")
+        ada.type("Ask a quick question", "Pizza or soup?")
         ada.press(ada.button("Ask"))
         expect(ada.phone.get_by_role("heading", name="Pizza or soup?")).to_be_visible()
         found["ask for pizza or soup"] = ada.presses
         ada.starts()
         ada.new()
-        ada.type("Ask everyone", "Which evening suits most of us?")
+        ada.type("Ask a quick question", "Which evening suits most of us?")
         days = ada.phone.get_by_role("dialog", name="New").locator(".chips label")
         ada.press(*(days.nth(number) for number in (3, 4, 5)))
         ada.type("What time?", "19:00")

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.idea_villages import add_idea, ask_for_ideas, found_village, mark_ideas
 from tests.page_client import Opened, opened
 from tests.small_councils import Person
@@ -94,6 +94,49 @@ async def test_a_proposal_or_vote_keeps_the_reasons(tmp_path: Path) -> None:
         assert "Ask everyone to agree. Check the text before you send it." in plain(form)
         assert "with a deadline" not in form
         assert "with a deadline" in await hall.page(BEN, "/new?what=proposal")
+
+
+async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> None:
+    world, _ = council()
+    ask = ask_for_ideas(world, ADA, "What do we do about the noise?")
+    world.proposal(CYD, "Right after the question")
+    felt = add_idea(world, ADA, ask, "Felt")
+    world.proposal(CYD, "Right after the idea")
+    for who in (BEN, CYD):
+        mark_ideas(world, who, ask, {felt: "yes"})
+    place = f"/ideas/{format_operation_id(ask)}"
+    async with opened(tmp_path, world) as hall:
+
+        async def find_sources(what: str) -> tuple[bytes, ...]:
+            form = await hall.page(BEN, f"/new?what={what}&quick={format_operation_id(ask)}")
+            return tuple(map(parse_operation_id, re.findall(r'data-sources="(.*?)"', form)[0].split()))
+
+        async def list_links() -> list[tuple[str, str]]:
+            await hall.hears()
+            return re.findall(r'/([bp]/\w+)">Go to the (.*?)</a>', await hall.page(CYD, place))
+
+        assert await list_links() == []
+        assert "Nothing is decided yet" in await hall.page(CYD, place)
+        proposal = world.say(
+            BEN, "proposal.open", {"title": 0, "text": 0}, await find_sources("proposal"), texts=("<Rugs>",)
+        )
+        world.clock += 1000
+        terms = {"epoch": world.council.head.digest, "deadline": world.clock + 30 * 86_400_000}
+        body = {"title": 0, "question": {"rule": "majority-simple/1"}, **terms}
+        ballot = world.say(BEN, "ballot.open", body, await find_sources("vote"), texts=("Which?",))
+        vote = (f"b/{format_operation_id(ballot)}", "vote “Which?”")
+        assert await list_links() == [(f"p/{format_operation_id(proposal)}", "proposal “&lt;Rugs&gt;”"), vote]
+        assert "Nothing is decided yet" not in await hall.page(CYD, place)
+        world.say(BEN, "proposal.withdraw", {"proposal": proposal}, (proposal,))
+        assert await list_links() == [vote]
+
+
+async def test_a_quick_question_and_a_vote_have_different_names(tmp_path: Path) -> None:
+    world, _ = council()
+    async with opened(tmp_path, world) as hall:
+        begin, vote = await hall.page(BEN, "/begin"), await hall.page(BEN, "/new?what=vote")
+        assert ">Ask a quick question</label>" in begin
+        assert (">Ask everyone<" in begin, ">Ask everyone<" in vote) == (False, True)
 
 
 async def test_ten_of_forty_cannot_push_their_idea_to_the_top(tmp_path: Path) -> None:
