@@ -4,6 +4,7 @@ The normalized texts stay in memory after the first search, and each search adds
 the meantime are detected when a result is shown, since it is read from the council's log.
 """
 
+import unicodedata
 from array import array
 from bisect import bisect_right
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
@@ -17,7 +18,7 @@ from node.api.queries.comments import get_comment_subject, is_withdrawn_question
 from node.api.queries.hidden_comments import is_hidden
 from node.archives.entry import format_plain_text
 from node.councils.council_service import CouncilService
-from node.name_matching import normalized_name
+from node.web.search_text import find_word, normalize_for_search
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.council.operations.annotations import EditComment, SayInApp, Summarise, Touch, Undertake, is_valid_date
@@ -67,7 +68,7 @@ class SearchIndex:
 
     def search(self, service: CouncilService, councils: list[Council], wanted: str) -> list[SearchResult]:
         """Return the texts in these councils that contain all words of `wanted`, the newest first."""
-        words = normalized_name(wanted).split()
+        words = normalize_for_search(wanted).split()
         texts = [(council, self._get_current_texts(service, council)) for council in councils]
         if not words:
             return []  # the texts are loaded now, while the first word is being typed
@@ -162,7 +163,7 @@ class _CouncilTexts:
                 written = data.decode("utf-8", "replace")
                 if id in self.council.archives.said:
                     written = format_plain_text(written)
-                self._new.append(((-time, (id, index)), normalized_name(written)))
+                self._new.append(((-time, (id, index)), normalize_for_search(written)))
 
     def find_hits(self, words: Sequence[str]) -> Iterator[_Hit]:
         """Yield the texts that contain all these words, the newest first.
@@ -286,13 +287,13 @@ def _list_texts(council: Council, id: bytes) -> Iterator[tuple[_TextKey, int]]:
 def _build_excerpt(written: str, word: str) -> tuple[str, str, str]:
     """Return the part of a text before the first match of `word`, the match itself, and the part after it.
 
-    If accents or spaces hide the match, return the beginning of the text.
+    If there is no match, return the beginning of the text.
     """
-    flat = " ".join(written.split())
-    at = flat.casefold().find(word)
-    if at < 0:
+    flat = unicodedata.normalize("NFC", " ".join(written.split()))
+    found = find_word(flat, word)
+    if found is None:
         return flat[: 2 * _CONTEXT_CHARS], "", "…" if len(flat) > 2 * _CONTEXT_CHARS else ""
-    end = at + len(word)
+    at, end = found
     before, after = flat[max(0, at - _CONTEXT_CHARS) : at], flat[end : end + _CONTEXT_CHARS]
     return (
         f"{'…' if at > _CONTEXT_CHARS else ''}{before}",

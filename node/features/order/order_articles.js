@@ -90,8 +90,8 @@ document.addEventListener("invalid", ({ target }) => {
 }, true);
 
 // The search above a long list leaves the articles whose names contain these letters, whatever their accents and
-// capitals.
-const plain = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLocaleLowerCase();
+// capitals. The detour through capitals makes "ß" equal to "ss", and the Turkish "ı" to "i".
+const plain = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toUpperCase().toLowerCase().replaceAll("ς", "σ");
 function find() {
   const field = document.querySelector("[data-finds]");
   if (!field) return;

@@ -24,8 +24,8 @@ from node.api.queries.decisions import list_decisions
 from node.api.queries.mandates import list_mandates
 from node.api.queries.rules_and_tasks import list_open_tasks, list_rules
 from node.api.schemas.annotations import UndertakingAnswer
-from node.name_matching import normalized_name
 from node.web.rendering import get_reader, render_page
+from node.web.search_text import normalize_for_search
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import format_operation_id
 
@@ -225,8 +225,8 @@ def _render_list(visit: Visit, q: str, after: int) -> Response[str]:
             [*found, *((*one, None) for one in past)], key=lambda one: -one[0]
         )
     ]
-    if wanted := normalized_name(q).split():
-        rows = [row for row in rows if all(word in normalized_name(f"{row.title} {row.month}") for word in wanted)]
+    if wanted := normalize_for_search(q).split():
+        rows = [row for row in rows if all(word in normalize_for_search(f"{row.title} {row.month}") for word in wanted)]
     return render_page(
         visit,
         "decisions_by_date.html",

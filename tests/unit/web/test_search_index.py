@@ -1,5 +1,7 @@
 """Tests of the search in all texts of a council: what it finds, and that a second search only has to read new texts."""
 
+from unicodedata import normalize
+
 import pytest
 
 from node.web.search_index import MAX_RESULTS, SearchIndex
@@ -68,3 +70,40 @@ async def test_later_operations_are_found_like_earlier_ones(
     assert not any(
         "number4" in said for said in [*(one.text for one in known._blocks), *(said for _, said in known._new)]
     )
+
+
+SPELLINGS = (  # as it was written, and as someone searches for it
+    ("συνέλευση", "συνελευση"),
+    ("ΣΥΝΕΛΕΥΣΗ", "συνέλευση"),
+    ("κόσμος", "ΚΟΣΜΟΣ"),
+    ("ᾠδή", "ωδη"),
+    ("Re\u0301union", "reunion"),
+    ("Große", "grosse"),
+    ("İzmir", "izmir"),
+    ("IŞIK", "ışık"),
+    ("Łódź", "lodz"),
+    ("ёлка", "елка"),
+    ("اِجْتِمَاعٌ", "اجتماع"),
+    ("أسبـوع", "اسبوع"),
+    ("حديقة", "حدیقه"),
+    ("٢٠٢٧", "2027"),
+    ("שָׁלוֹם", "שלום"),
+    ("ज़मीन", "जमीन"),
+    ("회의", "회의"),
+)
+DIFFERENT_WORDS = (("काम", "कम"), ("がき", "かき"), ("한", "하"), ("ข้าว", "ขาว"))
+
+
+async def test_optional_marks_are_ignored_and_the_match_is_shown_as_written(hall: Stage) -> None:
+    bins = hall.world.proposal(ADA, "Bins", "By the door.")
+    pairs = (*SPELLINGS, *DIFFERENT_WORDS)
+    said = {written: say(hall, bins, f"Straße: {written} ok") for written, _ in pairs}
+    await hall.settle()
+    index = SearchIndex()
+    for written, typed in pairs:
+        found = {
+            one.id: (one.before, one.match, one.after) for one in index.search(hall.service, [hall.council], typed)
+        }
+        shown = ("Straße: ", normalize("NFC", written), " ok") if (written, typed) in SPELLINGS else None
+        assert found.get(said[written]) == shown, typed
+    assert index.search(hall.service, [hall.council], "\u0301") == []
