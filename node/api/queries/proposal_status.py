@@ -1,5 +1,6 @@
 """The status of proposals: who agrees to the latest version, how many have to, and whether there is a vote about it."""
 
+from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property
@@ -57,27 +58,33 @@ def get_adoption(fact: GoverningOperation) -> Adopt:
 def find_proposed_matter(council: Council, proposal: Proposal, version: bytes) -> str:
     """Return the subject (matter), such as `transport`, under which a proposal's version is or would be adopted.
 
-    Empty if it has none. A text with a subject binds only the member councils that delegated that subject, and one
-    without binds all of them. So that correcting a word does not change who is bound, a version that no one has moved
-    to adopt inherits the subject of the adopted version, or else that of the latest earlier one.
+    Empty if it has none. This reads all open motions, so use `map_proposed_matters` for several versions.
     """
-    adopted = council.adopted(proposal.id)
-    if adopted is not None and adopted.version == version:
-        return adopted.matter
+    return map_proposed_matters(council, proposal)[version]
+
+
+def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, str]:
+    """Map each version of a proposal to the subject (matter) under which it is or would be adopted; empty for none.
+
+    A text with a subject binds only the member councils that delegated that subject, and one without binds all of them.
+    Correcting a word must not change who is bound. So a version that no one has moved to adopt inherits the subject of
+    the adopted version, or else that of the latest earlier one.
+    """
+    versions, adopted = proposal.versions, council.adopted(proposal.id)
     motions = [
         one
         for one in council.pending().motions.values()
-        if isinstance(one.effect, Adopt)
-        and one.effect.proposal == proposal.id
-        and one.effect.version in proposal.versions
+        if isinstance(one.effect, Adopt) and one.effect.proposal == proposal.id and one.effect.version in versions
     ]
-    own = [one for one in motions if one.effect.version == version]
-    if not own and adopted is not None:
-        return adopted.matter
-    depth = proposal.versions[version].depth
-    earlier = own or [one for one in motions if proposal.versions[one.effect.version].depth < depth]
-    best = min(earlier, key=lambda one: (-proposal.versions[one.effect.version].depth, one.time, one.id), default=None)
-    return "" if best is None else str(best.effect.matter)
+    by_version, by_depth = dict[bytes, str](), dict[int, str]()
+    for one in sorted(motions, key=lambda one: (one.time, one.id)):  # the first motion counts
+        by_version.setdefault(one.effect.version, one.effect.matter)
+        by_depth.setdefault(versions[one.effect.version].depth, one.effect.matter)
+    if adopted is not None:
+        return dict.fromkeys(versions, adopted.matter) | by_version | {adopted.version: adopted.matter}
+    depths = sorted(by_depth)
+    inherited = ["", *(by_depth[depth] for depth in depths)]
+    return {id: inherited[bisect_left(depths, version.depth)] for id, version in versions.items()} | by_version
 
 
 def list_comment_ids(council: Council, roots: Iterable[bytes]) -> list[bytes]:

@@ -1,6 +1,7 @@
 """Proposals as the API shows them: versions, motions and comments."""
 
 from bisect import insort
+from collections.abc import Mapping
 from functools import partial
 from heapq import nlargest, nsmallest
 from typing import Literal
@@ -19,7 +20,7 @@ from node.api.queries.comments import list_comments
 from node.api.queries.endorsements import find_proposal_endorsement
 from node.api.queries.matters import list_bound_councils
 from node.api.queries.motions import build_motion_answer
-from node.api.queries.proposal_status import ProposalStatuses, find_proposed_matter, list_comment_ids
+from node.api.queries.proposal_status import ProposalStatuses, get_adoption, list_comment_ids, map_proposed_matters
 from node.api.queries.rules_and_tasks import is_rule
 from node.api.queries.strongly_affected import list_affected_by_proposal
 from node.api.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
@@ -27,9 +28,7 @@ from node.api.schemas.annotations import SummaryAnswer
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
-from protocol.council.epoch.record import GoverningOperation
 from protocol.council.operations.annotations import SayInApp
-from protocol.council.operations.kinds import Move
 from protocol.ids import format_operation_id
 
 
@@ -145,6 +144,10 @@ def build_proposal_answer(
         annotation.id for annotation in spoken if not isinstance(annotation.body, SayInApp)
     ]  # people reply to those who are strongly affected
     shown = None if newest is None else _select_newest_comments(council, roots, newest)
+    matters = map_proposed_matters(council, proposal) if council.head.seats else {}
+    motions: dict[bytes, list[str]] = {}
+    for fact in about:
+        motions.setdefault(get_adoption(fact).version, []).append(format_operation_id(fact.id))
     return ProposalAnswer(
         proposal=format_operation_id(proposal.id),
         council=format_operation_id(council.id),
@@ -163,7 +166,7 @@ def build_proposal_answer(
         ),
         endorsement=find_proposal_endorsement(service, council, proposal.id),
         versions=[
-            _build_version(service, council, names, proposal, version, number, version.id in latest, about)
+            _build_version(service, council, names, version, number, version.id in latest, motions, matters)
             for number, version in enumerate(versions, start=1)
         ],
         motions=[build_motion_answer(service, council, names, fact) for fact in about],
@@ -205,12 +208,16 @@ def _build_version(
     service: CouncilService,
     council: Council,
     names: PeopleNames,
-    proposal: Proposal,
     version: Version,
     number: int,
     latest: bool,
-    about: list[GoverningOperation],
+    motions: Mapping[bytes, list[str]],
+    matters: Mapping[bytes, str],
 ) -> VersionAnswer:
+    """Build the API's answer about one version of a proposal.
+
+    motions, matters: the ids of the motions to adopt each version, and each version's subject.
+    """
     body = version.body
     return VersionAnswer(
         version=format_operation_id(version.id),
@@ -223,13 +230,9 @@ def _build_version(
         erased=body.text in council.erased(version.id),
         note=attachment_text(service, council, version.id, getattr(body, "note", None)),
         files=list_attached_files(service, council, version.id, body.files or ()),
-        motions=[
-            format_operation_id(fact.id)
-            for fact in about
-            if isinstance(fact.body, Move) and getattr(fact.body.effect, "version", None) == version.id
-        ],
+        motions=motions.get(version.id, []),
         latest=latest,
-        matter=(find_proposed_matter(council, proposal, version.id) or None) if council.head.seats else None,
+        matter=matters.get(version.id) or None,
     )
 
 

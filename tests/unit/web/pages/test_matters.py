@@ -2,17 +2,20 @@
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from node.api.queries.matters import list_matter_periods
+from node.api.queries.proposals import build_proposal_answer
 from protocol.ids import format_operation_id
 from tests.delegate_federations import Delegations, read_part
 from tests.federations import VALLEY
 from tests.page_client import Opened, opened
 from tests.small_councils import wire
+from tests.step_counter import effort
 
 pytestmark = pytest.mark.trio
 ADA, BEN = VALLEY[:2]
@@ -189,3 +192,30 @@ async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_pa
         await hear(hall, valley)
         page = await hall.page(dock.people[1], f"/asked/{format_operation_id(ballot)}")
         assert "We decide on it ourselves, so this text does not apply to us." in page
+
+
+async def test_other_motions_cost_no_more_for_a_text_with_many_versions(tmp_path: Path) -> None:
+    valley = Delegations("Barn")
+    world = valley.world
+    short, long, other = (world.proposal(ADA, title) for title in ("Short", "Long", "Other"))
+    version = long
+    world.move(ADA, {"kind": "adopt", "proposal": long, "version": long, "matter": "roads"}, (long,))
+    for _ in range(20):
+        body = {"proposal": long, "replaces": version, "text": 0}
+        version = world.say(ADA, "proposal.amend", body, (long, version), texts=("Five.",))
+    async with valley.pages(tmp_path) as hall:
+
+        async def count_steps(text: bytes, matters: list[str | None]) -> int:
+            await hall.hears()
+            council = hall.node.service.councils[valley.id]
+            build = partial(build_proposal_answer, hall.node.service, council, council.talk.proposals[text])
+            assert [one.matter for one in build().versions] == matters
+            with effort() as taken:
+                build()
+            return taken.steps
+
+        before = await count_steps(short, [None]), await count_steps(long, ["roads"] * 21)
+        for number in range(5):
+            world.move(ADA, {"kind": "adopt", "proposal": other, "version": other, "matter": f"m{number}"}, (other,))
+        after = await count_steps(short, [None]), await count_steps(long, ["roads"] * 21)
+    assert after[1] - before[1] < 2 * (after[0] - before[0]), (before, after)
