@@ -1,7 +1,7 @@
 """Find out whether an operation by which members change their own status is redundant, and say why.
 
-These operations say that a member is away, is back or leaves, or they add or remove a device or a node. Saying "I am
-away" a second time is redundant, for example.
+These operations say that a member is away, is back or leaves, or they add or remove a device, a program or a node.
+Saying "I am away" a second time is redundant, for example.
 """
 
 from typing import Final
@@ -13,6 +13,7 @@ from protocol.council.operations.kinds import (
     Absent,
     EnrolDevice,
     EnrolNode,
+    EnrolProgram,
     Leave,
     Return,
     RevokeDevice,
@@ -103,23 +104,26 @@ def _get_redundant_reason(council: Council, act: object) -> str | None:
     The caller has already found that the operation changes nothing.
 
     act: the operation's body. The result is None unless it says that a member is away, is back or leaves, or adds or
-        removes a device or a node.
+        removes a device, a program or a node.
     """
     why = (
         _describe_device_problem(council, act)
-        if isinstance(act, EnrolDevice)
+        if isinstance(act, EnrolDevice | EnrolProgram)
         else _REDUNDANT_REASONS.get(type(act).__name__)
     )
     return None if why is None else f"{why}."
 
 
-def _describe_device_problem(council: Council, asked: EnrolDevice) -> str:
+def _describe_device_problem(council: Council, asked: EnrolDevice | EnrolProgram) -> str:
+    """Return why the key of a device or a program is not added. Both count towards the same limit."""
     head = council.head
-    if any(asked.device in member.devices for member in head.members.values()):
+    if asked.device in head.programs or any(asked.device in member.devices for member in head.members.values()):
         return "this device has already been added"
     if asked.device in head.devices_ever or (asked.membership, asked.device) in head.barred:
+        if isinstance(asked, EnrolProgram):
+            return "this key was removed, and cannot be added again. Make a new one: moot device program"
         return (
             "this device was removed, and cannot be added again. Import the key there under another name, "
             "which makes a new device (moot key import NAME), and add that one"
         )
-    return "the member already has as many devices as the charter allows. First remove one: moot device revoke"
+    return "the member already has as many devices and programs as the charter allows. First remove one: moot device revoke"
