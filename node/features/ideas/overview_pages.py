@@ -8,7 +8,7 @@ from typing import Final
 
 from node.api.messages.reader_context import Reader
 from node.features import AnsweredQuestion, AnswerForm, FormDefaults, PastEvent
-from node.features.ideas.follow_ups import list_follow_ups
+from node.features.ideas.follow_up_queries import list_follow_ups
 from node.features.ideas.messages import describe_marks, describe_result, is_readable
 from node.features.ideas.pages import (
     MAX_TITLE,

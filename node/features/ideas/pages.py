@@ -14,7 +14,7 @@ from msgspec import Struct
 from node.api.messages.reader_context import Reader
 from node.api.queries import comments
 from node.features.ideas import messages, queries
-from node.features.ideas.follow_ups import list_follow_ups
+from node.features.ideas.follow_up_queries import list_follow_ups
 from node.features.ideas.schemas import IdeaAnswer, IdeaQuestionAnswer
 from node.i18n.languages import Language
 from node.pending.ballots import list_allowed_openers
