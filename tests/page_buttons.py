@@ -46,6 +46,7 @@ class _Forms(HTMLParser):
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = dict(attrs)
+        given.pop("data-sources", None)  # what the form was filled in from, which its button does not act on
         about = frozenset(_ID.findall(" ".join(value or "" for value in given.values())))
         if tag == "form" and given.get("data-act"):
             self.found.append(Button(given["data-act"] or "", about, self._page))
