@@ -6,7 +6,7 @@ import { Agreement, firstOf } from "./agreement.mjs";
 import { limitsOf } from "./assemblies.mjs";
 import { charterDigest, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
 import { divide, weightsOf } from "./classes.mjs";
-import { MATTERS, removes } from "./compose.mjs";
+import { matterOf, removes } from "./compose.mjs";
 import { fraction, sum, times, written } from "./fraction.mjs";
 import { sharesOf, votersOf } from "./holdings.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
@@ -127,7 +127,7 @@ export class Ballot {
     if (this.here === null) return { roll, division, weights, named: this.committee !== null || this.endorses };
     const { closes, values } = this.instances[number];
     const asked = this.here.asked(values.get(value).map((id) => closes.get(id)), this.profile.f);
-    if (!asked.changed) return { roll, division, weights, named: this.committee !== null };
+    if (!asked.changed) return { roll, division, weights, named: this.committee !== null || this.endorses };
     if (this.rules !== undefined && this.of !== "heads") return { roll: asked.roll, division, weights: this.sharesIn(asked.roll), named: true };
     const classes = division.size ? new Map([...divide(this.classes, asked.roll)].filter(([, members]) => members.length)) : division;
     return { roll: asked.roll, division: classes, weights: classes.size && this.classes.by === "shares" ? weightsOf(this.classes, classes) : weights, named: true };
@@ -162,6 +162,7 @@ export class Ballot {
     const { revision, replaces = null } = body;
     if (this.endorses || !this.mayAsk(who)) return "cast-roll";
     const until = this.whole.get(who)?.seat?.[4];
+    if (this.whole.get(who)?.seat?.[3]) return "cast-roll";
     if (until !== undefined && (until === null || BigInt(this.body.deadline) > BigInt(until))) return "cast-mandate";
     if (revision >= this.share) return "cast-revision";
     const earlier = replaces === null ? undefined : this.casts.get(hex(replaces));
@@ -369,7 +370,7 @@ export class Ballot {
     const elected = effect?.kind === "elect" ? (decode(record).result?.elected ?? []) : [];
     const kept = elected.length > 0 && elected.every((option) => effect.candidates[option] === null) ? effect : null;
     const { result, equal } = decode(record);
-    const endorses = this.endorses ? { subject: hex(this.body.endorses), opened: this.epoch, adopted: [result, equal].every((one) => one?.elected.length > 0) } : null;
+    const endorses = this.endorses && result !== undefined ? { subject: hex(this.body.endorses), opened: this.epoch, adopted: [result, equal].every((one) => one?.elected.length > 0) } : null;
     const item = this.rules !== undefined && this.hasResult(decode(record)) ? `${hex(this.body.call)} ${this.body.item} ${this.version ?? ""}` : null;
     return {
       item, ...(this.announced && { announced: this.announced }), endorses, kept, ballot: this.id, opened: this.epoch, effect: this.due(number, value, record, opened), committee,
@@ -390,7 +391,7 @@ export class Ballot {
       return members.length ? { kind: "office", office: effect.office, members } : null;
     }
     if (beside.elected.length === 0) return null;
-    const matter = MATTERS[effect.kind];
+    const matter = matterOf(effect);
     if (MAJORITY.includes(matter) || (matter === "admission" && this.profile.f === 0)) {
       const yes = (opened ?? this.counted(number, value)).filter((cast) => isFor(cast.choice)).length;
       const { size } = this.terms(number, value).roll;

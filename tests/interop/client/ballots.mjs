@@ -20,6 +20,8 @@ import { isMajority } from "./threshold.mjs";
 const BOX = 48 + 16 + 2 + 384;
 const VOTES = ["teller.propose", "teller.prevote", "teller.precommit"];
 
+const hasSeats = (roll) => [...roll.values()].some(({ seat }) => seat !== undefined);
+
 const readIds = (part) => {
   const list = decode(part);
   require(Array.isArray(list) && list.every((id) => isBytes(id) && id.length === 32) && ascending(list), "casts");
@@ -184,7 +186,7 @@ export class BallotBox {
     if (committee === null && body.call === undefined) this.checkBacking({ proposal, supports }, who, state);
     const asked = committee === null ? members : new Map([...members].filter(([member]) => committee.members.includes(member)));
     checkTerms(body, state, asked, committee);
-    const wrong = effect === null || effect.kind === "elect" ? null : this.judgeEffect(effect, deps);
+    const wrong = effect === null || effect.kind === "elect" ? null : this.judgeEffect(effect, deps, body.deadline);
     require(wrong === null, wrong);
     const ballot = new Ballot(id, this.council, { number, state }, body, committee);
     if (body.secret !== undefined) ballot.votes = this.secretVotes(ballot, deps, state);
@@ -235,7 +237,7 @@ export class BallotBox {
     const { hidden = false, weights = [], question, secret } = body;
     const { rule, options = [], settings = {} } = question;
     require(charter.rules.includes(SECRET), "secret-rules");
-    require(!isDrawn(rule) && !hidden && weights.length === 0 && classes === null, "ballot-secret");
+    require(!isDrawn(rule) && !hidden && weights.length === 0 && classes === null && !hasSeats(roll), "ballot-secret");
     require(!/^(score|majority-judgement)\/1$/.test(rule) || settings.best <= 254, "ballot-secret");
     const width = Math.ceil(Math.max(1, options.length) / 29);
     require(roll.size * (96 * width + 128) + 32 * (6 + width) <= 131_072, "ballot-secret");
@@ -295,7 +297,7 @@ export class BallotBox {
     if (call !== undefined && deps.includes(call.id)) return require(call.needed === 1 && this.assemblies.same(call.who, who), "call-cancel");
     const ballot = this.ballots.get(hex(body.ballot));
     require(ballot !== undefined && deps.includes(ballot.id), "ballot");
-    require(!ballot.drawn && (who === ballot.opener || ballot.mayAsk(who)), "withdraw-ballot");
+    require(!ballot.drawn && !ballot.endorses && (who === ballot.opener || ballot.mayAsk(who)), "withdraw-ballot");
   }
 
   /** The same: when tellers close it. */
@@ -303,7 +305,7 @@ export class BallotBox {
     const ballot = this.ballots.get(hex(body.ballot));
     require(ballot !== undefined && deps.includes(ballot.id), "ballot");
     require(!ballot.drawn && !ballot.hidden && ballot.votes === null, "early-ballot");
-    require(ballot.rules === undefined, "early-ballot");
+    require(ballot.rules === undefined && !hasSeats(ballot.roll), "early-ballot"); // only seats answer a ballot that endorses
     const others = [...ballot.casts.values()].filter(({ voter }) => voter !== ballot.opener);
     require(who === ballot.opener && !others.some((cast) => this.council.dag.holds(deps, [cast.id])), "early-opener");
     ballot.early.add(id);
@@ -326,8 +328,7 @@ export class BallotBox {
       require(gives.every((give) => ballot.gives.has(give)), "close-gives");
       require(this.council.dag.holds(deps, [...casts, ...gives]), "close-casts");
       require(!people.length || ballot.here.fits(people, fact.epoch, this.council.epoch(fact.epoch).state.members), "close-people");
-      const isSeat = (who) => this.council.epoch(this.council.persons.since.get(who) ?? 0).state.members.get(who)?.seat !== undefined;
-      require(ballot.rules === undefined || !people.some(isSeat), "close-people"); // no council joins the vote on an item
+      require(people.every((who) => ballot.roll.has(who) || this.mayJoin(ballot, who)), "close-people");
       return ballot.addClose(fact, [...casts, ...gives], people, (body.openings ?? null) === null ? [] : readOpenings(places[body.openings].bytes));
     }
     require(deps.includes(ballot.id), "ballot");
@@ -339,6 +340,14 @@ export class BallotBox {
       ballot.accepts.set(id, { teller: author, commitment: body.commitment });
       Object.assign(fact, { opened: ballot.epoch, quorum: ballot.profile.q });
     }
+  }
+
+  /** Whether a ballot can ask a member who was admitted after its opening (chapter 7.7). */
+  mayJoin(ballot, who) {
+    const { state } = this.council.epoch(this.council.persons.since.get(who));
+    if (ballot.endorses) return endorsers(ballot.body, state).roll.has(who);
+    const { seat } = state.members.get(who);
+    return seat === undefined || (!seat[3] && ballot.votes === null && ballot.rules === undefined);
   }
 
   /** Where a value lies: the number of its instance. */

@@ -189,8 +189,8 @@ const openedBy = (file, ballot, record, value) => {
 };
 
 /** The vectors. */
-export const checkCertificates = ({ certificates, refused }) => {
-  for (const { ballot, file, outcome, voted, elected, counted } of certificates) {
+export const checkCertificates = ({ certificates, also = [], refused }) => {
+  for (const { ballot, file, outcome, voted, elected, counted } of [...certificates, ...also]) {
     const found = examine(unhex(file));
     const { record } = found;
     equal([hex(record.ballot), record.outcome, record.voted, record.result?.elected ?? null, found.counted], [ballot, outcome, voted, elected, counted]);

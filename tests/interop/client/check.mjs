@@ -17,7 +17,7 @@ import { checkSeats } from "./seats.mjs";
 import { checkTraces } from "./traces.mjs";
 import { CHECKS, readJson } from "./vectors.mjs";
 
-const VECTORS = { ...CHECKS, bundles: checkBundles, certificates: checkCertificates, council: checkCouncil, federation: checkCouncil, foundings: checkFoundings, negentropy: checkComparisons, seats: checkSeats, secret: checkSecret, traces: checkTraces };
+const VECTORS = { ...CHECKS, bundles: checkBundles, certificates: checkCertificates, council: checkCouncil, federation: checkCouncil, limits: checkCouncil, rules: checkCouncil, foundings: checkFoundings, negentropy: checkComparisons, seats: checkSeats, secret: checkSecret, traces: checkTraces };
 
 const counts = (made) => Object.entries(made).map(([what, count]) => `${what} ${count}`).join(", ");
 

@@ -29,7 +29,11 @@ export const divide = ({ of }, roll) => {
 /** Membership -> what a vote weighs by the shares: a class weighs its share of as many votes as there are people. */
 export const weightsOf = ({ of }, division) => {
   const people = sum([...division.values()].map((members) => fraction(members.length)));
+  // The shares of the classes that have people are scaled so that they add up to 1 (chapter 7.7).
+  const present = of.filter(({ name }) => division.has(name));
+  const { top, bottom } = sum(present.map(({ share }) => fraction(...share)));
+  const whole = times(people, fraction(bottom, top));
   return new Map(
-    of.flatMap(({ name, share: [a, b] }) => division.get(name).map((member) => [member, times(times(fraction(a, b), people), fraction(1, division.get(name).length))])),
+    present.flatMap(({ name, share }) => division.get(name).map((member) => [member, times(times(fraction(...share), whole), fraction(1, division.get(name).length))])),
   );
 };

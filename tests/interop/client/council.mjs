@@ -104,7 +104,8 @@ export class Council {
   insert(operation) {
     try {
       const made = this.tryInsert(operation);
-      return made.outcome === "inserted" ? { ...made, kept: this.kept().has(operation.id) } : made;
+      // Nothing builds on a new operation yet, so it is only kept if it is a root.
+      return made.outcome === "inserted" ? { ...made, kept: this.isRoot(this.dag.get(operation.id)) } : made;
     } catch (error) {
       if (error instanceof Refused) return outcome("refused", { rule: error.rule });
       if (error instanceof UnknownRules) return outcome("waiting");

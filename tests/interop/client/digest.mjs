@@ -5,6 +5,7 @@ import { encode } from "./cbor.mjs";
 import { charterDigest } from "./charter.mjs";
 import { byPlace } from "./dag.mjs";
 import { referredData } from "./endorsing.mjs";
+import { parentsData } from "./parents.mjs";
 import { rollDigest, sortedEntries, tellersDigest } from "./state.mjs";
 
 const ids = (names) => [...names].sort().map(unhex);
@@ -34,6 +35,7 @@ export const stateData = (council) => {
     ...(head.programs.size && { programs: sortedEntries(head.programs).map(([key, { who, kinds }]) => [unhex(key), unhex(who), kinds]) }),
     ...assemblies(council),
     ...(head.shares.size && { shares: sortedEntries(head.shares).map(([who, number]) => [unhex(who), number]) }),
+    ...parentsData(head),
     ...seats(head, pending),
     ...referredData(head),
   };

@@ -4,8 +4,9 @@ import { Refused, hex, same, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
 import { charterDigest, profileNamed, readCharter } from "./charter.mjs";
 import { COMMITTED } from "./committees.mjs";
-import { ANSWERED, forceOf, isReferring, refer } from "./endorsing.mjs";
+import { ANSWERED, checkSize, forceOf, isReferring, refer } from "./endorsing.mjs";
 import { Lapse, unless } from "./lapse.mjs";
+import { UPWARDS } from "./parents.mjs";
 import { enrolled, tellerProven } from "./proofs.mjs";
 import { SEATED, leaveSeat } from "./seating.mjs";
 import { nodesOf, personsOf, servingOf, tellersDigest, tellersOf } from "./state.mjs";
@@ -50,7 +51,7 @@ const remove = (state, number, { membership }) => {
 const rekey = (state, number, effect) => {
   const { membership, person, device, replaces } = effect;
   const member = state.members.get(hex(membership));
-  unless(member === undefined || member.person !== hex(replaces), "the membership does not have the key that was to be replaced");
+  unless(member === undefined || member.seat !== undefined || member.person !== hex(replaces), "the membership does not have the key that was to be replaced");
   unless(!enrolled(membership, effect), "the new keys are not proven");
   unless(personsOf(state).has(hex(person)) || inUse(state, hex(device)), "the new keys are in use already, or were");
   state.devicesEver.add(hex(device));
@@ -64,10 +65,9 @@ const charter = (state, number, effect) => {
   unless(!same(effect.replaces, old), "the charter was changed meanwhile");
   const next = checkedCharter(effect.charter, "the new charter is not valid");
   unless(next.tellers !== state.profile, "the tellers' profile changes with the tellers, not with the charter");
-  unless(state.members.size > next.size.max, "the council has more members than the new charter allows");
-  unless(state.members.size < next.size.min, "the council has fewer members than the new charter asks for");
+  checkSize(state, next);
   const referred = isReferring(state);
-  if (referred) state.amendment = { charter: next, returned: false, endorsed: false };
+  if (referred) state.amendment = { charter: next, epoch: number, returned: false, endorsed: false };
   else [state.charter, state.amendment] = [next, null];
   return { charter: charterDigest(next), replaces: old, ...(referred && { referred }) };
 };
@@ -122,7 +122,7 @@ const shares = (state, number, effect) => {
   return { shares: there };
 };
 
-const APPLY = { shares, admit, remove, rekey, charter, tellers, adopt, erase, office, ...COMMITTED, ...SEATED, ...ANSWERED };
+const APPLY = { shares, admit, remove, rekey, charter, tellers, adopt, erase, office, ...COMMITTED, ...SEATED, ...UPWARDS, ...ANSWERED };
 
 /** What `work` gives, or why it lapses, as a record says it. */
 export const lapsing = (work) => {
@@ -146,7 +146,7 @@ const STANDS = {
 export const stands = (state, effect) => STANDS[effect.kind]?.(state, effect) ?? false;
 
 /** What authors took back, as far as it counts: all that was taken in. */
-export const all = (state) => ({
+const all = (state) => ({
   uninvited: (invitation) => state.invitations.get(invitation).withdrawn,
   withdrawn: (proposal) => state.withdrawn.has(proposal),
   erased: (version) => state.ownErased.has(version),

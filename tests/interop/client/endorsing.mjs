@@ -4,7 +4,7 @@ import { hash, hex, require, same, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
 import { charterDigest } from "./charter.mjs";
 import { fraction } from "./fraction.mjs";
-import { unless } from "./lapse.mjs";
+import { Lapse, unless } from "./lapse.mjs";
 import { operationText } from "./texts.mjs";
 
 const isCheck = ({ check }, link) => check !== undefined && operationText(link.council) === check.council;
@@ -57,6 +57,12 @@ export const endorsers = (body, state) => {
 
 // --- deciding -------------------------------------------------------------------------------------
 
+/** Throws a Lapse unless a charter allows the present number of members. */
+export const checkSize = ({ members }, { size }) => {
+  unless(members.size > size.max, "the council has more members than the new charter allows");
+  unless(members.size < size.min, "the council has fewer members than the new charter asks for");
+};
+
 const release = (state, proposal) => {
   if (proposal === null) {
     const replaces = charterDigest(state.charter);
@@ -70,15 +76,17 @@ const release = (state, proposal) => {
   return { kind: "in-force", proposal: unhex(proposal), version: unhex(version), replaces: force && unhex(force) };
 };
 
-/** What came of asking the councils. seen: what was taken back. */
-export const endorse = (state, { subject, adopted, opened }, seen) => {
+/** The effect of a ballot that asked the councils. */
+export const endorse = (state, { subject, adopted, opened }) => {
   unless((state.stayed.get(subject) ?? -1) > opened, "it was sent back for a second reading after the ballot was opened");
-  unless(!waiting(state).has(subject), "another version was adopted meanwhile");
   const proposal = waiting(state).get(subject);
-  if (proposal !== null) {
-    unless(state.adopted.get(proposal).epoch > opened, "it was adopted anew after the ballot was opened");
-    unless(seen.erased(subject) || [...state.erased].some((target) => target.startsWith(subject)), "the text was erased");
+  if (proposal === undefined) {
+    const isAdopted = [...state.adopted.values()].some(({ version }) => version === subject);
+    throw new Lapse(isAdopted ? "the text is in force already" : "another version was adopted meanwhile");
   }
+  unless((proposal === null ? state.amendment : state.adopted.get(proposal)).epoch > opened, "it was adopted anew after the ballot was opened");
+  if (proposal === null) checkSize(state, state.amendment.charter);
+  else unless([...state.erased].some((target) => target.startsWith(subject)), "the text was erased");
   if (!adopted) {
     change(state, proposal, { returned: true });
     return { kind: "returned", version: unhex(subject) };

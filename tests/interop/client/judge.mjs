@@ -15,6 +15,7 @@ import { Quick } from "./quick.mjs";
 import { Rota } from "./rota.mjs";
 import { GROUP } from "./charter.mjs";
 import { canBe } from "./committees.mjs";
+import { judgeUpwards } from "./parents.mjs";
 import { judgeProgram } from "./programs.mjs";
 import { Seats } from "./seating.mjs";
 import { Signups } from "./signups.mjs";
@@ -31,7 +32,7 @@ export class Judge {
     this.proposals = new Map(); // proposal -> its author's membership
     this.proposalOf = new Map(); // version -> proposal
     this.remarks = new Set();
-    this.box = new BallotBox(council, (effect, deps) => this.effect(effect, deps));
+    this.box = new BallotBox(council, (...moved) => this.effect(...moved));
     this.beside = new Beside(this);
     this.rota = new Rota(this);
     this.book = new Book(this);
@@ -82,7 +83,7 @@ export class Judge {
     if (who === null && kind !== "teller.entries") return "voice";
     if (kind in NAMED && !deps.includes(hex(body[NAMED[kind]]))) return "deps";
     if (kind === "motion.move" && body.effect.kind === "shares") return this.shares(body.effect, fact);
-    if (kind === "motion.move") return this.effect(body.effect, deps);
+    if (kind === "motion.move") return this.effect(body.effect, deps, fact.time);
     if (kind === "motion.assent" && !this.motions.has(hex(body.motion))) return "assent";
     if (kind === "council.choose") return this.council.epoch(fact.epoch).state.charter.rules.includes(GROUP) ? null : "choose-rules";
     if (kind === "program.enrol") return judgeProgram(body, this.council.epoch(fact.epoch).state.charter);
@@ -118,8 +119,8 @@ export class Judge {
     return this.council.epoch(epoch).state.charter.shares === undefined || named.size < shares.length ? "motion-shares" : null;
   }
 
-  /** Why an effect cannot be moved by an operation with these deps, or null. */
-  effect(effect, deps) {
+  /** Why an effect cannot be moved by an operation with these deps, or null. latest: the motion's time, or the ballot's deadline. */
+  effect(effect, deps, latest) {
     if (effect.kind === "shares") return "motion-shares";
     if (effect.kind === "admit") {
       const request = hex(effect.request);
@@ -138,7 +139,7 @@ export class Judge {
     } else if (effect.kind === "form" || effect.kind === "reform") {
       if (!canBe(effect)) return "motion-committee";
     }
-    return null;
+    return judgeUpwards(effect, latest);
   }
 
   remember({ id, kind, body, who }) {

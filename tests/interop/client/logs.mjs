@@ -20,7 +20,7 @@ export const checkCouncil = ({ council: id, steps, epochs, kept, heads, state, s
   rest.forEach((step, i) => {
     const operation = readEnvelope(unhex(step.envelope));
     const became = council.insert(operation);
-    const where = `step ${i + 1}, ${operation.kind}, ${became.rule ?? ""}`;
+    const where = `step ${i + 1}, ${operation.kind}, ${became.rule ?? ""} (${step.breaks ?? step.shows ?? ""})`;
     equal(became.outcome, step.outcome, where);
     if (step.outcome !== "inserted") return;
     equal([became.epoch, became.kept], [step.epoch, step.kept], where);

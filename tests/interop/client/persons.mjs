@@ -21,12 +21,12 @@ export class Persons {
 
   /** What an epoch decided; members: its roll. */
   follow(number, effects, members) {
-    for (const { kind, membership, person, replaces } of effects) {
+    for (const { kind, seat, child, membership = seat, person = child, replaces } of effects) {
       const who = membership && hex(membership);
       if (kind === "rekey") {
         this.keys.delete(hex(replaces));
         this.keys.set(hex(person), this.first(who));
-      } else if (kind === "admit" && members.has(who)) {
+      } else if ((kind === "admit" || kind === "seat") && members.has(who)) {
         this.firsts.set(who, this.keys.get(hex(person)) ?? who);
         this.keys.set(hex(person), this.first(who));
         this.since.set(who, number);

@@ -202,13 +202,14 @@ const seat = (state, number, { application }) => {
   unless(child === state.council || [...state.members.values()].some((member) => member.person === child), "the council sits here already");
   unless(state.members.size >= state.charter.size.max, "the council is full");
   enter(state, id, link, memberOf(state, id, link, number));
+  state.gone.delete(child);
   return { seat: application, child: link.council, number: link.number, epoch: link.digest };
 };
 
 const suspend = (state, number, { seat: name, suspended }) => {
   const member = state.members.get(hex(name));
   unless(member?.seat === undefined, "no such council sits here");
-  unless(isChecker(state, hex(name)), "the council checks this one, and never votes here");
+  unless(!suspended && isChecker(state, hex(name)), "the council checks this one, and never votes here");
   unless(member.seat[3] === suspended, suspended ? "the seat is suspended already" : "the seat is not suspended");
   state.members.set(member.membership, { ...member, absent: suspended, seat: member.seat.with(3, suspended) });
   return { seat: name, suspended };

@@ -367,6 +367,7 @@ export const checkSecret = ({ keys, votes, quorum, turns, opened, neutral, sums,
     refused += Object.keys(bad).length;
     [rows, left] = [follows(parts), left.slice(1)];
   }
+  for (const [why, one] of Object.entries(told["refused openings"])) refuses(() => openVotes({ keys, q: 2, ...one }), why);
   const shown = (list) => votesOf(list).map((vote) => vote && hex(vote));
   equal(shown(rows), opened);
   ok(isZero(ZERO));

@@ -4,10 +4,11 @@ import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
 import { ASSEMBLY, isInTurn, isLasting, isPrompt } from "./charter.mjs";
 import { committeesOf, resolve } from "./committees.mjs";
-import { FORMING, MOST, act, standing } from "./compose.mjs";
+import { FORMING, MOST, act, matterOf, standing } from "./compose.mjs";
 import { apply, lapsing, stands } from "./effects.mjs";
 import { endorse } from "./endorsing.mjs";
 import { inOrder } from "./order.mjs";
+import { endMandates } from "./parents.mjs";
 import { takeSeats } from "./seating.mjs";
 import { copyOf, isAct, isForming, isTurning, officesOf, seal, takeIn } from "./state.mjs";
 import { decidedBy, nameOf, thingsOf } from "./things.mjs";
@@ -16,7 +17,7 @@ const ROOM = { decisions: 96, bytes: 65_536, acts: 8 };
 const QUARTER = 90 * 86_400_000; // milliseconds
 const ABSENCES = ["member.absent", "member.return"];
 const ALWAYS = ["device.revoke", "member.leave"];
-const COMING = ["admit", "return"];
+const COMING = ["admit", "seat", "return"];
 /** What an author can take back, and where the operation names it. */
 const TAKEN_BACK = { "council.uninvite": "invitation", "proposal.withdraw": "proposal", "talk.erase": "operation" };
 
@@ -35,9 +36,13 @@ class Sequence {
     this.effects.push(effect);
     this.bytes += encode(effect).length;
     // Who came in, or back from being away, by this very epoch is reckoned in it only if she agrees.
-    if (COMING.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership));
+    if (COMING.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
     if (isTurning(effect)) state.decisionsIn = [...state.decisionsIn, this.number];
     Object.assign(state, { offices: officesOf(state), committees: committeesOf(state) });
+    for (const ended of effect.kind === "carried" ? [] : endMandates(state)) {
+      this.effects.push(ended);
+      this.bytes += encode(ended).length;
+    }
     const wasForming = this.forming;
     this.forming = isForming(state);
     if (wasForming && !this.forming) this.begin();
@@ -117,7 +122,7 @@ class Sequence {
     const of = `${fact.who} ${fact.kind}`;
     const counts = !ALWAYS.includes(fact.kind);
     if (counts && (acts.get(of) ?? 0) >= ROOM.acts) this.later.add(fact.who);
-    if ((ABSENCES.includes(fact.kind) && isForming(state)) || (counts && this.later.has(fact.who))) {
+    if ((ABSENCES.includes(fact.kind) && isForming(state)) || this.bytes >= ROOM.bytes || (counts && this.later.has(fact.who))) {
       state.acts = [...state.acts, fact];
       return;
     }
@@ -193,7 +198,7 @@ class Sequence {
     const { state, number, fresh } = this;
     const { effect } = motion;
     if (this.isOld(motion) || (isForming(state) && !FORMING.includes(effect.kind))) return null;
-    const isNew = (member) => (effect.kind === "admit" || fresh.size > 0) && member.since === number;
+    const isNew = (member) => (matterOf(effect) === "admission" || fresh.size > 0) && member.since === number;
     const isAway = (member) => member.absent || fresh.has(member.membership);
     const all = standing(state, motion, undefined, isNew, isAway);
     if (all === null) return null;
@@ -267,7 +272,7 @@ class Sequence {
     const effect = this.outcome(id, decision);
     const keeps = effect.kind === "decision" && decision.kept !== null && !this.isLate(decision, decision.kept);
     const last = { by: id, behind: new Set(voters), motion: null, ballot };
-    this.decided({ ...effect, ballot: unhex(ballot), record, reason: unhex(id) }, keeps ? decision.kept : decision.effect, last);
+    this.decided({ ballot: unhex(ballot), ...effect, record, reason: unhex(id) }, keeps ? decision.kept : decision.effect, last);
   }
 
   /** Whether it was decided otherwise since the ballot was opened, by as many; a ballot asked before this one has to have more. */
@@ -284,7 +289,7 @@ class Sequence {
       if (state.items.has(decision.item)) return { kind: "lapse", why: "the item was decided already" };
       state.items.add(decision.item);
     }
-    if (decision.endorses !== null) return lapsing(() => endorse(state, decision.endorses, this.seen(ballot, days > QUARTER)));
+    if (decision.endorses !== null) return lapsing(() => endorse(state, decision.endorses));
     if (committee !== null) return lapsing(() => ({ kind: "decision", ...resolve(state, { ballot, committee, opened, asked }) }));
     if (effect === null) {
       for (const who of against) this.oppose(id, who, this.name(wanted));

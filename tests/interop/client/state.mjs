@@ -4,6 +4,7 @@ import { hash, hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
 import { charterDigest } from "./charter.mjs";
 import { committeesOf } from "./committees.mjs";
+import { endMandates } from "./parents.mjs";
 import { programsOf } from "./programs.mjs";
 import { endEpoch } from "./endorsing.mjs";
 import { noteCarried } from "./seating.mjs";
@@ -42,6 +43,8 @@ export const foundingState = (operation, charter) => {
     adopted: new Map(), offices: new Map(), committees: new Map(), resolved: new Map(), erased: new Set(), ownErased: new Set(), withdrawn: new Set(), turns: [],
     // By the rules `folkmoot/3`: thing -> who decided on it last; voter and effect -> her vote against it; what was taken back -> by which operations; the epoch of each decision; what waits for room.
     seats: new Map(), believed: new Map(), carried: new Map(), gone: new Map(), referred: new Map(), amendment: null, answered: new Set(), stayed: new Map(),
+    // For each parent: who represents the council there, the matters that are handed up, and the first delegates of each mandate so far.
+    parents: new Set(), mandates: new Map(), matters: new Map(), represented: new Map(),
     items: new Set(), reserved: new Set(), shares: new Map(), last: new Map(), against: new Map(), takenBack: new Map(), decisionsIn: [], waiting: [],
   };
 };
@@ -145,7 +148,7 @@ export const isTurning = ({ kind }) => !QUIET.includes(kind);
 /** The record of the epoch whose effects turned `previous` into `after`, with the state that it makes. */
 export const seal = (previous, basis, before, after) => {
   const number = previous.number + 1;
-  const effects = [...before, ...endEpoch(after, number)];
+  const effects = [...before, ...endMandates(after), ...endEpoch(after, number)];
   const data = encode({
     version: 1, council: unhex(previous.council), number, previous: previous.digest, basis: [...basis].sort().map(unhex), effects,
     roll: rollDigest(after.members), charter: charterDigest(after.charter), tellers: tellersDigest(after.profile, after.tellers),

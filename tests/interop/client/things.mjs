@@ -10,6 +10,10 @@ const THINGS = {
   elect: ({ office }) => [`office ${office}`],
   join: ({ parent }) => [`council ${hex(parent)}`],
   part: ({ parent }) => [`council ${hex(parent)}`],
+  mandate: ({ parent, delegates }) => [`delegates ${hex(parent)}`, ...delegates.map(({ person }) => `delegate ${hex(parent)} ${hex(person)}`)],
+  recall: ({ parent, person }) => [`delegate ${hex(parent)} ${hex(person)}`],
+  instruct: ({ parent, ballot }) => [`ballot ${hex(parent)} ${hex(ballot)}`],
+  "hand-up": ({ parent, matter }) => [`matter ${hex(parent)} ${matter}`],
   suspend: ({ seat }) => [`seat ${hex(seat)}`],
   believe: ({ seat }) => [`tellers of ${hex(seat)}`],
   erase: ({ operation }) => [`words ${hex(operation)}`],
@@ -35,6 +39,7 @@ const UNORDERED = {
 /** The same text for effects that are the same. prompt: whether a text is the same text, whatever matter it is to stand under (7.7). */
 export const nameOf = (effect, prompt = false) => {
   const isOut = (name) => LEFT_OUT.includes(name) || (prompt && effect.kind === "adopt" && name === "matter");
-  const fields = Object.entries(effect).filter(([name, value]) => !isOut(name) && value !== null);
+  const isDefault = (value) => value === null || value.length === 0;
+  const fields = Object.entries(effect).filter(([name, value]) => !isOut(name) && !isDefault(value));
   return hex(encode(Object.fromEntries(fields.map(([name, value]) => [name, UNORDERED[name]?.(value) ?? value]))));
 };
