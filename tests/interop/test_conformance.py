@@ -14,7 +14,7 @@ from tests.vectors.conform import check, main
 from tests.vectors.conformance_questions import Question, list_questions
 
 ANSWER = Path(__file__).parent / "client" / "answer.mjs"
-QUICK = {"council-refused", "council-programs", "council-openings", "council-early", "council-group"}
+QUICK = {"council-refused", "council-programs", "council-openings", "council-early", "council-group", "rules-records"}
 """The test vectors of whole councils about which another program is asked in the quick tests."""
 
 CARELESS = """
@@ -94,3 +94,6 @@ def test_checklist_names_the_rule_that_each_operation_breaks(capsys: pytest.Capt
     assert "chapter 4: council-refused.json\n" in said
     assert "], refused: 3: the signature is that of another operation\n" in said
     assert "chapter 3" not in said
+    assert "], valid: 4: a kind that no one knows is inserted\n" in said
+    assert 'requirement in 4: "its depth is correct"\n    council-refused: 4, condition 3: its depth is one' in said
+    assert "requirement in 3" not in said

@@ -17,6 +17,7 @@ from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import decode_envelope
 from tests.operation_delivery import meet
 from tests.small_councils import Teller
+from tests.vectors.false_certificates import list_false_certificates
 
 __all__ = ["certificates", "holds", "refused_by", "show_certificate"]
 
@@ -45,12 +46,14 @@ def certificates(councils: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
     made = [(vector, one) for vector, most in _FROM.items() for one in _of(councils[vector], most)]
     plain, other, *_ = (one for vector, one in made if vector == "council-ballots")
     secret = next(one for vector, one in made if vector == "council-secret" and one.turns)
+    later_device, false = list_false_certificates()
     return {
-        "what": "Certificates (chapter 12) of ballots in other vectors. counted: whether the file holds what it takes to count again; refused: files that must be refused; where `counting` is true their signatures hold, and only whoever counts again finds what is wrong.",
+        "what": "Certificates (chapter 12) of ballots in other vectors. counted: whether the file holds what it takes to count again; also: other valid ones; refused: files that must be refused; where `counting` is true their signatures hold, and only whoever counts again finds what is wrong.",
         "certificates": [show_certificate(vector, one) for vector, one in made],
+        "also": [show_certificate("", read_certificate(later_device)) | {"from": "a device that was enrolled later"}],
         "refused": [
             {"why": why, "rule": refused_by(data), "counting": holds(data), "file": data.hex()}
-            for why, data in _bad(plain, secret, other)
+            for why, data in [*_bad(plain, secret, other), *false.items()]
         ],
     }
 

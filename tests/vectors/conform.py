@@ -11,11 +11,12 @@ import argparse
 import json
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from contextlib import suppress
 from typing import IO, Any
 
 from tests.vectors.conformance_questions import Question, list_questions
+from tests.vectors.requirements import list_cases, list_requirements
 
 __all__ = ["main"]
 
@@ -105,14 +106,29 @@ def check(program: subprocess.Popen[str], questions: Iterable[Question], out: IO
 
 
 def print_checklist(questions: Iterable[Question], out: IO[str]) -> None:
-    """Print what each question is about, and below a council each rule that one of its operations breaks."""
+    """Print what each question is about, and below a council each rule that an operation breaks or depends on."""
     for question in questions:
         refused = " (must be refused)" if question.right.get("valid") is False else ""
         print(f"chapter {question.chapter}: {question.about}{refused}", file=out)
         for place, outcome in enumerate(question.right.get("outcomes", ())):
             if question.notes[place]:
-                result = "without effect" if outcome == "inserted" else outcome
+                result = {True: "valid", False: "without effect", None: outcome}[question.right["effects"][place]]
                 print(f"    steps[{place}], {result}: {question.notes[place]}", file=out)
+
+
+def print_requirements(chapters: Container[int], out: IO[str]) -> None:
+    """Print each requirement of these chapters with the first cases that check it, or with the reason why none does."""
+    cases = list(list_cases(list_questions()))
+    for section, phrase, selectors, reason in list_requirements():
+        if int(section.split(".")[0]) not in chapters:
+            continue
+        print(f'requirement in {section}: "{phrase}"', file=out)
+        if reason:
+            print(f"    no vector. {reason}", file=out)
+        for selector in selectors:
+            found = [case for case in cases if selector in case.name]
+            more = f", and {len(found) - 1} similar" if len(found) > 1 else ""
+            print(f"    {found[0].name} ({found[0].place}){more}", file=out)
 
 
 def main(arguments: list[str]) -> int:
@@ -128,6 +144,7 @@ def main(arguments: list[str]) -> int:
     questions = [question for question in list_questions() if question.chapter in (given.chapter or _TITLES)]
     if given.list:
         print_checklist(questions, sys.stdout)
+        print_requirements(given.chapter or _TITLES, sys.stdout)
         return 0
     if not given.command:
         parser.print_usage(sys.stderr)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-__all__ = ["Question", "list_questions"]
+__all__ = ["Question", "list_council_files", "list_questions"]
 
 _FOLDER = Path(__file__).parent
 _REFUSED = {"valid": False}
@@ -18,9 +18,9 @@ _CHAPTERS = {
     17: "secret",
     16: "committees",
     15: "federation",
-    10: "ballot divisions early invalid openings withdrawals",
-    5: "archives beside book ideas lists meetings orders quick rota silence surveys",
-    4: "group programs refused",
+    10: "ballot divisions early invalid members openings withdrawals",
+    5: "archives beside book ideas lists meetings orders quick references rota silence surveys",
+    4: "group programs records refused",
 }
 """Chapter -> the words in the names of the files with councils that are about it. The first chapter that fits counts."""
 
@@ -29,7 +29,8 @@ class Question(NamedTuple):
     """A question to another program, and the correct answer.
 
     chapter: that of the specification. about: a description for people. notes: for each item of an answer that is a
-    list, such as the operations of a council, the rule that it breaks, or an empty text.
+    list, such as the operations of a council, the rule that it breaks or on which it depends, or an empty text.
+    lapses: for a council, each reason why something lapses there, with the number of the last such epoch.
     """
 
     chapter: int
@@ -37,6 +38,7 @@ class Question(NamedTuple):
     asked: dict[str, Any]
     right: dict[str, Any]
     notes: tuple[str, ...] = ()
+    lapses: tuple[tuple[str, int], ...] = ()
 
 
 def list_questions() -> list[Question]:
@@ -62,6 +64,13 @@ def list_questions() -> list[Question]:
         *_secret_ballots(_read("secret")),
     ]
     return sorted(found, key=lambda question: question.chapter)
+
+
+def list_council_files() -> list[Path]:
+    """Return the test vectors that are whole councils."""
+    return [
+        file for sort in ("council", "federation", "limits", "rules") for file in sorted(_FOLDER.glob(f"{sort}*.json"))
+    ]
 
 
 def _read(name: str) -> dict[str, Any]:
@@ -130,7 +139,7 @@ def _charters(chapter: int, vector: dict[str, Any]) -> Iterator[Question]:
 
 
 def _councils() -> Iterator[Question]:
-    for file in sorted((*_FOLDER.glob("council*.json"), *_FOLDER.glob("federation*.json"))):
+    for file in list_council_files():
         vector = json.loads(file.read_text())
         steps = vector["steps"]
         right = {
@@ -141,8 +150,14 @@ def _councils() -> Iterator[Question]:
             "state": vector["state_digest"],
         }
         asked = {"ask": "council", "envelopes": [step["envelope"] for step in steps]}
-        notes = tuple(step.get("breaks") or step.get("without_effect") or "" for step in steps)
-        yield Question(_chapter_of(file.stem), file.name, asked, right, notes)
+        notes = tuple(step.get("breaks") or step.get("shows") or step.get("without_effect") or "" for step in steps)
+        lapses = {
+            effect["why"]: epoch["number"]
+            for epoch in vector["epochs"]
+            for effect in epoch["effects"]
+            if effect["kind"] == "lapse"
+        }
+        yield Question(_chapter_of(file.stem), file.name, asked, right, notes, tuple(lapses.items()))
 
 
 def _has_effect(step: dict[str, Any]) -> bool | None:
@@ -185,7 +200,7 @@ def _files(ask: str, chapter: int, vector: dict[str, Any], good: str, field: str
     ask: the type of the question. good, field: the names of the vector's list of valid files, and of the field with the
     file.
     """
-    for one in vector[good]:
+    for one in (*vector[good], *vector.get("also", ())):
         says = {name: one[name] for name in ("ballot", "outcome", "voted", "elected") if name in one}
         about = f"{ask}: {one.get('from', 'a valid one')}"
         yield Question(chapter, about, {"ask": ask, "data": one[field]}, {"valid": True, **says})
@@ -208,6 +223,8 @@ def _secret_ballots(vector: dict[str, Any]) -> Iterator[Question]:
     for why, one in (*(("valid", one) for one in vector["votes"]), *vector["refused"].items()):
         asked = {"ask": "secret vote", "keys": vector["keys"], "q": 2, **one}
         yield Question(17, f"secret vote: {why}", asked, {"valid": why == "valid"})
+    for why, one in vector["refused openings"].items():
+        yield Question(17, f"a turn: {why}", {"ask": "open votes", "keys": vector["keys"], "q": 2, **one}, _REFUSED)
     before: list[dict[str, Any]] = []
     shared = {"ask": "open votes", "keys": vector["keys"], "q": 2, "quorum": vector["quorum"], "votes": vector["votes"]}
     for turn in vector["turns"]:

@@ -30,19 +30,24 @@ def jsonable(value: Any) -> Any:
 
 
 def told(
-    what: str, founding: Envelope, envelopes: Iterable[Envelope], broken: Mapping[OperationId, str] | None = None
+    what: str,
+    founding: Envelope,
+    envelopes: Iterable[Envelope],
+    broken: Mapping[OperationId, str] | None = None,
+    shown: Mapping[OperationId, str] | None = None,
 ) -> dict[str, Any]:
     """Return the test vector of a council that receives `envelopes` in this order.
 
     what: a sentence that describes it. broken: for operations that must not enter the log, the rule that each of them
-    breaks, by id.
+    breaks, by id. shown: for valid operations, the rule on which each of them depends.
     """
     council = Council.found(founding)
     assert isinstance(council, Council)
     steps: list[dict[str, Any]] = [{"envelope": founding.encode().hex(), "outcome": "inserted", "epoch": 0}]
     for envelope in envelopes:
-        rule = (broken or {}).get(envelope.operation.id)
-        steps.append(_step(council, envelope) | ({} if rule is None else {"breaks": rule}))
+        id = envelope.operation.id
+        notes = {name: rules[id] for name, rules in (("breaks", broken), ("shows", shown)) if rules and id in rules}
+        steps.append(_step(council, envelope) | notes)
     return {
         "what": what,
         "council": council.id.hex(),

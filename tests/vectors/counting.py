@@ -149,6 +149,14 @@ def counting() -> dict[str, Any]:
     votes = [(Fraction(10**9 + option, 7), [[option]]) for option in range(100)]
     cases.append(_count(many, votes, seed("lots")))
     assert list(cases[-1]["result"]["rounds"][0]) == ["digest"], "the rounds are too long for a result"
+    settings: Any
+    for settings, answers in (
+        ({"quorum": ["at_least", 3, 4]}, ["agree", "agree"]),
+        ({"block": "share", "block_threshold": ["at_least", 1, 3]}, ["agree", "agree", "block"]),
+        ({"block": "refers"}, ["agree", "disagree", "agree"]),
+    ):
+        question = BallotQuestion("consent/1", [], 1, settings)
+        cases.append(_count(question, [(Fraction(1), answer) for answer in answers], seed("lots")))
     assert {case["question"]["rule"] for case in cases} == set(COUNTING_RULES)
     return {
         "what": "Counts by every rule (chapter 10): a question, votes with their weight, the weight of everybody on the roll, the seed of lots; and the result as plain data, with the digest of its encoding.",

@@ -7,14 +7,13 @@ from protocol.codec import decode, encode
 from protocol.council.charter import GROUP_RULES
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.operations.kinds import enrolment_message, node_message
+from protocol.council.operations.kinds import node_message
 from protocol.ids import digest
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REPLACEMENT_DOMAIN, sign
+from protocol.keys import NODE_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
-from tests.attacks.councils import new_tellers
-from tests.small_councils import Person, Teller, carry, public_key, seed, small_charter
+from tests.small_councils import Person, Teller, public_key, seed, small_charter
 from tests.vectors.chosen_people import answer, choose
-from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases
+from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office
 from tests.vectors.secret_ballot_rules import prove_ballot_key
 
 __all__ = ["epoch_rules", "group_rules", "order_rules"]
@@ -26,21 +25,6 @@ _SIZE = {"min": 3, "max": 24, "reason": "a test"}
 def _list_kinds(record: ComposedEpoch | None) -> list[str]:
     """Return the kinds of an epoch's effects, or nothing if there was no epoch."""
     return [] if record is None else [effect["kind"] for effect in decode(record.data, 1 << 17)["effects"]]
-
-
-def _office(name: str, *members: bytes) -> dict[str, Any]:
-    return {"kind": "office", "office": name, "members": list(members)}
-
-
-def _enrol(cases: RuleCases, who: Person, device: bytes, kinds: list[str] | None = None) -> dict[str, Any]:
-    """Return the body that enrols the device with this seed or, with `kinds`, a program."""
-    membership, key = cases.membership(who), public_key(device)
-    message = encode([membership, who.key, key, kinds]) if kinds else enrolment_message(membership, who.key, key)
-    proofs = {
-        "grant": sign(who.seed, ENROLMENT_DOMAIN, message),
-        "possession": sign(device, POSSESSION_DOMAIN, message),
-    }
-    return {"membership": membership, "device": key, **proofs, **({"kinds": kinds} if kinds else {})}
 
 
 def _change_rules(cases: RuleCases, rules: str, *by: Person) -> None:
@@ -59,7 +43,7 @@ def epoch_rules() -> dict[str, Any]:
     cases = RuleCases(charter=small_charter(rules=["folkmoot/1"], size=_SIZE, limits={"nodes": 1}))
     cases.say(ADA, "member.absent", {})  # this and the motion wait while the council is forming
     cases.say(ADA, "member.return", {})
-    cases.move(ADA, _office("Cook", cases.council.id))
+    cases.move(ADA, office("Cook", cases.council.id))
     cases.admit(BEN, ADA)
     cases.admit(CYD, ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["absent", "return"]
@@ -96,7 +80,7 @@ def _requests(cases: RuleCases) -> None:
 
 def _references(cases: RuleCases) -> None:
     proposal, other, invitation = cases.proposal(BEN), cases.proposal(BEN, "Another"), cases.invite(BEN)
-    request, motion = cases.request(invitation, DAN), cases.move(BEN, _office("Baker"))
+    request, motion = cases.request(invitation, DAN), cases.move(BEN, office("Baker"))
     later = cases.say(BEN, "merge", {})
     adopt = {"kind": "adopt", "proposal": proposal, "version": proposal}
     amend = {"proposal": proposal, "replaces": proposal, "text": 0}
@@ -126,7 +110,7 @@ def _references(cases: RuleCases) -> None:
     cases.write(CYD, "motion.withdraw", {"assent": motion}, [motion])
     comment = {"on": proposal, "text": 0}
     cases.write(CYD, "comment.write", comment, [proposal], parts=[b"Two."], breaks="5: an index names a part")
-    program = _enrol(cases, BEN, seed("program"), ["comment.write"])
+    program = cases.prove_device(BEN, seed("program"), ["comment.write"])
     cases.write(BEN, "program.enrol", program, breaks="7.8: the rules have no programs")
     cases.write(BEN, "council.choose", {"person": DAN.key}, breaks="7.9: the rules do not allow choosing")
     key = prove_ballot_key(5, 7, cases.council.id + cases.teller.key)
@@ -136,7 +120,7 @@ def _references(cases: RuleCases) -> None:
 
 def _own_acts(cases: RuleCases) -> None:
     """Write acts that are each dropped for one reason, and then one more act than an epoch has room for."""
-    cyd, enrol = cases.membership(CYD), _enrol(cases, CYD, CYD.device_seed(1))
+    cyd, enrol = cases.membership(CYD), cases.prove_device(CYD, CYD.device_seed(1))
 
     def enrol_node(node: bytes) -> dict[str, Any]:
         possession = sign(node, NODE_DOMAIN, node_message(cyd, public_key(node)))
@@ -145,8 +129,8 @@ def _own_acts(cases: RuleCases) -> None:
     for kind, body in (
         ("device.enrol", {**enrol, "grant": _FALSE}),
         ("device.enrol", {**enrol, "possession": _FALSE}),
-        ("device.enrol", _enrol(cases, CYD, BEN.device_seed())),
-        ("device.enrol", _enrol(cases, CYD, cases.teller.seed)),
+        ("device.enrol", cases.prove_device(CYD, BEN.device_seed())),
+        ("device.enrol", cases.prove_device(CYD, cases.teller.seed)),
         ("device.revoke", {"membership": cyd, "device": CYD.device(), "grant": _FALSE}),
         ("node.enrol", {**enrol_node(CYD.node_seed), "possession": _FALSE}),
         ("node.enrol", enrol_node(seed("a second node"))),
@@ -161,8 +145,8 @@ def _own_acts(cases: RuleCases) -> None:
 def _motions(cases: RuleCases) -> None:
     """Decide motions that take effect in the order of their assents, and new keys that lapse."""
     for number in range(3):
-        cases.decide(_office(f"Gardener {number}"), ADA, BEN)
-        cases.decide(_office(f"Driver {number}"), ADA, BEN, CYD)
+        cases.decide(office(f"Gardener {number}"), ADA, BEN)
+        cases.decide(office(f"Driver {number}"), ADA, BEN, CYD)
     cyd = cases.membership(CYD)
     rekey = {"kind": "rekey", "membership": cyd, "replaces": CYD.key}
     cases.decide({**rekey, **Person("Cyd", 1).enrolment(cyd), "possession": _FALSE}, ADA, BEN)
@@ -178,7 +162,7 @@ def _false_epochs(cases: RuleCases) -> None:
         body = {"number": fields["number"], "record": 0, "signatures": 1}
         return cases.draft(cases.teller.seed, "council.epoch", body, contents=parts, deps=tuple(fields["basis"]))
 
-    cases.decide(_office("Smith"), ADA, BEN)
+    cases.decide(office("Smith"), ADA, BEN)
     record = cases.council.compose()
     assert record is not None
     cases.refuse("7: the signatures have a field too many", publish(record.data, more=1))
@@ -198,14 +182,9 @@ def _former_tellers(cases: RuleCases) -> None:
     cases.refuse("7.5: a former teller whose ballot too few accepted", cases.draft(three[0].seed, "merge", {}))
     well, shed = cases.teller, Teller("shed")
     cases.accept(well, cases.open())
-    cases.decide(_office("Smith"), ADA, BEN)
+    cases.decide(office("Smith"), ADA, BEN)
     cases.epoch()
-    record = cases.council.compose_replacement(new_tellers(cases.council, shed))
-    assert isinstance(record, ComposedEpoch)
-    signatures = [(who.device(), sign(who.device_seed(), REPLACEMENT_DOMAIN, record.digest)) for who in (ADA, BEN)]
-    replacement = carry(cases.council, record, signatures, ADA.device_seed())
-    cases.insert(replacement)
-    cases.tellers, cases.base = (shed,), replacement.operation.id
+    cases.replace_without_tellers(shed, ADA, BEN)
     cases.refuse("7.5: a former teller whom the members replaced", cases.draft(well.seed, "merge", {}))
 
 
@@ -243,7 +222,7 @@ def order_rules() -> dict[str, Any]:
     cases.admit(BEN, ADA)
     cases.say(BEN, "member.absent", {})
     cases.say(BEN, "member.return", {})
-    cases.decide(_office("Cook"), ADA, BEN)
+    cases.decide(office("Cook"), ADA, BEN)
     _request_admission(cases, CYD, ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["admit", "absent", "return", "office"]
     for story in (_assents, _admissions):
@@ -265,21 +244,21 @@ def _request_admission(cases: RuleCases, who: Person, mover: Person, *others: Pe
 
 
 def _assents(cases: RuleCases) -> None:
-    motion = cases.move(ADA, _office("Baker"))  # its withdrawal comes first, although it is deeper than the assent
+    motion = cases.move(ADA, office("Baker"))  # its withdrawal comes first, although it is deeper than the assent
     cases.write(BEN, "motion.assent", {"motion": motion}, [motion])
     cases.write(ADA, "motion.withdraw", {"assent": motion}, [motion, cases.write(ADA, "merge", {}, [motion])])
-    cases.decide(_office("Cook"), CYD, ADA)
+    cases.decide(office("Cook"), CYD, ADA)
     assert _list_kinds(cases.epoch()) == ["office"]
-    for office, choices in (("Smith", ["no"]), ("Driver", ["no", "yes"])):  # only a later vote allows the assent again
-        ballot, motion = cases.open(effect=_office(office)), cases.move(ADA, _office(office))
+    for name, choices in (("Smith", ["no"]), ("Driver", ["no", "yes"])):  # only a later vote allows the assent again
+        ballot, motion = cases.open(effect=office(name)), cases.move(ADA, office(name))
         vote = cases.cast(BEN, ballot, choices[0])
         for choice in choices[1:]:
             cases.cast(BEN, ballot, choice, revision=1, replaces=vote)
-        cases.decide(_office("Cook"), ADA, CYD)
+        cases.decide(office("Cook"), ADA, CYD)
         cases.epoch()
         cases.say(BEN, "motion.assent", {"motion": motion}, deps=(motion,))
         assert _list_kinds(cases.epoch()) == ["office"] * (len(choices) - 1)
-    motion = cases.move(ADA, _office("Miller"))
+    motion = cases.move(ADA, office("Miller"))
     for _ in range(2):  # neither has the other in its past, so the second one is ignored
         cases.write(ADA, "motion.assent", {"motion": motion}, [motion])
 
@@ -315,7 +294,7 @@ def _people_who_left(cases: RuleCases) -> None:
     first = cases.cast(EVA, ballot, "no")
     casts = [first, cases.cast(EVA, ballot, "no", revision=1, replaces=first)]
     cases.leave(EVA)
-    cases.move(EVA, _office("Tailor"))  # neither this nor the withdrawal is in the state
+    cases.move(EVA, office("Tailor"))  # neither this nor the withdrawal is in the state
     cases.say(EVA, "proposal.withdraw", {"proposal": proposal}, (proposal,))
     cases.epoch()
     meanwhile, request = cases.open(), _admit_again(cases, EVA, 1)
@@ -331,8 +310,8 @@ def _people_who_left(cases: RuleCases) -> None:
     cases.close(cases.teller, meanwhile, people=[third], breaks="7.7: it is not the first membership after the opening")
     cases.decide({"kind": "remove", "membership": third}, ADA, BEN, CYD, DAN)
     cases.epoch()
-    rival = cases.open(effect=_office("Cook", cases.membership(BEN)))
-    cases.decide(_office("Cook", cases.membership(ADA)), ADA, BEN, DAN)
+    rival = cases.open(effect=office("Cook", cases.membership(BEN)))
+    cases.decide(office("Cook", cases.membership(ADA)), ADA, BEN, DAN)
     dan = cases.membership(DAN)
     cases.leave(DAN)
     cases.epoch()
@@ -342,8 +321,8 @@ def _people_who_left(cases: RuleCases) -> None:
 
 def _programs(cases: RuleCases) -> None:
     for field in ("grant", "possession"):
-        cases.say(BEN, "program.enrol", {**_enrol(cases, BEN, seed("program"), ["comment.write"]), field: _FALSE})
-    cases.say(BEN, "program.enrol", _enrol(cases, BEN, seed("another program"), ["comment.write"]))
+        cases.say(BEN, "program.enrol", {**cases.prove_device(BEN, seed("program"), ["comment.write"]), field: _FALSE})
+    cases.say(BEN, "program.enrol", cases.prove_device(BEN, seed("another program"), ["comment.write"]))
     assert _list_kinds(cases.epoch()) == ["enrol-program"]
 
 
@@ -374,7 +353,7 @@ def group_rules() -> dict[str, Any]:
     cases.insert(answer(cases, choice, BEN))
     assert _list_kinds(cases.epoch()) == ["admit"]
     cases.insert(answer(cases, choose(cases, ADA, CYD), CYD))
-    cases.decide(_office("Cook"), ADA, BEN)
+    cases.decide(office("Cook"), ADA, BEN)
     assert _list_kinds(cases.epoch()) == ["office"]  # two members admit Cyd only by a motion
     return cases.vector(
         "A group whose members choose people (7.9). `breaks` names the one rule that an operation breaks."

@@ -9,7 +9,6 @@ import json
 import sys
 from collections.abc import Callable
 from dataclasses import replace
-from hashlib import sha256
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -20,11 +19,11 @@ from protocol.codec import decode, encode
 from protocol.council.charter import FIRST_RULES, TEMPLATES, Threshold, create_charter, parse_charter
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id
-from protocol.log.operation import Content, Draft, Envelope
+from protocol.log.operation import Envelope
 from tests.federation_ballots import Sitting
 from tests.federations import decide
 from tests.random_federations import ACTS, happen
-from tests.small_councils import Person, World, attachment, carry, seed, small_charter
+from tests.small_councils import Person, World, carry, seed, small_charter
 from tests.vectors.accounts import book, silence
 from tests.vectors.annotations import beside
 from tests.vectors.archives import archived
@@ -40,6 +39,7 @@ from tests.vectors.counting import counting
 from tests.vectors.currency_units import units
 from tests.vectors.early_close import early_ends
 from tests.vectors.endorsements import endorsed
+from tests.vectors.envelopes import operations
 from tests.vectors.epoch_rules import epoch_rules, group_rules, order_rules
 from tests.vectors.foundings import foundings
 from tests.vectors.idea_questions import ideas, surveys
@@ -54,11 +54,12 @@ from tests.vectors.quick_questions import quickly
 from tests.vectors.refused_operations import refusals, refused_programs
 from tests.vectors.reviews import checked
 from tests.vectors.rota import rota
+from tests.vectors.rule_councils import RULE_COUNCILS
 from tests.vectors.rules_v2 import floored
 from tests.vectors.rules_v3 import in_turn
 from tests.vectors.rules_v4 import living_here
 from tests.vectors.rules_v5 import rarely_on
-from tests.vectors.seats import carried_up, claims, replaced
+from tests.vectors.seats import carried_up, claims, false_records, replaced
 from tests.vectors.secret_ballot_proofs import secret_ballot
 from tests.vectors.secret_ballot_rules import secret_ballot_rules
 from tests.vectors.secret_ballots import sealed_votes
@@ -153,122 +154,6 @@ def signatures() -> dict[str, Any]:
             for why, (odd, s) in small.items()
         ],
     }
-
-
-def operations() -> dict[str, Any]:
-    """Return the test vector of encoded operations: valid ones, and damaged ones with the rule by which each is
-    refused.
-    """
-    world = World(charter=small_charter(rules=[FIRST_RULES]))
-    world.proposal(world.founder)
-    world.say(world.founder, "merge", {})
-    sample = world.said[1]
-    data = sample.encode()
-    header, signature = sample.operation.header, sample.operation.signature
-    contents = [[c.salt, c.data] for c in sample.contents if c is not None]
-    other = attachment("another text")
-    refused = {
-        "cut short": data[:-1],
-        "a byte too many": data + b"\0",
-        "content that is not what was signed": encode([header, signature, [contents[0], [other.salt, other.data]]]),
-        "a place too few": encode([header, signature, contents[:1]]),
-        "signature too short": encode([header, signature[:-1], contents]),
-        "depth 0 with deps": encode([_changed(header, 3, 0), signature, contents]),
-        "deps out of order": encode([_changed(header, 4, [b"\2" * 32, b"\1" * 32]), signature, contents]),
-        "another version": encode([_changed(header, 0, 2), signature, contents]),
-        "a kind in capitals": encode([_changed(header, 6, "Proposal.open"), signature, contents]),
-        "no deps beyond depth 0": encode([_changed(header, 4, []), signature, contents]),
-        "one dep twice": encode([_changed(header, 4, [b"\1" * 32] * 2), signature, contents]),
-        "65 deps": encode([_changed(header, 4, [bytes([i]) * 32 for i in range(65)]), signature, contents]),
-        "a header that is not canonical": encode([header[:1] + b"\x18\x01" + header[2:], signature, contents]),
-        "a place too many": encode([header, signature, [*contents, None]]),
-        "a fourth element": encode([header, signature, contents, None]),
-        "a council of 31 bytes": encode([_changed(header, 1, bytes(31)), signature, contents]),
-        "an author of 31 bytes": encode([_changed(header, 2, bytes(31)), signature, contents]),
-        "a dep of 31 bytes": encode([_changed(header, 4, [bytes(31)]), signature, contents]),
-        "a negative depth": encode([_changed(header, 3, -1), signature, contents]),
-        "a negative time": encode([_changed(header, 5, -1), signature, contents]),
-        "a kind of 65 characters": encode([_changed(header, 6, "a" * 65), signature, contents]),
-        "a part with salt": _with_place(header, signature, 1, bytes(16)),
-        "an attachment with a salt of 15 bytes": _with_place(header, signature, 0, bytes(15)),
-        "a time beyond 2^63 - 1": encode([_changed(header, 5, 1 << 63), signature, contents]),
-        "an empty kind": encode([_changed(header, 6, ""), signature, contents]),
-        "a content of another sort": encode([_changed(header, 8, [[2, bytes(32), 0]]), signature, [None]]),
-        "an attachment above 16 MiB": encode([_changed(header, 8, [[0, bytes(32), (1 << 24) + 1]]), signature, [None]]),
-        "a part that is absent": encode([_changed(header, 8, [[1, bytes(32), 0]]), signature, [None]]),
-        "an attachment without salt": encode(
-            [_changed(header, 8, [[0, sha256(b"x").digest(), 1]]), signature, [[b"", b"x"]]]
-        ),
-        "a field too many": encode([encode([*decode(header, len(header)), None]), signature, contents]),
-        "a body that is no map": encode([_changed(header, 7, []), signature, contents]),
-        "a header above 16,384 bytes": encode(
-            [_changed(header, 7, {"text": 0, "more": "x" * 16_384}), signature, contents]
-        ),
-        "a header that is no byte string": encode([decode(header, len(header)), signature, contents]),
-        "deps without a council": encode([_changed(header, 1, b""), signature, contents]),
-        "a council without deps": encode([_changed(_changed(header, 3, 0), 4, []), signature, contents]),
-        "a content without its size": encode([_changed(header, 8, [[0, bytes(32)]]), signature, [None]]),
-        "a content of another size": encode(
-            [_changed(header, 8, [[1, sha256(b"x").digest(), 2]]), signature, [[b"", b"x"]]]
-        ),
-        "a part with another hash": encode([_changed(header, 8, [[1, bytes(32), 1]]), signature, [[b"", b"x"]]]),
-        "a place with a third element": encode([header, signature, [contents[0], [*contents[1], b""]]]),
-        "65 contents": encode([_changed(header, 8, [[0, bytes(32), 0]] * 65), signature, [None] * 65]),
-        "parts above 131,072 bytes together": encode([*_with_contents(header, signature, [b"", b""], 65_537)]),
-        "attachments above 65,536 bytes together": encode(
-            [*_with_contents(header, signature, [bytes(16), bytes(16)], 32_769)]
-        ),
-    }
-    return {
-        "what": "Envelopes (chapter 3): accepted ones with what is in them, without the attachments too; and ones that must be refused.",
-        "accepted": [
-            {
-                "envelope": envelope.encode().hex(),
-                "bare": Envelope(envelope.operation, (None,) * len(envelope.contents)).encode().hex(),
-                "id": envelope.operation.id.hex(),
-                "author": envelope.operation.author.hex(),
-                "depth": envelope.operation.depth,
-                "deps": [dep.hex() for dep in envelope.operation.deps],
-                "kind": envelope.operation.kind,
-                "body": jsonable(envelope.operation.body),
-            }
-            for envelope in (*world.said, _build_largest(world))
-        ],
-        "refused": [{"why": why, "envelope": bad.hex()} for why, bad in refused.items()],
-    }
-
-
-def _build_largest(world: World) -> Envelope:
-    """Return an operation whose deps, time, kind, attachments and header are each exactly at their limit."""
-    deps, contents = tuple(bytes([i]) * 32 for i in range(64)), (Content(bytes(16), bytes(1024)),) * 64
-
-    def build(padding: int) -> Envelope:
-        body = {"more": "x" * padding}
-        draft = Draft(world.council.id, world.founder.device(), 1, deps, (1 << 63) - 1, "a" * 64, body, contents)
-        return draft.signed(world.founder.device_seed())
-
-    return build(1000 + 16_384 - len(build(1000).operation.header))
-
-
-def _with_place(header: bytes, signature: bytes, sort: int, salt: bytes) -> bytes:
-    """Return an encoded operation with one attachment, whose hash in the header is right. header, signature: those of
-    another operation. sort, salt: those of the attachment.
-    """
-    described = [[sort, sha256(salt + b"x").digest(), 1]]
-    return encode([_changed(header, 8, described), signature, [[salt, b"x"]]])
-
-
-def _with_contents(header: bytes, signature: bytes, salts: list[bytes], size: int) -> list[Any]:
-    """Return an encoded operation whose attachments have `size` bytes each. salts: one for each attachment."""
-    contents = [Content(salt, bytes(size)) for salt in salts]
-    named = [[0 if salt else 1, content.reference().hash, size] for salt, content in zip(salts, contents, strict=True)]
-    return [_changed(header, 8, named), signature, [[content.salt, content.data] for content in contents]]
-
-
-def _changed(header: bytes, place: int, value: Any) -> bytes:
-    fields = decode(header, len(header))
-    fields[place] = value
-    return encode(fields)
 
 
 _WORKERS: dict[str, Any] = {
@@ -523,7 +408,7 @@ def seats() -> dict[str, Any]:
     """
     return {
         "what": "A light client of a council (chapter 15): its founding, then what is carried to it, in this order, with the roll that comes along, and the rule that refuses it, if one does; `decided` where the one who follows has decided to believe members that replaced the tellers. In the end the epochs that are held, and the rivals. `rolls`: on which other councils sit, with how many people that makes, or null where it is no roll.",
-        "chains": [carried_up(), replaced()],
+        "chains": [carried_up(), replaced(), false_records()],
         "rolls": claims(),
     }
 
@@ -595,7 +480,7 @@ def files() -> dict[str, str]:
         "council-ballot-rules": ballot_rules, "council-secret-rules": secret_ballot_rules, "council-epoch-rules": epoch_rules, "council-order-rules": order_rules, "council-group": group_rules,
         "shapes-assembly": assembly_shapes, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
     }  # fmt: skip
-    vectors = {name: make() for name, make in made.items()} | stories()
+    vectors = {name: make() for name, make in (made | RULE_COUNCILS).items()} | stories()
     vectors["certificates"] = certificates(vectors)
     return {f"{name}.json": _to_json(vector) for name, vector in vectors.items()}
 

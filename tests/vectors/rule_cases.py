@@ -2,22 +2,33 @@
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from protocol.codec import encode
 from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome, RefusedOperation
+from protocol.council.operations.kinds import enrolment_message, node_message
 from protocol.council.voting.ballot import Ballot, hash_repeatedly
 from protocol.council.voting.decision_record import decision_message
 from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, LEAVE_DOMAIN, sign
+from protocol.keys import (
+    DECISION_DOMAIN,
+    ENROLMENT_DOMAIN,
+    LEAVE_DOMAIN,
+    NODE_DOMAIN,
+    POSSESSION_DOMAIN,
+    REVOCATION_DOMAIN,
+    sign,
+)
 from protocol.log.operation import Content, Envelope
 from protocol.tellers.ballot_close import compute_close_value
+from tests.attacks.councils import new_tellers
 from tests.small_councils import Person, Teller, World, attachment, carry, public_key, seed
 from tests.vectors.council_vectors import told
 
-__all__ = ["ADA", "BEN", "CYD", "DAN", "EVA", "FOUR_TELLERS", "MAJORITY", "Agreed", "RuleCases"]
+__all__ = ["ADA", "BEN", "CYD", "DAN", "EVA", "FOUR_TELLERS", "MAJORITY", "Agreed", "RuleCases", "adopt", "office"]
 
 ADA, BEN, CYD, DAN, EVA = map(Person, ("Ada", "Ben", "Cyd", "Dan", "Eva"))
 FOUR_TELLERS = tuple(sorted(map(Teller, ("hall", "barn", "mill", "forge")), key=lambda teller: teller.key))
@@ -25,6 +36,21 @@ MAJORITY = {"rule": "majority-simple/1"}
 _HOUR = 3_600_000
 
 Signer = Person | Teller
+
+
+def office(name: str, *members: bytes) -> dict[str, Any]:
+    """Return the effect that gives an office to these memberships."""
+    return {"kind": "office", "office": name, "members": list(members)}
+
+
+def adopt(proposal: bytes, **fields: Any) -> dict[str, Any]:
+    """Return the effect that adopts the first version of a proposal. fields: other fields of the effect."""
+    return {"kind": "adopt", "proposal": proposal, "version": proposal, **fields}
+
+
+def _list_needs(effect: dict[str, Any]) -> tuple[bytes, ...]:
+    """Return the operations that have to be deps of a motion or a ballot with this effect."""
+    return tuple(effect[name] for name in ("request", "version", "operation", "application") if name in effect)
 
 
 @dataclass
@@ -47,12 +73,14 @@ class RuleCases(World):
         super().__post_init__()
         self.received: list[Envelope] = []
         self.broken: dict[bytes, str] = {}
+        self.shown: dict[bytes, str] = {}
+        """Valid operations -> the rule on which each of them depends."""
         self.base = self.council.id
         """The operation that carries the latest epoch."""
 
     def vector(self, what: str) -> dict[str, Any]:
         """Return the test vector of the council. what: a sentence that describes it."""
-        return told(what, self.said[0], self.received, self.broken)
+        return told(what, self.said[0], self.received, self.broken, self.shown)
 
     def insert(self, envelope: Envelope) -> InsertOutcome:
         """Insert an operation, and record it for the test vector."""
@@ -73,6 +101,23 @@ class RuleCases(World):
             assert isinstance(self.insert(envelope), InsertedOperation)
             self.base = envelope.operation.id
         return record
+
+    def expect(self, shows: str, *effects: str) -> None:
+        """Make an epoch that depends on a rule, and assert its effects: their kinds, or for lapses their reasons.
+
+        shows: the rule. If no effects are expected, the founder lists her node again, so that there is an epoch.
+        """
+        if not effects:
+            self.enrol_node(self.founder)
+        record = self.epoch()
+        found = [one["why"] if one["kind"] == "lapse" else one["kind"] for one in record.effects] if record else []
+        assert found == (list(effects) or ["enrol-node"]), (shows, found)
+        self.shown[self.base] = shows
+
+    def show(self, shows: str, id: bytes) -> bytes:
+        """Record the rule on which a valid operation depends, and return its id."""
+        self.shown[id] = shows
+        return id
 
     def write(
         self,
@@ -103,26 +148,100 @@ class RuleCases(World):
         """Return the membership that a person has in the latest epoch."""
         return next(id for id, member in self.council.head.members.items() if member.person == who.key)
 
-    def leave(self, who: Person) -> bytes:
-        """Let a member sign that she leaves, and return the operation's id."""
+    def leave(self, who: Person, **more: Any) -> bytes:
+        """Let a member sign that she leaves, and return the operation's id. more: arguments of `say`."""
         grant = sign(who.seed, LEAVE_DOMAIN, self.council.id + self.membership(who))
-        return self.say(who, "member.leave", {"grant": grant})
+        return self.say(who, "member.leave", {"grant": grant}, **more)
+
+    def enrol_node(self, who: Person, node: bytes | None = None) -> bytes:
+        """Let a member list a node, and return the operation's id. node: its seed, by default that of her own."""
+        node = node or who.node_seed
+        possession = sign(node, NODE_DOMAIN, node_message(self.membership(who), public_key(node)))
+        return self.say(who, "node.enrol", {"node": public_key(node), "possession": possession, "addresses": []})
+
+    def prove_device(self, who: Person, device: bytes, kinds: list[str] | None = None) -> dict[str, Any]:
+        """Return the body that enrols the device with this seed or, with `kinds`, a program."""
+        membership, key = self.membership(who), public_key(device)
+        message = encode([membership, who.key, key, kinds]) if kinds else enrolment_message(membership, who.key, key)
+        proofs = {
+            "grant": sign(who.seed, ENROLMENT_DOMAIN, message),
+            "possession": sign(device, POSSESSION_DOMAIN, message),
+        }
+        return {"membership": membership, "device": key, **proofs, **({"kinds": kinds} if kinds else {})}
+
+    def revoke(self, who: Person, key: bytes, **more: Any) -> bytes:
+        """Let the founder publish that a member revokes the device with this key. Return the operation's id.
+
+        more: arguments of `say`.
+        """
+        membership = self.membership(who)
+        grant = sign(who.seed, REVOCATION_DOMAIN, self.council.id + membership + key)
+        return self.say(
+            self.founder, "device.revoke", {"membership": membership, "device": key, "grant": grant}, **more
+        )
+
+    def gather(self, *people: Person) -> None:
+        """Let the founder and those admitted so far admit these people, one with each epoch."""
+        for number, who in enumerate(people):
+            self.admit(who, self.founder, *people[:number])
+
+    def amend(self, **fields: Any) -> dict[str, Any]:
+        """Return the effect that changes these fields of the charter. Maps are merged into the present ones."""
+        data = self.council.charter.data()
+        for name, value in fields.items():
+            data[name] = {**data.get(name, {}), **value} if isinstance(value, dict) else value
+        return {"kind": "charter", "charter": data, "replaces": self.council.charter.digest()}
+
+    def appoint(self, profile: str, *tellers: Teller) -> dict[str, Any]:
+        """Return the effect that replaces the present tellers with these."""
+        keys = [teller.keys(self.council.id) for teller in tellers]
+        return {"kind": "tellers", "profile": profile, "tellers": keys, "replaces": self.council.head.tellers_digest()}
 
     def decide(self, effect: dict[str, Any], mover: Person, *others: Person) -> bytes:
         """Let members move an effect and assent to it, without an epoch. Return the motion's id."""
-        motion = self.move(mover, effect)
+        motion = self.move(mover, effect, _list_needs(effect))
         for who in others:
             self.assent(who, motion)
         return motion
 
     def replace_tellers(self, profile: str, tellers: tuple[Teller, ...], *by: Person) -> None:
         """Let members decide on other tellers, and the present ones sign that epoch."""
-        present = sorted([teller.key, teller.node] for teller in self.tellers)
-        replaces = digest(encode([self.council.charter.tellers, present]))
-        keys = [teller.keys(self.council.id) for teller in tellers]
-        self.decide({"kind": "tellers", "profile": profile, "tellers": keys, "replaces": replaces}, *by)
+        self.decide(self.appoint(profile, *tellers), *by)
         self.epoch()
         self.tellers = tellers
+
+    def replace_without_tellers(self, teller: Teller, *by: Person) -> None:
+        """Let members sign the epoch that makes this teller the only one (7.3)."""
+        record = self.council.compose_replacement(new_tellers(self.council, teller))
+        assert isinstance(record, ComposedEpoch)
+        signatures = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in by]
+        envelope = carry(self.council, record, signatures, by[0].device_seed())
+        assert isinstance(self.insert(envelope), InsertedOperation)
+        self.tellers, self.base = (teller,), envelope.operation.id
+
+    def sign_epoch_record(self, record: Any, *signers: Teller | Person, round: Any = 0) -> dict[str, Any]:
+        """Return the part `signatures` in which tellers sign a record, or members sign it as a replacement."""
+        name = digest(encode(record))
+        pairs = [
+            [one.key, sign_epoch(one.seed, name, round)]
+            if isinstance(one, Teller)
+            else [one.device(), sign_replacement(one.device_seed(), name)]
+            for one in signers or self.tellers
+        ]
+        return {"round": round, "signatures": sorted(pairs)}
+
+    def publish(
+        self, record: Any, signatures: Any = None, *, like: Any = None, author: bytes = b"", salt: bytes = b""
+    ) -> Envelope:
+        """Return a `council.epoch` that is not inserted yet.
+
+        signatures: that part, by default the tellers'. like: the record that gives its number and deps, by default
+        `record`. author: the seed that signs it, by default Ada's. salt: makes the record an attachment.
+        """
+        like = like or record
+        parts = (Content(salt, encode(record)), Content(b"", encode(signatures or self.sign_epoch_record(record))))
+        body = {"number": like["number"], "record": 0, "signatures": 1}
+        return self.draft(author or ADA.device_seed(), "council.epoch", body, contents=parts, deps=tuple(like["basis"]))
 
     # --- ballots ----------------------------------------------------------------------------------
 
@@ -182,24 +301,24 @@ class RuleCases(World):
         named = [*casts, *([self.accept(teller, ballot)] if deps is None else deps)]
         return self.write(teller, "teller.close", body, named, parts=parts, breaks=breaks)
 
-    def proposer(self, ballot: bytes, round: int = 0) -> Teller:
-        """Return the teller that proposes in a round of instance 0."""
-        key = self.ballot(ballot).instances[0].agreement.proposer(round)
+    def proposer(self, ballot: bytes, round: int = 0, instance: int = 0) -> Teller:
+        """Return the teller that proposes in a round of an instance."""
+        key = self.ballot(ballot).instances[instance].agreement.proposer(round)
         return next(teller for teller in self.tellers if teller.key == key)
 
     def send(self, who: Signer, sort: str, of: bytes, deps: Iterable[bytes], breaks: str = "", **fields: Any) -> bytes:
         """Write a message of the tellers' agreement, and return its id. sort: `propose`, `prevote` or `precommit`."""
         return self.write(who, f"teller.{sort}", {"of": of, "instance": 0, "round": 0, **fields}, deps, breaks=breaks)
 
-    def agree(self, ballot: bytes, closes: Iterable[bytes]) -> Agreed:
+    def agree(self, ballot: bytes, closes: Iterable[bytes], instance: int = 0) -> Agreed:
         """Let the first three tellers, or all if there are fewer, agree on these closes in round 0."""
         closes, tellers = sorted(closes), self.tellers[:3]
-        value = compute_close_value(closes)
-        proposal = self.send(self.proposer(ballot), "propose", ballot, closes, closes=closes, valid_round=-1)
-        prevotes = [self.send(teller, "prevote", ballot, [closes[0], proposal], value=value) for teller in tellers]
-        record = self.ballot(ballot).record(self.ballot(ballot).instances[0], value)
+        value, send = compute_close_value(closes), partial(self.send, instance=instance)
+        proposal = send(self.proposer(ballot, 0, instance), "propose", ballot, closes, closes=closes, valid_round=-1)
+        prevotes = [send(teller, "prevote", ballot, [closes[0], proposal], value=value) for teller in tellers]
+        record = self.ballot(ballot).record(self.ballot(ballot).instances[instance], value)
         precommits = [
-            self.send(teller, "precommit", ballot, [closes[0], *prevotes], value=value, signature=signature)
+            send(teller, "precommit", ballot, [closes[0], *prevotes], value=value, signature=signature)
             for teller, (_, signature) in zip(tellers, self.sign_record(record), strict=True)
         ]
         return Agreed(ballot, closes, proposal, prevotes, precommits, value, record)
@@ -228,3 +347,16 @@ class RuleCases(World):
         agreed = self.agree(ballot, [self.close(teller, ballot, casts, **more) for teller in self.tellers[:3]])
         self.certify(ballot, agreed.record, agreed.precommits)
         return agreed.record
+
+    def ask(self, effect: dict[str, Any], question: Any = MAJORITY, **fields: Any) -> bytes:
+        """Let the founder open a ballot with this effect on everything that was written so far. Return its id."""
+        return self.open(question, [*self.council.heads(), *_list_needs(effect)], effect=effect, **fields)
+
+    def settle(self, ballot: bytes, choices: Iterable[Any], **more: Any) -> bytes:
+        """Let Ada, Ben, Cyd, Dan and Eva vote, as far as there are choices, and certify the result. Return the record.
+
+        The votes and the certificate build on everything that was written so far. more: arguments of `close`.
+        """
+        heads = self.council.heads()
+        votes = zip((ADA, BEN, CYD, DAN, EVA), choices, strict=False)
+        return self.count(ballot, [self.cast(who, ballot, choice, heads) for who, choice in votes], **more)

@@ -13,7 +13,7 @@ from tests.attacks.councils import forge, founded, new_tellers
 from tests.federations import begun, epochs_of, roll_bytes, seals
 from tests.small_councils import Person, Teller, World, seed
 
-__all__ = ["carried_up", "claims", "replaced"]
+__all__ = ["carried_up", "claims", "false_records", "replaced"]
 
 FOUR = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
 
@@ -90,6 +90,49 @@ def replaced() -> dict[str, Any]:
         (record.data, by(ada, ben), roll, True),
     ]
     return _told(world, steps)
+
+
+def false_records() -> dict[str, Any]:
+    """Return epochs that a council's only teller, or its only member, signed, and that each break one rule of 15.1.
+
+    The last one is valid.
+    """
+    world, barn, mill = World(), Teller("barn"), Teller("mill")
+    council, roll = world.council, roll_bytes(world.council)
+    replacement = council.compose_replacement(new_tellers(council, barn))
+    assert isinstance(replacement, ComposedEpoch)
+    by_members = decode(replacement.data, 1 << 17)
+    effect = {name: value for name, value in by_members["effects"][0].items() if name != "by"}
+    valid = {**by_members, "effects": [effect]}
+
+    def appoint(profile: str, *tellers: Teller, context: bytes = council.id) -> dict[str, Any]:
+        keys = [teller.keys(context) for teller in sorted(tellers, key=lambda teller: teller.key)]
+        named = digest(encode([profile, [[one["key"], one["node"]] for one in keys]]))
+        return {**valid, "effects": [{**effect, "profile": profile, "tellers": keys}], "tellers": named}
+
+    def sign(record: dict[str, Any]) -> Step:
+        return encode(record), seals(encode(record), world.teller), None, False
+
+    def replace(record: dict[str, Any], signed: dict[str, Any]) -> Step:
+        signature = sign_replacement(world.founder.device_seed(), digest(encode(signed)))
+        return encode(record), pack_signatures(0, [(world.founder.device(), signature)]), roll, True
+
+    changes: list[dict[str, Any]] = [
+        {"version": 2}, {"more": 1}, {"council": seed("elsewhere")}, {"number": 2}, {"previous": seed("another epoch")},
+        {"roll": bytes(31)}, {"basis": [bytes(31)]}, {"effects": [effect, "office"]}, {"tellers": bytes(32)}, {"effects": []},
+    ]  # fmt: skip
+    unfit = [
+        appoint("5", barn),
+        appoint("1", barn, mill),
+        appoint("3-absence", barn, barn, mill),
+        appoint("1", barn, context=bytes(32)),
+    ]
+    other_roll = {**by_members, "roll": bytes(32)}
+    steps = [sign(record) for record in (*(valid | change for change in changes), *unfit)]
+    steps += [replace(other_roll, other_roll), replace(by_members, valid), replace(valid, valid), sign(valid)]
+    told = _told(world, steps)
+    assert ["refused" in step for step in told["steps"]] == [True] * (len(steps) - 1) + [False]
+    return told
 
 
 def claims() -> list[dict[str, Any]]:

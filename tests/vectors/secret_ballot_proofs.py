@@ -6,7 +6,7 @@ Many of the invalid examples fail only one check, so that a program which lacks 
 
 from functools import partial
 from hashlib import sha256
-from itertools import combinations
+from itertools import combinations, count
 from random import Random
 from typing import Any
 
@@ -16,6 +16,7 @@ from protocol.secret_ballots import elliptic_curve_group, threshold_encryption
 from protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     NEUTRAL_POINT,
+    RandomBelow,
     add_points,
     compute_challenge,
     encode_point,
@@ -121,6 +122,40 @@ def two_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: b
                 return [first.hex(), second.hex()]
 
 
+def key_outside(x: int, context: bytes, odd: int) -> bytes:
+    """Return the published form of a key outside the group, for which the equation of its proof holds.
+
+    x: the secret of its part inside the group. odd: as in `outside`.
+    """
+    key = crypto_core_ed25519_add(multiply_base(x), HALF)
+    for w in count(1):
+        e = compute_challenge(b"folkmoot ballot key 1\n", context, key, multiply_base(w))
+        if e % 2 == odd:
+            break
+    return key + write_scalars([e, w + e * x])
+
+
+def always(scalar: int) -> RandomBelow:
+    """Return a source of random numbers from which every scalar that is drawn is this one."""
+    return lambda limit: (scalar - 1) % GROUP_ORDER if limit == GROUP_ORDER - 1 else 0
+
+
+def neutral_turn(keys: list[bytes], x: int) -> dict[str, Any]:
+    """Return three votes, and a first turn of the first quorum whose proofs hold, although every a' is neutral.
+
+    keys: those of the three tellers. x: the secret of the first one.
+    """
+    sums, context = compute_quorum_keys(keys, 2), encode_turn_context(BALLOT, VALUE, 0, TELLERS[0])
+    votes = [seal(bytes([answer]) * 29, sums, voter(answer), chance=always(5)) for answer in range(3)]
+    rows = [verify_sealed_vote(vote, sums, 1, voter(number))[0] for number, vote in enumerate(votes)]
+    turn = take_turn(rows, keys[:2], x, context, chance=always(-5))
+    return {
+        "quorum": 0,
+        "votes": [{"context": voter(number).hex(), "sealed": vote.hex()} for number, vote in enumerate(votes)],
+        "turns": [{"context": context.hex(), "parts": [part.hex() for part in turn.parts()]}],
+    }
+
+
 def secret_ballot() -> dict[str, Any]:
     """Return the test vector of one secret ballot from its keys to the decrypted votes, with everything that a program
     must refuse on the way.
@@ -145,6 +180,10 @@ def secret_ballot() -> dict[str, Any]:
         "a scalar that is not reduced": [COUNCIL + TELLERS[0], unreduced(made[0][1], 64)],
         "the neutral point": [COUNCIL + TELLERS[0], prove_ballot_key(0, x, COUNCIL + TELLERS[0])],
         "a byte too many": [COUNCIL + TELLERS[0], made[0][1] + b"\0"],
+        "a scalar too many": [COUNCIL + TELLERS[0], made[0][1] + bytes(32)],
+        "a challenge that is not reduced": [COUNCIL + TELLERS[0], unreduced(made[0][1], 32)],
+        "a point outside the group, e even": [COUNCIL + TELLERS[0], key_outside(x, COUNCIL + TELLERS[0], 0)],
+        "a point outside the group, e odd": [COUNCIL + TELLERS[0], key_outside(x, COUNCIL + TELLERS[0], 1)],
     }
     yes, no = [encode_point(words[0])], [encode_point(words[1])]
     refused = {
@@ -155,6 +194,9 @@ def secret_ballot() -> dict[str, Any]:
         "a byte too many": (cast[3] + b"\0").hex(),
         "a point outside the group, e even": outside(words[0], sums, voter(3), 0),
         "a point outside the group, e odd": outside(words[0], sums, voter(3), 1),
+        "a scalar too many": (cast[3] + bytes(32)).hex(),
+        "a neutral a": seal(words[0], sums, voter(3), chance=always(0)).hex(),
+        "a challenge that is not reduced": unreduced(cast[3], 64 * 3).hex(),
     }
     turns, left = [], list(list_quorums(keys, 2)[1])  # the second quorum, without the second teller
     for place in (0, 2):
@@ -174,6 +216,9 @@ def secret_ballot() -> dict[str, Any]:
             "another answer": [first.hex(), changed(second, answers + 32, write_scalars([secret()]))],
             "one vote exchanged for another, with a valid proof of the layers": [part.hex() for part in exchanged],
             "a scalar that is not reduced": [first.hex(), unreduced(second, answers + 32).hex()],
+            "a scalar too many": [first.hex(), (second[:-64] + bytes(32) + second[-64:]).hex()],
+            "another answer about the layers": [first.hex(), changed(second, len(second) - 32, write_scalars([1]))],
+            "an answer about the layers that is not reduced": [first.hex(), unreduced(second, len(second) - 32).hex()],
             "a byte too many": [first.hex(), (second + b"\0").hex()],
             "of another quorum's opening": [part.hex() for part in elsewhere],
         }
@@ -206,4 +251,5 @@ def secret_ballot() -> dict[str, Any]:
         "turns": turns,
         "opened": [vote and vote.hex() for vote in decode_votes(rows)],
         "neutral": neutral,
+        "refused openings": {"every a' is neutral": neutral_turn(keys, made[0][0])},
     }

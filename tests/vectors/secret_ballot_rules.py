@@ -18,7 +18,7 @@ from protocol.secret_ballots.threshold_encryption import compute_quorum_keys, se
 from tests.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, Agreed, RuleCases
 
-__all__ = ["prove_ballot_key", "secret_ballot_rules"]
+__all__ = ["SecretCases", "prove_ballot_key", "secret_ballot_rules"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _PEOPLE = (ADA, BEN, CYD, DAN)
@@ -30,7 +30,7 @@ def prove_ballot_key(x: int, w: int, context: bytes) -> bytes:
     return multiply_base(x) + write_scalars([e, w + e * x])
 
 
-class _SecretCases(RuleCases):
+class SecretCases(RuleCases):
     """A council whose four tellers have published a key for secret ballots."""
 
     def start(self) -> None:
@@ -87,7 +87,7 @@ class _SecretCases(RuleCases):
 def secret_ballot_rules() -> dict[str, Any]:
     """Return the test vector of a council whose operations each break one rule of chapter 17."""
     charter = small_charter(tellers="4", rules=["folkmoot/3", "folkmoot/secret/1"])
-    cases = _SecretCases(charter=charter, tellers=FOUR_TELLERS)
+    cases = SecretCases(charter=charter, tellers=FOUR_TELLERS)
     cases.start()
     _openings(cases)
     _turns(cases, _casts(cases), _grades(cases))
@@ -97,7 +97,7 @@ def secret_ballot_rules() -> dict[str, Any]:
     )
 
 
-def _openings(cases: _SecretCases) -> None:
+def _openings(cases: SecretCases) -> None:
     workers = {"name": "workers", "members": [format_operation_id(cases.membership(BEN))]}
     cases.open_secret(classes={"by": "each", "of": [{"name": "users"}, workers]}, breaks="17.1: it has classes")
     cancelling = cases.publish_key(_THREE, -(cases.secrets[_ONE.name] + cases.secrets[_TWO.name]) % GROUP_ORDER)
@@ -108,7 +108,7 @@ def _openings(cases: _SecretCases) -> None:
     cases.open_secret(keys=[*cases.keys[:2], void], breaks="17.1: it names a key without effect")
 
 
-def _casts(cases: _SecretCases) -> Agreed:
+def _casts(cases: SecretCases) -> Agreed:
     """Let the tellers agree on votes of which one is listed once, one is not proven, and two say nothing."""
     ballot = cases.open_secret()
     cases.write(ADA, "ballot.early", {"ballot": ballot}, [ballot], breaks="10.1: a secret ballot cannot end early")
@@ -123,7 +123,7 @@ def _casts(cases: _SecretCases) -> Agreed:
     return cases.agree(ballot, closes)
 
 
-def _grades(cases: _SecretCases) -> Agreed:
+def _grades(cases: SecretCases) -> Agreed:
     """Let the tellers agree on four votes with grades, of which one is above the best."""
     ballot = cases.open_secret({"rule": "score/1", "options": ["Stove", "Pump"], "settings": {"best": 2}})
     votes = (b"\3\1", b"\2\0", b"\1\2", b"\1\x09")
@@ -131,7 +131,7 @@ def _grades(cases: _SecretCases) -> Agreed:
     return cases.agree(ballot, [cases.close(teller, ballot, casts) for teller in FOUR_TELLERS[:3]])
 
 
-def _turns(cases: _SecretCases, agreed: Agreed, other: Agreed) -> None:
+def _turns(cases: SecretCases, agreed: Agreed, other: Agreed) -> None:
     """Open the votes of two ballots, with turns and certificates that each break one rule."""
     ballot = agreed.ballot
     (turns, record), (other_turns, other_record) = cases.open_votes(agreed), cases.open_votes(other)
@@ -169,7 +169,7 @@ def _turns(cases: _SecretCases, agreed: Agreed, other: Agreed) -> None:
     cases.certify(other.ballot, other_record, other_turns[2:], turn=other_turns[2])
 
 
-def _many_tellers(cases: _SecretCases) -> None:
+def _many_tellers(cases: SecretCases) -> None:
     tellers = tuple(Teller(f"teller {number}") for number in range(10))
     cases.replace_tellers("10", tellers, *_PEOPLE)
     keys = [cases.publish_key(teller, draw_scalar(cases.chance)) for teller in tellers[:9]]

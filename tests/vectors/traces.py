@@ -7,7 +7,10 @@ They also contain files that must be refused.
 from typing import Any
 
 from protocol.codec import decode, encode
+from protocol.council.epoch.signatures import pack_signatures
+from protocol.council.voting.decision_record import decision_message
 from protocol.errors import Malformed, Refusal
+from protocol.keys import DECISION_DOMAIN, sign
 from protocol.light_client.trace import TraceStep, VerifiedTrace, read_trace, verify_trace
 from tests.attacks.councils import new_tellers
 from tests.federation_ballots import SIMPLE
@@ -20,7 +23,7 @@ __all__ = ["says", "traces"]
 
 
 def traces() -> dict[str, Any]:
-    """Return the test vector of two traces through three councils, and of forged copies of the first one.
+    """Return the test vector of two traces through three councils, and of forged copies of them.
 
     A trace is a file that connects a decision to people's votes.
     """
@@ -29,7 +32,8 @@ def traces() -> dict[str, Any]:
         "what": "Traces (15.5): files, and what each proves from the top down: councils, their ballots (null: a motion), what the seat said above and whose choice it was (null: the council's own), and who signed the cast or assent at the end; and files that must be refused.",
         "traces": [{"data": data.hex(), "says": says(data)} for data in (told, free)],
         "refused": [
-            {"why": why, "data": data.hex(), "rule": _rule(data)} for why, data in _broken(decode(told, len(told)))
+            {"why": why, "data": data.hex(), "rule": _rule(data)}
+            for why, data in [*_broken(decode(told, len(told))), *_forged(decode(free, len(free)))]
         ],
     }
 
@@ -104,3 +108,36 @@ def _broken(value: dict[str, Any]) -> list[tuple[str, bytes]]:
     out.append(("somebody else's cast", encode({**value, "own": top["ballot"]["opening"]})))
     out.append(("another version", encode({**value, "version": 2})))
     return [*out, ("cut short", encode(value)[:-1])]
+
+
+def _unsign(envelope: bytes) -> bytes:
+    """Return an encoded operation with a false signature. Its id stays the same."""
+    header, _, contents = decode(envelope, len(envelope))
+    return encode([header, bytes(64), contents])
+
+
+def _forged(value: dict[str, Any]) -> list[tuple[str, bytes]]:
+    """Return copies of a trace in which a delegate voted, each with one false signature or operation, and its fault."""
+    top, base = value["legs"]
+    ballot, alone = top["ballot"], {**value, "own": None}
+    signed = decode(ballot["signatures"], len(ballot["signatures"]))
+    (key, _), *others = signed["signatures"]
+    stranger = Teller("stranger")
+    by_stranger = sign(stranger.seed, DECISION_DOMAIN, decision_message(ballot["record"], signed["round"]))
+    ballots = {
+        "a result without signatures": {"signatures": pack_signatures(signed["round"], [])},
+        "a result with a false signature": {"signatures": pack_signatures(signed["round"], [(key, bytes(64)), *map(tuple, others)])},
+        "a result that a stranger signed": {"signatures": pack_signatures(signed["round"], [(stranger.key, by_stranger)])},
+        "an opening with a false signature": {"opening": _unsign(ballot["opening"])},
+        "another operation as the opening": {"opening": base["spoken"]},
+    }  # fmt: skip
+    files = {why: {**alone, "legs": [{**top, "ballot": ballot | changed}]} for why, changed in ballots.items()}
+    files["a founding with a false signature"] = {**alone, "legs": [{**top, "founding": _unsign(top["founding"])}]}
+    files["a delegate's vote with a false signature"] = {
+        **alone,
+        "legs": [top, {**base, "spoken": _unsign(base["spoken"])}],
+    }
+    files["one's own vote with a false signature"] = {**value, "own": _unsign(value["own"])}
+    files["one's own vote did not count in the last council"] = {**value, "own": base["spoken"]}
+    files["another sort of file"] = {**alone, "legs": [top], "sort": "folkmoot certificate"}
+    return [(why, encode(file)) for why, file in files.items()]
