@@ -19,7 +19,7 @@ _CHAPTERS = {
     16: "committees",
     15: "federation",
     10: "ballot divisions early invalid members openings withdrawals",
-    5: "archives beside book ideas lists meetings orders quick references rota silence surveys",
+    5: "archives beside book ideas lists meetings orders quick references rota signups silence surveys",
     4: "group programs records refused",
 }
 """Chapter -> the words in the names of the files with councils that are about it. The first chapter that fits counts."""
