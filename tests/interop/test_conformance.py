@@ -38,15 +38,18 @@ questions about councils.
 
 
 def asked(*, whole: bool) -> list[Question]:
-    """Return all questions with which another program is checked, or without `whole` only those that are answered
+    """Return the questions with which another program is checked, or without `whole` only those that are answered
     quickly.
+
+    Most of the councils `rules-` and `limits-` are left out, because `test_javascript_client.py` checks them too.
     """
-    return [
-        question
-        for question in list_questions()
-        if whole
-        or (question.chapter < 15 and (question.asked["ask"] != "council" or Path(question.about).stem in QUICK))
-    ]
+
+    def is_asked(question: Question) -> bool:
+        if question.asked["ask"] != "council":
+            return whole or question.chapter < 15
+        return Path(question.about).stem in QUICK or (whole and not question.about.startswith(("rules-", "limits-")))
+
+    return list(filter(is_asked, list_questions()))
 
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the client in JavaScript needs it")

@@ -16,7 +16,7 @@ NORMATIVE = re.compile(r"MUST|refused for ever|ha(s|ve) no effect|ha(s|ve) an ef
 CONDITIONS = re.compile(r"(conditions hold|these keys have it|has no effect|all of this is true):$|( if|each of them)$")
 """The end of a line that introduces a list of conditions."""
 DUTIES = re.compile(r"A teller (only|accepts)")
-"""What such a line says if the conditions are those under which a teller acts, which no vector can show."""
+"""Matches such a line if it introduces a teller's duties, which no vector can show."""
 
 
 @cache

@@ -124,6 +124,11 @@ def _messages(cases: RuleCases) -> None:
             agreed.precommits,
             pack_signatures(0, [*signed, (_FOUR.key, bytes(64))]),
         ),
+        (
+            "a field too many in its signatures",
+            agreed.precommits,
+            encode({"round": 0, "signatures": [*map(list, signed)], "more": 1}),
+        ),
         ("signatures that say another round", agreed.precommits, pack_signatures(1, signed)),
     ):
         cases.certify(ballot, record, deps, signatures, breaks=f"10.2: a certificate with {breaks}")

@@ -14,7 +14,20 @@ __all__ = ["newer_rules"]
 _ALL = (ADA, BEN, CYD, DAN, EVA)
 _THREE = (ADA, BEN, CYD)
 _FAY, _GUS = Person("Fay"), Person("Gus")
-_DECIDING = "ballot book council device member motion node program replacement seat teller trace".split()  # noqa: SIM905
+_DECIDING = (
+    "ballot",
+    "book",
+    "council",
+    "device",
+    "member",
+    "motion",
+    "node",
+    "program",
+    "replacement",
+    "seat",
+    "teller",
+    "trace",
+)
 
 
 def newer_rules() -> dict[str, Any]:

@@ -9,10 +9,11 @@ from hashlib import sha256
 from itertools import combinations, count
 from random import Random
 from typing import Any
+from unittest.mock import patch
 
 from nacl.bindings import crypto_core_ed25519_add
 
-from protocol.secret_ballots import elliptic_curve_group, threshold_encryption
+from protocol.secret_ballots import elliptic_curve_group, shuffle, threshold_encryption
 from protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     NEUTRAL_POINT,
@@ -156,6 +157,29 @@ def neutral_turn(keys: list[bytes], x: int) -> dict[str, Any]:
     }
 
 
+def link_outside(rows: list[CiphertextRow], left: list[bytes], x: int, context: bytes, odd: int) -> list[str]:
+    """Return a turn in which the last point c^ is outside the group, although all equations of its proofs hold.
+
+    rows, left, x, context: as in `two_outside`. odd: as in `outside`.
+    """
+    honest = shuffle._compute_final_challenge
+
+    def move(chain: bytes) -> bytes:
+        return chain[:-32] + crypto_core_ed25519_add(chain[-32:], HALF)
+
+    def challenge(*fields: Any) -> int:
+        *others, chain, said = fields
+        moved: list[Any] = [*others, move(chain), said]
+        return honest(*moved)
+
+    end = 64 * len(rows)  # of the points in the second part; the challenge follows
+    with patch.object(shuffle, "_compute_final_challenge", challenge):
+        while True:
+            first, second = take_turn(rows, left, x, context).parts()
+            if second[end] % 2 == odd:
+                return [first.hex(), (move(second[:end]) + second[end:]).hex()]
+
+
 def secret_ballot() -> dict[str, Any]:
     """Return the test vector of one secret ballot from its keys to the decrypted votes, with everything that a program
     must refuse on the way.
@@ -213,6 +237,8 @@ def secret_ballot() -> dict[str, Any]:
             "another layer": [changed(first, end, multiply_base(secret())), second.hex()],
             "two layers with the same sum": [(first[:end] + moved + first[end + 64 :]).hex(), second.hex()],
             "two layers outside the group": two_outside(rows, left, x, context),
+            "a c^ outside the group, e even": link_outside(rows, left, x, context, 0),
+            "a c^ outside the group, e odd": link_outside(rows, left, x, context, 1),
             "another answer": [first.hex(), changed(second, answers + 32, write_scalars([secret()]))],
             "one vote exchanged for another, with a valid proof of the layers": [part.hex() for part in exchanged],
             "a scalar that is not reduced": [first.hex(), unreduced(second, answers + 32).hex()],

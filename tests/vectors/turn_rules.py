@@ -193,7 +193,7 @@ def _subjects(cases: RuleCases) -> None:
 
 
 def _supporters(cases: RuleCases) -> None:
-    """Decide an office while others who do not know of that assent to a rival motion."""
+    """Decide an office, and let members who have not received this decision assent to a rival motion."""
     ada, ben = cases.membership(ADA), cases.membership(BEN)
     _add_phone(cases, DAN, 1)
     for name, shows, late, rivals, effects in (
