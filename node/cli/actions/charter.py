@@ -61,7 +61,7 @@ _REVIEW: Final = (
     (
         "review-time",
         "SPAN",
-        "The minimum time that member councils get to reconsider a text if the reviewer asks them to, such as 14d.",
+        "The minimum time, such as 14d, that member councils get to reconsider a text if the reviewer asks them to.",
     ),
 )
 _DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {

@@ -39,7 +39,7 @@ Arguments:
 
 JSON:
     owed: The debts, each with the keys who, whom, amount and unit.
-    everybody: The names of the people who share the rows that are for the whole group.
+    everybody: The names of the people among whom an entry for "everyone" is divided.
     entries: The ids of the new entries. The list is empty without --write.
 """
 

@@ -198,7 +198,7 @@ def found(
     return None
 
 
-@click.command("nonce", short_help="Print a code (a nonce) that another computer needs to count your votes.")
+@click.command("nonce", short_help="Print a code (a nonce) for setting up another counting computer.")
 @json_option
 @pass_command_context
 def nonce(caller: CommandContext) -> None:

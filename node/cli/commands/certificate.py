@@ -118,8 +118,8 @@ def verify(caller: CommandContext, file: str, tellers: tuple[str, ...]) -> None:
     For an assembly, the keys are:
         ok: Whether the file has no problems.
         problems: The problems that were found.
-        votes: One object for each vote. It has the keys of a single certificate, and also item (its place on the
-            agenda) and lapsed (why the vote has no effect, if it has none).
+        votes: One object for each vote, with the same fields as the output for a single certificate. It also has the
+            fields `item` (the vote's place on the agenda) and `lapsed` (for a vote without effect, the reason).
     """
     from node.documents.certificate_file import describe_certificate, read_certificate_file
     from protocol.council.assembly.assembly_file import is_assembly_file

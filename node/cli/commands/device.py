@@ -269,9 +269,9 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
 def revoke(caller: CommandContext, device: str, again: bool | None, wait: bool, seconds: float | None) -> None:
     """Stop a lost or sold device from acting in your name.
 
-    You may have used the device to answer votes or motions that are still open. These answers then no longer count. The
-    command lists them, and offers to repeat them from this computer. Read the list first, because someone else may have
-    used the lost device.
+    Revoking a device also cancels the answers that it gave to open votes and motions. The command lists these answers,
+    and offers to repeat them from this computer. Read the list first, because someone else may have used the lost
+    device.
 
     Arguments:
         DEVICE: The start of the device's key, which `moot device list` shows. To stop a program, you can also enter the

@@ -294,7 +294,7 @@ def instruct(
     give, follow these steps:
 
     \b
-    1. Ask your members, in a vote with the same title:
+    1. Ask your members how much they can give. Use the title of the common council's vote:
          moot ballot open TITLE --need AMOUNT
     2. When your members have finished voting, propose their total as the answer:
          moot mandate instruct TITLE

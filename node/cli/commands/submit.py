@@ -6,14 +6,14 @@ from node.cli.actions.bundle_submission import submit_and_report
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 
 
-@click.command("submit", short_help="Hand in a vote or another action from a computer that has no connection.")
+@click.command("submit", short_help="Hand in a vote or another action that was saved on an offline computer.")
 @click.argument("file")
 @json_option
 @pass_command_context
 def command(caller: CommandContext, file: str) -> None:
-    """Hand in a vote or another action from a computer that has no connection.
+    """Hand in a vote or another action that was saved on an offline computer.
 
-    On that computer, a member adds `--offline FILE` to their command, which saves the signed action in a file. Bring
+    On the offline computer, a member adds `--offline FILE` to their command, which saves the signed action in a file. Bring
     the file to this computer, and type `moot submit FILE`.
 
     If the action arrives too late to have an effect, the command tells you.

@@ -61,7 +61,7 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
 
     Arguments:
         DECISION: The title of a vote in your council or in a common council. Without DECISION, the command lists the
-            decisions of common councils in which your council could vote.
+            common councils' decisions on which your council was allowed to vote.
 
     JSON:
         steps: One object for each council's decision. Its keys are council, name, ballot, title, words, figures, voted,

@@ -1,4 +1,4 @@
-"""`moot hours`: the time bank, in which members record who helped whom, and for how long."""
+"""Record who helped whom, and for how long."""
 
 from collections.abc import Sequence
 from functools import partial

@@ -117,7 +117,7 @@ def _list_own_shifts(answer: RotaAnswer, me: str) -> list[ShiftAnswer]:
     "--from",
     "since",
     metavar="DAY",
-    help="If you use --every, name a day in the first week in which the task is due.  [default: today]",
+    help="If you use --every, choose the first week of the task. Name any day of that week.  [default: today]",
 )
 @signs_in_council
 def task_(caller: CommandContext, task: str, days: Sequence[str], people: int, weeks: int, since: str | None) -> None:

@@ -33,12 +33,12 @@ def test_the_status_quo_is_named_by_name_or_number() -> None:
         question = parse_question("schulze-margins", ["Stove", "Nothing"], 1, [f"status_quo={named}"], 10)
         assert question.settings == {"status_quo": 1}
     assert "'Nothing' stays in place if nothing wins against it" in describe_terms(question)
-    assert "those that you do not name come last" in describe_answer_format(question)
+    assert "options that you leave out come last" in describe_answer_format(question)
 
 
 @holds_for("name", ["$(date)", "`date`", 'a"; date; "', "a\\", "wow!", "a, b", "\x1b[2J", "a\u202eb"])
 def test_a_copied_example_cannot_run_commands_of_the_opener(name: str) -> None:
-    assert describe_answer_format(parse_question("irv", ["Oil stove", name], 1, [], 10)).startswith('"Oil stove > 2", ')
+    assert describe_answer_format(parse_question("irv", ["Oil stove", name], 1, [], 10)).startswith('"Oil stove > 2" (')
     assert describe_answer_format(parse_question("score", [name, name + "?"], 1, ["best=9"], 10)) == '"1=9, 2=0"'
 
 
