@@ -160,9 +160,11 @@ class HostAdministration:
         return await self._restart(label)
 
     async def confirm_move(self, name: str) -> HostedCouncilStatus:
-        """Confirm that a computer of the group's own counts a council's votes.
+        """Record that a hosted council has moved to its group's own computer, and return the council's status.
 
-        A server that was restored from an older backup does not know that.
+        The administrator needs this after restoring the server from a backup that was made before the move.
+
+        name: the council's web address or subdomain.
         """
         label = self._parse_name(name)
         self._rooms.registry.record_move(label)

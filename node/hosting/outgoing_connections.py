@@ -27,7 +27,7 @@ class HostEntrance(msgspec.Struct, frozen=True):
 
     @property
     def is_local(self) -> bool:
-        """Whether only this computer can connect, as in a demonstration."""
+        """True if the hosting server's address is a loopback address, as in a demonstration on a single computer."""
         return ip_address(self.ip).is_loopback
 
 
@@ -64,8 +64,8 @@ class OutgoingConnections:
 
 
 def is_allowed_target(text: str, *, local: bool) -> bool:
-    """Return whether a hosted council may connect to the IP address in `text`.
+    """Return whether a hosted council may connect to the IP address in `text`. Public addresses are always allowed.
 
-    local: whether only this computer can connect to the host; then its own addresses are allowed too.
+    local: also allow loopback addresses. Set if the hosting server itself is reachable only on loopback, as in a demo.
     """
     return is_public_ip(text) or (local and ip_address(text.partition("%")[0]).is_loopback)

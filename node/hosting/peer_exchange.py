@@ -1,7 +1,7 @@
-"""Exchange operations with other computers before a hosted council's process ends.
+"""Sync a hosted council's log with its peers before the council's process exits.
 
-A council has others if it sends a delegate to a parent council, is itself the parent of others, or if members keep its
-log on computers of their own.
+A council has peers if it sends a delegate to a parent council, is itself the parent of other councils, or if members
+keep its log on computers of their own.
 """
 
 from collections.abc import Sequence

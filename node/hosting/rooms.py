@@ -75,9 +75,13 @@ T = TypeVar("T", bound=LauncherReport)
 
 @dataclass(eq=False, slots=True)
 class AwakeRoom:
-    """The running process of a hosted council.
+    """The host's handle on the running process of a hosted council.
 
-    line: the socket over which the host communicates with it.
+    line: the socket to the process.
+    phones: how many phone connections were handed to it.
+    last_phone: when the last one was handed over, on Trio's clock.
+    answered: set once the process has sent its first message, or has exited.
+    ended: set once it has exited.
     """
 
     line: socket.socket
@@ -89,10 +93,10 @@ class AwakeRoom:
     is_ending: bool = False
 
     async def hand_over(self, phone: trio.SocketStream, first: bytes) -> None:
-        """Send a phone's connection to the process.
+        """Pass a phone's socket to the hosted council's process.
 
         first: the phone's client token (a text that stands for its IP address), followed by the bytes that were already
-        read from the connection.
+            read from the connection.
         """
         async with self.sending:  # only one task can wait for a socket
             while True:

@@ -65,13 +65,12 @@ def build_application(hall: Hall) -> Application:
 
 @cache
 def build_litestar_app(secure: bool) -> Litestar:
-    """Return the application for phones, or the one for this computer's own browser.
-
-    secure: whether the pages are served with https, as phones need it. The other application also has the
-    administrator's pages.
+    """Return the Litestar application for phones, or the one for this computer's own browser.
 
     Litestar needs half a second to build an application. So all web servers of a process share these two, and the state
     of each request has the `Hall` to which it was sent.
+
+    secure: True for phones, which use https. False for this computer's browser, which also gets the admin pages.
     """
     # Each module in pages/ serves one page, or a few that belong together.
     pages = [import_module(f"{web_pages.__name__}.{module.name}") for module in iter_modules(web_pages.__path__)]
@@ -104,7 +103,10 @@ def build_litestar_app(secure: bool) -> Litestar:
 
 @cache
 def build_closed_litestar_app() -> Litestar:
-    """Return the routes of a hosted council that the administrator of its server has closed."""
+    """Return the Litestar application for a hosted council that the server's administrator has closed.
+
+    Members can only sign in and out, choose a language, read the reason and download the council's data.
+    """
     signing_in = [sign_in.create_challenge, sign_in.sign_in, sign_in.sign_out]
     return _build_litestar_app([*closed_council.ROUTES, *signing_in, *language.ROUTES])
 

@@ -1,6 +1,6 @@
-"""Rules and data for moving a hosted council to a computer of the group's own.
+"""Rules and data for moving a hosted council to the group's own computer.
 
-The browser on that computer takes the data along: from the council's page to the computer's own page, and back.
+A browser on that computer passes the data in URLs: from the hosted council's page to the computer's own page, and back.
 """
 
 import base64

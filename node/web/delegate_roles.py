@@ -23,9 +23,10 @@ def list_parent_visits(visit: Visit) -> Iterator[Visit]:
 
 
 def list_group_visits(visit: Visit) -> Iterator[Visit]:
-    """Yield a `Visit` for the same request to each of the reader's groups on this node.
+    """Yield a copy of `visit` for each subgroup on this node to which the reader belongs.
 
-    From within a group, this yields all her other councils on the node. So she sees all her pending items in each.
+    If `visit` is itself to a subgroup, yield one for each of the reader's other councils. Pages use these to show
+    everything that the reader has to answer in one place.
     """
     for council, me in visit.hall.list_device_memberships(visit.device):
         place = Visit(visit.hall, visit.browser, council, me, visit.device)
@@ -34,7 +35,11 @@ def list_group_visits(visit: Visit) -> Iterator[Visit]:
 
 
 def is_group_visit(visit: Visit, place: Visit) -> bool:
-    """Return whether either visit is to a subgroup, and the reader is a member in person (not a delegate) in both."""
+    """Return whether the councils of two visits by one reader share a list of pending items because one is a subgroup.
+
+    That is the case if at least one of the two is a subgroup, and the reader is a member in person (not a delegate) in
+    both.
+    """
     seats = (one.council.head.members[one.me].seat for one in (visit, place))
     return (visit.council.charter.chooses or place.council.charter.chooses) and all(seat is None for seat in seats)
 

@@ -88,10 +88,10 @@ def _is_mail(address: str) -> bool:
     return "@" in address and not address.lower().startswith("www.")
 
 
-def _is_honest(address: str) -> bool:
-    """Return whether readers can see where an address leads.
+def _is_undisguised_url(address: str) -> bool:
+    """Return whether a URL is free of tricks that disguise where it leads.
 
-    It must not have a user name before the host, backslashes or invisible characters.
+    It must have no backslashes, no invisible characters, and no user name before the host.
     """
     place = address.partition("://")[2]
     hidden = "\\" in address or any(category(letter) in ("Cc", "Cf") for letter in unquote(address))
@@ -120,7 +120,7 @@ def _sanitize_html(html: str, halls: Iterable[str]) -> Markup:
         tags={"a", "br", "em", "strong"},
         attributes={"a": {"href"}},
         attribute_filter=lambda _, name, value: (
-            None if name == "href" and (_get_host(value) in own or not _is_honest(value)) else value
+            None if name == "href" and (_get_host(value) in own or not _is_undisguised_url(value)) else value
         ),
         url_schemes={"https", "http", "mailto"},
         url_relative="deny",

@@ -12,12 +12,12 @@ T = TypeVar("T")
 
 
 class JsonFile(Generic[T]):
-    """Items by name, stored in one file. Each change is on disk when the call returns."""
+    """A mapping from names to items that is stored in a JSON file. Each change is on disk when the call returns."""
 
     def __init__(self, path: Path, kind: type[T]) -> None:
-        """Load the items at `path`, if the file exists.
+        """Load the items from the JSON file at `path`, if it exists. Raises `Refused` if the file is damaged.
 
-        kind: their type. Raises `Refused` if the file is damaged.
+        kind: the type of the items.
         """
         self._path = path
         self._kept: dict[str, T] = {}

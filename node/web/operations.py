@@ -213,9 +213,10 @@ async def submit_operations(visit: VisitDependency, body: RawBody) -> Accepted:
 
 @post(f"{_COUNCIL_PATH}/returning", status_code=200, request_max_body_size=MAX_ENVELOPE, sync_to_thread=False)
 def store_return(visit: VisitDependency, body: RawBody) -> Accepted:
-    """Store an operation in which an absent member has signed that they are back.
+    """Schedule the end of a member's absence.
 
-    It is submitted on the day of their return.
+    The body is a `member.return` operation that the member has signed in advance. The node submits it on the day of
+    their return.
     """
     said = decode_envelope(body).operation
     if said.kind != "member.return" or (said.council, said.author) != (visit.council.id, visit.device) or not said.deps:
@@ -250,7 +251,10 @@ def _find_renewal(operation: Operation) -> Rekey | None:
 
 
 def _find_equal_motion(council: Council, operation: Operation, renewal: Rekey | None) -> bytes | None:
-    """Return the id of another open motion for the same new keys, or None."""
+    """Return the id of an open motion other than `operation` that proposes the same new keys for a member, or None.
+
+    renewal: the new keys that `operation` proposes, None if it proposes none.
+    """
     motions = council.pending().motions.items() if renewal is not None else ()
     return next((id for id, one in motions if one.effect == renewal and id != operation.id), None)
 

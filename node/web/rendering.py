@@ -67,9 +67,9 @@ def get_reader(visit: Visit) -> Reader:
 
 
 class _CouncilLink(NamedTuple):
-    """A council in the list at the top of the page.
+    """An entry in the list at the top of the page with which readers switch between their councils.
 
-    since: when it was founded (ms), if two councils have the same name.
+    since: when the council was founded (ms), to tell it from another with the same name. Otherwise None.
     """
 
     path: str
@@ -130,11 +130,12 @@ def _build_represented_council(visit: Visit, home: Visit) -> _RepresentedCouncil
 
 
 def _build_parent_links(visit: Visit, spot: NavigationTab | None) -> dict[str, Any]:
-    """Return the template's variables for the links between a delegate's own council and its parent councils.
+    """Return the template variables for the links between a delegate's own council and its parent councils.
 
-    Every page of a parent council links to her own. In her own, the home page links to the parent councils.
+    On a parent council's pages, `speaks_for` is the council that the reader represents. On the home page of the
+    reader's own council, `speaks_in` has `(path, name)` for each parent council in which they are a delegate.
 
-    spot: the section that is marked in the menu.
+    spot: the section that is marked in the menu, "now" for the home page.
     """
     home = find_represented_council(visit)
     return {
@@ -213,7 +214,7 @@ def render_guest_page(
 
 
 def render_host_page(language: Language, host: HostNotice, template: str, **what: Any) -> str:
-    """Render a page that a server shows itself, and not one of the councils that it hosts.
+    """Render one of a hosting server's own pages, such as its start page or legal notice.
 
     host: who runs the server.
     what: the values for the template.

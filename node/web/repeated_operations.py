@@ -50,7 +50,11 @@ class RepeatedOperation(msgspec.Struct, frozen=True):
 
 @post("/c/{council:str}/again", status_code=200, request_max_body_size=_MAX_BYTES)
 async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[RepeatedOperation]:
-    """Accept the operations that a phone has submitted again, and return the state of each."""
+    """Accept operations that a phone resubmits because a restore from backup may have lost them.
+
+    The body is a CBOR list of envelopes (operations with their attachments). The response says for each whether it is
+    stored now, has to be signed again, has to wait, or cannot be recovered.
+    """
     signed = decode(body, _MAX_BYTES)
     if not isinstance(signed, list) or not all(isinstance(one, bytes) for one in signed):
         raise Malformed("operations", "The body must be a list of envelopes.")
@@ -82,7 +86,10 @@ async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
 
 @post("/c/{council:str}/again/signed", status_code=200, request_max_body_size=_MAX_BYTES)
 async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
-    """Accept an operation that replaces an earlier one with the same contents. The body has both, the old one first."""
+    """Accept a re-signed copy of an operation that was lost in a restore from backup.
+
+    The body is the CBOR list `[old envelope, new envelope]`. Raises `AccessDenied` if their contents differ.
+    """
     signed = decode(body, _MAX_BYTES)
     if not isinstance(signed, list) or [type(one) for one in signed] != [bytes, bytes]:
         raise Malformed("operations", "The body must be a list of two envelopes.")
@@ -101,7 +108,10 @@ async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
 
 
 def _decode_own(visit: Visit, data: bytes) -> Envelope:
-    """Decode an envelope. Raises `AccessDenied` unless the reader's device signed it for this council."""
+    """Decode a signed operation with its attachments.
+
+    Raises `AccessDenied` unless its author is the reader's device and it belongs to the visited council.
+    """
     envelope = decode_envelope(data)
     if (envelope.operation.council, envelope.operation.author) != (visit.council.id, visit.device):
         raise AccessDenied
@@ -124,15 +134,15 @@ def _is_repeatable(visit: Visit, envelope: Envelope) -> bool:
 
 
 def _load_replaced(visit: Visit) -> dict[str, str]:
-    """Return the operations that were signed again: the id of the old one -> that of the new one, in hex."""
+    """Return old id -> new id (hex) for the operations that were lost in a restore from backup and signed again."""
     noted = visit.service.load_fact(_FACT_PREFIX + visit.council.id.hex())
     return {} if noted is None else msgspec.json.decode(noted, type=dict[str, str])
 
 
 def _list_named_operations(operation: Operation, replaced: Mapping[str, str]) -> Iterator[bytes]:
-    """Yield the ids of the operations to which the body refers.
+    """Yield the ids of the other operations that the body of `operation` refers to, such as a comment that it answers.
 
-    replaced: the id of each operation that was signed again -> that of the new one.
+    replaced: old id -> new id of the operations that were signed again after a restore from backup.
     """
     return (id for id in _list_ids(operation.body) if id in operation.deps or id.hex() in replaced)
 
@@ -146,9 +156,9 @@ def _list_ids(value: Any) -> Iterator[bytes]:
 
 
 def _read_meaning(envelope: Envelope, replaced: Mapping[str, str]) -> tuple[object, ...]:
-    """Return the parts of an operation that must not change when it is signed again: time, kind, body and contents.
+    """Return an operation's time, kind, body and attachments, for checking that a re-signed copy says the same.
 
-    replaced: the id of each operation that was signed again -> that of the new one.
+    replaced: old id -> new id of the operations that were signed again earlier. These ids are substituted in the body.
     """
     operation = envelope.operation
     contents = [None if one is None else (bool(one.salt), one.data) for one in envelope.contents]

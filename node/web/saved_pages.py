@@ -78,7 +78,7 @@ They belong to forms, and to pages with which a finder of the file could act for
 
 
 class _WrittenBytes(io.RawIOBase):
-    """A file in memory, from which everything that was written can be taken at once."""
+    """An in-memory output file for streaming a ZIP file. `take` returns and clears the bytes written so far."""
 
     def __init__(self) -> None:
         self._data = bytearray()
@@ -113,7 +113,7 @@ class SavedPages:
         self._waiting = [visit.path, _CHECKER_ADDRESS]
 
     async def pack(self) -> AsyncIterator[bytes]:
-        """Yield a ZIP file piece by piece."""
+        """Yield the bytes of the ZIP file with the council's pages in chunks, for a streaming download."""
         written = _WrittenBytes()
         with zipfile.ZipFile(written, "w", zipfile.ZIP_DEFLATED) as archive:
             archive.writestr(_FIRST_FILE, self._prepare_page(self._render_contents()))
@@ -204,7 +204,10 @@ class SavedPages:
         return address.startswith(f"{self._visit.path}/") and not _LEFT_OUT & set(parts)
 
     def _choose_name(self, address: str) -> str:
-        """Return a file name with the extension by which phones and computers open the file."""
+        """Return the file name in the ZIP file for the page or attachment at the URL path `address`.
+
+        The name gets an extension that fits the content, if its type is known, so that other programs can open it.
+        """
         path = address.partition("?")[0]
         last = path.rpartition("/")[2]
         if path.startswith("/static/"):

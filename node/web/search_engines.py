@@ -8,10 +8,10 @@ from node.web.json_file import JsonFile
 
 
 class SearchEngineConsent(msgspec.Struct, frozen=True):
-    """The consent to being listed.
+    """A member's consent to search engines indexing the council's public pages.
 
-    member: the membership of the person who gave it.
-    time: when (ms).
+    member: the membership id of the person who gave it.
+    time: when it was given, in ms.
     """
 
     member: bytes
@@ -25,7 +25,7 @@ class SearchEngineConsents:
         self._file = JsonFile(path, SearchEngineConsent)
 
     def find(self, council: bytes) -> SearchEngineConsent | None:
-        """Return a council's consent, or None."""
+        """Return the consent that lets search engines index a council's public pages, or None if there is none."""
         return self._file.get(council.hex())
 
     def give(self, council: bytes, member: bytes, time: int) -> None:

@@ -100,10 +100,7 @@ class SearchIndex:
         return known
 
     def update_in_steps(self, service: CouncilService, council: Council) -> Iterator[None]:
-        """Load new texts in steps of a few milliseconds.
-
-        So neither searches nor other requests have to wait for it.
-        """
+        """Index a council's new texts, yielding every few milliseconds so that requests are not blocked."""
         while self._get_texts(council).update(service):
             yield
 
@@ -128,7 +125,7 @@ class _CouncilTexts:
         self._missing: dict[_TextKey, int] = {}
 
     def update(self, service: CouncilService) -> bool:
-        """Load some of the new texts, and return whether there are more."""
+        """Add the next batch of the council's new texts to the index, and return whether more remain."""
         if self._seen is service.changed:
             return False
         council, dag, begin = self.council, self.council.dag, self._rows

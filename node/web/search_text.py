@@ -51,7 +51,7 @@ _LETTERS: Final = _SearchLetters()
 
 
 def normalize_for_search(text: str) -> str:
-    """Return `text` in lower case, without optional marks, and with one space between words."""
+    """Return `text` in lower case, without accents and similar optional marks, and with one space between words."""
     letters = text.lower() if text.isascii() else unicodedata.normalize("NFC", text).translate(_LETTERS)
     return " ".join(letters.split())
 

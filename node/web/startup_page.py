@@ -152,7 +152,7 @@ def exit_unsupported_python(*, node: bool) -> None:
 
 
 def _open_sockets() -> list[socket.socket]:
-    """Open both local addresses of the pages, unless another program is using them."""
+    """Return listening sockets for the default web port on 127.0.0.1 and ::1, skipping any that cannot be opened."""
     found = []
     for family, host in ((socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::1")):
         with suppress(OSError):

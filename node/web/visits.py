@@ -221,10 +221,7 @@ class Hall:
         return [one for one in self.new_phones.list_waiting(council) if not self.is_device_retired(one.device)]
 
     def is_device_locked_out(self, device: bytes) -> bool:
-        """Return whether a device was removed from a council, and has no pending request for admission to any council.
-
-        With such a request, its owner is only waiting for an answer.
-        """
+        """Return whether a device was removed from a council, and is neither in use in one nor awaiting admission."""
         councils = self.service.councils.values()
         return self.is_device_retired(device) and not any(self._is_awaiting_admission(one, device) for one in councils)
 
@@ -237,7 +234,7 @@ class Hall:
         return None
 
     def find_returning_member(self, device: bytes) -> str | None:
-        """Return the name of the member whose new phone this is, while it waits for the other members. Otherwise None."""
+        """Return the name of the member who is waiting for others to confirm `device` as their new phone, or None."""
         for council in self.service.councils.values():
             keys = [(one.device, one.membership) for one in self.list_new_phones(council)]
             proposed = [one.effect for one in council.pending().motions.values() if isinstance(one.effect, Rekey)]
@@ -320,9 +317,9 @@ class Hall:
         return list(filter(None, self._read_cookie(browser, self._unread).split(".")))
 
     def build_muted_cookie(self, ends: list[str]) -> Cookie:
-        """Return the cookie that stores the muted people. If there are too many, it keeps the latest.
+        """Return the cookie that lists the members whose comments a browser hides.
 
-        ends: the ends of their membership ids.
+        ends: the last characters of each one's membership id. Only the last `_MAX_MUTED` entries are kept.
         """
         return self._build_cookie(self._unread, ".".join(ends[-_MAX_MUTED:]), _YEAR_SECONDS)
 
@@ -383,9 +380,9 @@ class Hall:
         return self._read_cookie(browser, self._language)
 
     def get_language(self, browser: BrowserRequest) -> Language:
-        """Return the language for a browser, with the council's time zone.
+        """Return the language in which to show pages to a browser, with the council's time zone.
 
-        It is the one that someone chose there, or otherwise the one that the browser prefers.
+        A language that the user has chosen takes precedence over the `Accept-Language` header.
         """
         chosen = self.get_chosen_language_code(browser)
         return self.load_language(
@@ -431,9 +428,9 @@ class Hall:
 
 
 def _list_open_requests(council: Council) -> dict[bytes, CouncilRequest]:
-    """Return the requests to join that wait for the members, by the id of each request.
+    """Return the pending requests to join a council, by request id.
 
-    Requests by devices that belonged to a member before are left out, since they can never return.
+    Requests from devices that were in the council before are left out, since a device key cannot be added twice.
     """
     pending = council.pending()
     return {id: body for id, (_, _, body) in pending.requests.items() if body.device not in pending.devices_ever}

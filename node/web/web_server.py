@@ -99,9 +99,9 @@ async def _reload_renewed_certificate(secured: "ssl.SSLContext", folder: Path) -
 
 
 def _find_usable_certificate(folder: Path) -> "ssl.SSLContext | None":
-    """Return the certificate in `folder`, or None if it cannot be used.
+    """Return a TLS context with the certificate in `folder`, or None if the certificate is missing or invalid.
 
-    If the certificate is for a gateway's name, the node gets a new one automatically.
+    If the certificate is for a host name from a gateway, the node replaces it automatically.
     """
     try:
         return load_certificate(folder)
@@ -127,9 +127,9 @@ def _open_local_sockets(open_sockets: Callable[[], list[socket.socket]], links: 
 
 
 def _open_http_socket() -> socket.socket | None:
-    """Open port 80, for browsers that were given only a name.
+    """Listen on port 80, which browsers try if someone types the host name without `https://`.
 
-    None if another program is using it, or this one may not.
+    Return None if the port is in use, or if this process lacks the permission to open it.
     """
     try:
         return open_listener(_HTTP, "hall_port", "0.0.0.0")
@@ -221,9 +221,10 @@ async def serve_hall_pages(
         return build_https_redirect(named.origin, request)
 
     async def through_gates(gateways: GatewayAccess) -> None:
-        """Serve phones at every host name that a gateway lends, following changes to these names.
+        """Serve phones at each host name that a gateway (a public relay server) has assigned to this computer.
 
-        The last name is the current one, and pages at former names link to it.
+        Listeners are started and stopped as the names change. The last name is the current one, and pages at former
+        names link to it.
         """
         nonlocal named
         before, open_sockets = (named, links.outside), dict[str, trio.CancelScope]()
@@ -249,7 +250,10 @@ async def serve_hall_pages(
                 await changed.wait()
 
     async def through_gate(gateways: GatewayAccess, name: str) -> None:
-        """Serve phones that connect to one host name from a gateway, through the gateway or in the local network."""
+        """Serve the pages at `name`, a host name that a gateway (a public relay server) has assigned to this computer.
+
+        Phones connect through the gateway, or directly in the local network.
+        """
         nonlocal opened
         context, crowd = (
             None,

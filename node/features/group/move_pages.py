@@ -18,10 +18,11 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 
 def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
-    """Yield a card for the home page about each of the reader's groups, while their council moves to a new computer.
+    """Yield a home page card for each of the reader's subgroups that is affected by a council's move to a new computer.
 
-    The card asks whether the group should move along, or says that it does. After the move, it says that the group
-    needs a new teller, until someone has proposed one and the reader's answer, if any, is complete.
+    Before the move, the card asks whether the subgroup should move too, or says that it will. Afterwards it says that
+    the subgroup needs a new teller (vote-counting computer). It disappears once someone has proposed one, unless the
+    reader's agreement was interrupted.
     """
     move, language = group_moves.find_planned_move(visit.service), get_reader(visit).language
     for group, me in visit.hall.list_device_memberships(visit.device):
@@ -52,9 +53,10 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
 
 
 def _find_teller_page(visit: Visit) -> str | None:
-    """Return the address of the page on which the reader has to act, so that their group gets a new teller.
+    """Return the path of the page on which the reader can help their group get a new teller (vote-counting computer).
 
-    None if a motion asks the members for that, unless the reader's own answer to it was cut off.
+    None if a motion for a new teller is open and has support, unless the reader's phone was interrupted while signing
+    their agreement to it.
     """
     motion = find_teller_motion(visit)
     if motion is None:

@@ -37,9 +37,9 @@ _REASON: Final = "a group among the members of another council"
 
 
 class NewGroup(msgspec.Struct, frozen=True):
-    """A group that a member wants to start.
+    """A member's request to start a group (a small council of its own, such as a garden group).
 
-    people: the memberships of the others.
+    people: the membership ids of the people to invite.
     """
 
     name: str
@@ -294,7 +294,7 @@ async def submit_group(visit: VisitDependency, body: RawBody) -> FoundedGroup:
         raise AccessDenied
     service = visit.hall.local.service
     if first.id not in service.councils:
-        _check_room(visit)
+        _check_capacity(visit)
     came = [*await service.submit(signed[:1]), *await service.submit(signed[1:])]
     visit.hall.local.arrival_counts.note_submitted(came)
     for one in came:
@@ -316,7 +316,7 @@ def _is_own_founding(visit: Visit, said: Operation) -> bool:
     )
 
 
-def _check_room(visit: Visit) -> None:
+def _check_capacity(visit: Visit) -> None:
     """Raise `Refused` if the node or the reader has too many groups, or if there is no disk space for another."""
     if visit.hall.space is not None:
         visit.hall.space.check_operation("council.found")

@@ -94,7 +94,12 @@ class QuestionState(NamedTuple):
         return frozenset(who for who in self.people if self.waits_for(who, is_last_part=is_last_part))
 
     def waits_for(self, who: Membership, *, is_last_part: bool) -> bool:
-        """Return whether a member in `people` is still asked to answer. See `list_waiting` for the rules."""
+        """Return whether the member `who` should still be prompted to rate this question's ideas.
+
+        who: one of `people`.
+        is_last_part: whether the last quarter of the answering period has begun. Members who rated only some of the
+            displayed ideas before that are then prompted again.
+        """
         times, unmarked = self.question.times.get(who), self.list_unmarked(who)
         if times is None or not unmarked:
             return bool(unmarked)

@@ -50,9 +50,11 @@ def show_bringing(hall: HallDependency, request: BrowserRequest, council: FromQu
 
 @post("/begin/bring", status_code=200)
 async def bring_council(hall: HallDependency, request: BrowserRequest, data: JSONBody[MovingCouncilText]) -> NextPage:
-    """Get the council's address and a certificate for it, which can take two minutes, and begin to copy the council.
+    """Start moving a hosted council to this computer, and return the page to which the browser goes back.
 
-    If the browser repeats the request because the response was lost, this has no further effect.
+    This gets a host name from the hosting server's gateway and a TLS certificate for it, which can take two minutes,
+    and begins to copy the council's log. If the browser repeats the request because the response was lost, this has no
+    further effect.
     """
     user, moving = get_local_user(request), parse_move_text(data.text, MovingCouncil)
     if hall.local.gate_client is None or not moving.page.startswith("https://"):

@@ -1,4 +1,4 @@
-"""Draft the operation that founds a council, without the parts that its founder's browser signs."""
+"""Draft the operation that founds a council. The founder's browser adds the founder's keys and signatures."""
 
 import secrets
 from typing import Any

@@ -26,7 +26,7 @@ from protocol.log.operation import decode_envelope
 
 
 class InvitationText(msgspec.Struct, frozen=True):
-    """The text of an invitation, as it was sent."""
+    """A request body with an invitation to a council, as the text that the user received and pasted."""
 
     text: str
 
@@ -92,7 +92,7 @@ def read_invitation(hall: HallDependency, request: BrowserRequest, data: JSONBod
 async def submit_join_request(
     hall: HallDependency, request: BrowserRequest, data: JSONBody[SignedJoinRequest]
 ) -> Response[Any]:
-    """Send a signed request to the council, now or as soon as one of its computers can be reached."""
+    """Send a signed request to join to the council, now or as soon as one of its computers can be reached."""
     user = get_local_user(request)
     ticket = parse_ticket(data.text)
     try:

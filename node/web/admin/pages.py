@@ -1,4 +1,4 @@
-"""The administrator's page: what the doctor reports, a backup to download, and one to restore.
+"""The administrator's page: the results of the health check `moot doctor`, and downloading or restoring a backup.
 
 The page can only do what the node itself may do. It runs `moot` as the node's user, names no files, and accepts no
 commands from the browser. Every request must come from this web server's own page (`server/request_guard.py`), and from

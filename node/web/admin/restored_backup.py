@@ -27,9 +27,11 @@ from protocol.log.operation import decode_envelope
 
 
 class RestoredCouncil(NamedTuple):
-    """A council that was restored from a backup.
+    """A summary of a council that was restored from a backup, for the administrator's page.
 
+    council: its id.
     made: when the backup was made, in ms. 0 if that was not recorded, as on a copied disk.
+    people: the number of members.
     """
 
     council: str

@@ -21,8 +21,9 @@ VALID_DAYS: Final = 14
 
 
 class InvitationCode(msgspec.Struct, frozen=True):
-    """An invitation that is stored under a code.
+    """The data stored for a numeric code with which someone can ask to join a council, or to replace lost keys.
 
+    council, invitation: their ids.
     until: when the code expires, in seconds since 1970.
     """
 

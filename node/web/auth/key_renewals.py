@@ -76,9 +76,9 @@ class KeyRenewals:
         ]
 
     def drop(self, membership: bytes, person: bytes) -> None:
-        """Delete a member's new keys after someone has proposed them.
+        """Delete the stored replacement keys of a member, once a motion to accept them is in the council's log.
 
-        person: the new key of the person. If other keys are stored for this membership, they stay.
+        person: the member's new public key. Nothing is deleted if the stored entry has a different one.
         """
         kept = self._shelf.get(membership.hex())
         if kept is not None and kept.person == person:

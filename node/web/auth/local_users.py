@@ -89,12 +89,13 @@ def _get_first_user() -> int:
 
 
 def is_administrator(user: int | None, folder: Path) -> bool:
-    """Return whether a user administers this computer.
+    """Return whether a Unix user administers this computer.
 
     Administrators are the user who set up the node (`save_administrator`), the node's own user, those who can become
-    root, and members of the group `folkmoot`.
+    root, and members of the group `folkmoot`. Groups are read each time, so a user who is added to one need not log in
+    again.
 
-    folder: the one with the web server's data. Groups are read each time, so a new member of one need not log in again.
+    folder: the web server's data folder.
     """
     if user is None or not is_person(user):
         return False

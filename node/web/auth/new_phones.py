@@ -22,8 +22,11 @@ class LostPhone(msgspec.Struct, frozen=True):
 
 
 class NewPhone(msgspec.Struct, frozen=True):
-    """A new phone, and the signatures that prove whose it is, as needed for the operation `device.enrol`.
+    """A member's new phone, and the signatures needed to add it to the council with the operation `device.enrol`.
 
+    device: the phone's public key.
+    grant: the member's signature that the phone may sign for them.
+    possession: the phone's signature, which proves that it holds its key.
     lost: the phones that it replaces.
     """
 
@@ -74,7 +77,10 @@ class NewPhones:
         return [phone for phone in phones if phone.device not in known]
 
     def drop(self, membership: bytes, device: bytes) -> None:
-        """Delete a phone after a member has added it to the log. Another phone of the same membership stays."""
+        """Remove a phone from the waiting list, after a member has added it to the council's log.
+
+        Does nothing if the phone that is stored for `membership` has another key than `device`.
+        """
         kept = self._shelf.get(membership.hex())
         if kept is not None and kept.device == device:
             self._shelf.drop(membership.hex())

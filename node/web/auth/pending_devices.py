@@ -22,10 +22,13 @@ _MAX_DEVICES: Final = 256
 
 @dataclass(slots=True)
 class PendingDevice:
-    """A new phone that is being paired, and waits for its owner to enter its code on a computer.
+    """A new phone that shows a pairing code, and waits for its owner to enter that code on a computer.
 
-    person: the key of the person who has claimed the phone.
-    proofs: membership -> the phone's signature for it.
+    device: the phone's public key.
+    until: when the code expires, in seconds on the monotonic clock.
+    person: the owner's public key, once they have entered the code.
+    proofs: the id of each of the owner's memberships -> the phone's signature that proves that it holds its key.
+    proven: set when `proofs` has arrived.
     """
 
     device: bytes
@@ -36,7 +39,7 @@ class PendingDevice:
 
 
 class PendingDevices:
-    """The phones of one web server that are waiting for their owner, by the codes that they show."""
+    """The new phones that wait to be paired with their owners, looked up by the pairing code that each one shows."""
 
     def __init__(self, now: Callable[[], float] = time.monotonic) -> None:
         self._now = now

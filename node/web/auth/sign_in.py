@@ -56,10 +56,12 @@ class TypedCode(msgspec.Struct, frozen=True):
 
 
 class CodeResult(msgspec.Struct, frozen=True):
-    """The result of looking up a typed code: an invitation, or a sign-in link for a user of this computer.
+    """The response to a code typed on the sign-in page, which belongs to either a sign-in link or an invitation.
 
-    person, memberships: for a sign-in link, that user's `did:key` and the ids of her memberships. For an invitation,
-        all fields are None or empty.
+    All fields are None or empty for an invitation.
+
+    person: the `did:key` of the user whom the link signs in.
+    memberships: the ids of that user's memberships.
     """
 
     name: str | None = None
@@ -71,6 +73,7 @@ class CodeResult(msgspec.Struct, frozen=True):
 class SigningDevice(msgspec.Struct, frozen=True):
     """One of a member's phones or computers, with times that help the member recognise it in a list.
 
+    device: its public key.
     since: when it was added as their device, in ms.
     """
 
@@ -152,9 +155,11 @@ class BrowserProofs(msgspec.Struct, frozen=True):
 
 
 class InvitationCodeRequest(msgspec.Struct, frozen=True):
-    """An invitation that needs a code, and its secret key in hex.
+    """A member's request for a numeric code that people can type to use an invitation to the council.
 
-    whom: whom it is for, if its author says so.
+    invitation: the invitation's id.
+    seed: its secret key, in hex.
+    whom: the name of the invited person, or empty.
     """
 
     invitation: str
@@ -163,7 +168,7 @@ class InvitationCodeRequest(msgspec.Struct, frozen=True):
 
 
 class MemberReference(msgspec.Struct, frozen=True):
-    """The id of a member."""
+    """A request body with the membership id of a member who needs a code for registering new keys."""
 
     membership: str
 

@@ -25,10 +25,11 @@ _DIGITS: Final = re.compile("[0-9]{9}")
 
 @dataclass(slots=True)
 class SignInLink:
-    """A sign-in link that waits for a browser.
+    """A one-time link that signs in the browser that opens it, created by the command `moot hall`.
 
     person: the public key of the person who signs in.
     name: her name on this computer.
+    until: when the link expires.
     """
 
     person: bytes

@@ -1,4 +1,7 @@
-"""Answer votes, proposals and requests to join on the home page, if all that the reader agrees to can be read there."""
+"""Forms for answering ballots, proposals and requests to join directly on the home page.
+
+An item gets such a form only if the home page can show everything that the reader would agree to.
+"""
 
 from typing import Final
 

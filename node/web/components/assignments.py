@@ -31,11 +31,11 @@ class DecisionKind(NamedTuple):
 
 
 class AssignmentSection(NamedTuple):
-    """The section of a decision's page about who carries it out.
+    """The section of a decision's page that shows who carries the decision out, with a form for changing that.
 
-    on: the id of the text version or ballot that the form's `talk.deed` operations (assignments) refer to.
-    told: the current assignment, None if there is none.
-    words: a sentence that describes the assignment.
+    on: the id of the adopted text version or the ballot. The form's `talk.deed` operations (assignments) refer to it.
+    words: a sentence that describes the current assignment.
+    told: that assignment, None if there is none.
     """
 
     on: str

@@ -1,4 +1,4 @@
-"""Show a question on a page: the type of its form, and its options in a different order for each voter."""
+"""Build a ballot's voting form: its type, such as yes/no or a ranking, and its options, shuffled for each voter."""
 
 from collections.abc import Sequence
 from hashlib import sha256

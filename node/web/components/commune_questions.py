@@ -1,4 +1,7 @@
-"""Describe what a common council asks its communes, and each delegate's instruction and vote."""
+"""Describe the votes and surveys that a parent council puts to its member councils (communes).
+
+This includes how each commune told its delegate to vote, and how the delegate voted.
+"""
 
 from collections.abc import Iterator, Sequence
 from fractions import Fraction
@@ -64,7 +67,11 @@ class AskedQuestion(NamedTuple):
 
 
 class OpenQuestions(NamedTuple):
-    """The open questions to the communes that a page shows, and the number of further ones."""
+    """The unfinished votes and surveys that a council has put to its member councils, as a page lists them.
+
+    shown: those that fit on the page.
+    more: how many others there are.
+    """
 
     shown: list[AskedQuestion]
     more: int

@@ -1,4 +1,7 @@
-"""Check whether the tellers can count now. If not, ballots that have ended wait for a person to act."""
+"""Check whether a council's tellers (computers that count votes) can count now.
+
+If they cannot, ballots that have ended get no result until a person acts.
+"""
 
 from collections.abc import Collection
 from typing import NamedTuple
@@ -23,10 +26,10 @@ class CountingStatus(NamedTuple):
 def get_counting_status(
     local: NodeContext, council: Council, peers: Collection[str | None] = (), needed: int = 0
 ) -> CountingStatus:
-    """Return whether votes can be counted now, or whether tellers are offline or waiting for the administrator.
+    """Return whether a council's tellers (computers that count votes) can count now, and if not, why.
 
-    peers, needed: the nodes of one ballot's tellers, and how many of them are required. By default, the council's
-    current tellers and their quorum.
+    peers: the node keys of the tellers to check, such as those of one ballot. By default, the council's current ones.
+    needed: how many of `peers` have to be reachable. Without `peers`, the charter's number applies.
     """
     if not peers:
         peers = [format_node_key(teller.node) for teller in council.head.tellers]

@@ -32,8 +32,9 @@ With more, it lists only the reader's own shifts, and the meetings.
 class DayLine(NamedTuple):
     """A line in the overview of one day, such as a shift or a meeting.
 
-    label: what it is.
-    parts: who does it, or when and where.
+    label: the name of the event or task, such as "Cooking".
+    parts: pieces of text that say who does it, or when and where.
+    is_due: whether the reader still has to do it today, so that the line is highlighted.
     """
 
     label: str
@@ -69,8 +70,8 @@ class _Absence(NamedTuple):
 def list_days(visit: Visit, *, short: bool = False) -> list[Day]:
     """List the next seven days with their events, beginning with today.
 
-    short: whether this is for the home page, which limits the lines for each day. In a large council, it also leaves
-    out other members' entries and all absences.
+    short: shorten the list for the home page. This limits the lines for each day and, in a large council, leaves out
+        other members' entries and all absences.
     """
     reader, faults = get_reader(visit), visit.service.faults
     zone, first = reader.language.zone, today(reader.now, reader.language.zone)
@@ -92,9 +93,9 @@ def list_days(visit: Visit, *, short: bool = False) -> list[Day]:
 
 
 def _list_absences(visit: Visit, current_day: date) -> list[_Absence]:
-    """List who is away now or later: the reader first, then the others by name.
+    """List the members' current and future absences: the reader's first, then the others by name.
 
-    This includes members who said so only for the rota.
+    This includes absences that members entered only in the rota (the shift plan).
     """
     council, zone = visit.council, get_reader(visit).language.zone
     absent, wishes = list_absent_members(council), council.rota.wishes() if council.rota.said else {}

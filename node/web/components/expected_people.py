@@ -27,7 +27,7 @@ class InvitedPerson(msgspec.Struct, frozen=True):
 
 
 class MissingPerson(NamedTuple):
-    """A person who has neither joined nor asked to.
+    """A person who was invited by name, but has neither joined nor asked to join.
 
     is_valid: whether their invitation still works.
     """

@@ -62,6 +62,7 @@ class ChatInvitation(NamedTuple):
 
     address: the URL of the reader's own invitation, or empty if they have none yet.
     places: how many people can join with it.
+    until: when it expires, in ms since 1970.
     """
 
     address: str

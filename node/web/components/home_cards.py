@@ -71,9 +71,11 @@ class HomeCard(NamedTuple):
 
 
 def build_cards(visit: Visit, waits: Sequence[tuple[Visit, TurnAnswer]]) -> list[HomeCard]:
-    """Build the cards for the reader's pending items and for those just answered, the earliest deadline first.
+    """Build the home page's cards for the votes, questions and tasks that the reader has to answer or just answered.
 
-    waits: the result of `list_waiting`.
+    The earliest deadline comes first.
+
+    waits: the unanswered items, each with a `Visit` to the council that asks, as `list_waiting` returns them.
     """
     found = list[tuple[float, int, str, HomeCard]]()
     for number, (place, one) in enumerate(waits):
@@ -85,9 +87,10 @@ def build_cards(visit: Visit, waits: Sequence[tuple[Visit, TurnAnswer]]) -> list
 
 
 def build_own_cards(visit: Visit) -> list[HomeCard]:
-    """Build the cards for private questions to the reader, such as an invitation to a group.
+    """Build the home page's cards for questions that only the reader is asked, such as an invitation to a group.
 
-    If a form's variables have `is_answered` set, the reader has answered and is waiting for others.
+    A card is marked as answered if its form has the template variable `is_answered` set, which means that the reader is
+    waiting for others.
     """
     found: list[AnswerForm] = features.collect_from_features(visit.service.faults, "pages", "list_own_questions", visit)
     return [
@@ -98,9 +101,9 @@ def build_own_cards(visit: Visit) -> list[HomeCard]:
 
 
 def split_cards(cards: Sequence[HomeCard], before: int) -> tuple[Sequence[HomeCard], Sequence[HomeCard]]:
-    """Split the cards into those shown at once and those that appear after a press. A single extra card is not hidden.
+    """Split the home page's cards into `(visible, collapsed)`. A single card is never collapsed on its own.
 
-    before: how many other things the page shows above the cards.
+    before: how many other items the page shows above the cards. Each leaves room for one card less.
     """
     room = max(1, _MAX_SHOWN - before) + sum(one.answered for one in cards)
     return (cards, ()) if len(cards) <= room + 1 else (cards[:room], cards[room:])

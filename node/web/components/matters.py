@@ -72,7 +72,10 @@ def describe_scope(visit: Visit, matter: str) -> str:
 
 
 def get_ballot_matter(council: Council, ballot: Ballot) -> str:
-    """Return the subject of the text that a ballot adopts, or asks the communes to endorse. Empty if there is none."""
+    """Return the topic ("matter") of the text that a ballot adopts, or asks the member councils to endorse.
+
+    A matter is a topic on which member councils let this council decide for them. Empty if the ballot has none.
+    """
     if ballot.body.endorses is not None:
         return council.branch.links[ballot.epoch].waiting.get(ballot.body.endorses, "")
     effect = read_effect(ballot.body.effect)

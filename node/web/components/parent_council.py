@@ -34,10 +34,12 @@ class ParentDecision(NamedTuple):
 
 
 def describe_missing_vote(visit: Visit, there: Council | None, name: str) -> str | None:
-    """Return why this council has no vote in a parent council that it wants to join, or None if it has one.
+    """Return a sentence that says why this council cannot vote in a parent council, or None if it can.
 
-    there: the parent council, None if it is not on this node.
-    name: its name.
+    One such reason is that its application has not been accepted yet.
+
+    there: the parent council, None if its log is not on this node.
+    name: the parent council's name.
     """
     language = get_reader(visit).language
     if there is None:

@@ -33,9 +33,10 @@ _MAX_NAMES: Final = 6
 
 
 class NextItem(NamedTuple):
-    """The vote, question or task that the page offers after the reader has answered one.
+    """A link to the next vote, question or task, which a page offers after the reader has answered one.
 
-    words: its title, or a sentence.
+    words: the link's text, which is the item's title or a sentence that describes it.
+    address: the path of the item's page.
     """
 
     words: str

@@ -40,11 +40,11 @@ class FollowUpDraft(NamedTuple):
 
 
 def apply_parent_result(visit: Visit, own_ballot: Ballot, result: ResultLine) -> ResultLine:
-    """Adjust the result of our pledge round (a ballot on how much members can give) to that of the parent council.
+    """Return `result`, adjusted to the outcome of the parent council's pledge round that `own_ballot` answers.
 
-    Members pledge at three levels. If our round answers one of a parent council, the level that applies is the one at
-    which all councils together cover the need. If no level does, the returned result has no amounts. The result is
-    unchanged while the parent council's ballot is open, or if there is none.
+    In a pledge round, each member offers three amounts (levels) of money or time. The level that applies to our members
+    is the one at which all member councils together cover the need. If no level does, the returned result has no
+    amounts. `result` is unchanged while the parent council's ballot is open, or if there is none.
     """
     for parent in visit.council.head.parents & visit.service.councils.keys():
         there = visit.service.councils[parent]

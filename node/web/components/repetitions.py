@@ -1,4 +1,4 @@
-"""Ask or propose the same as last year: what can be repeated, and what the form then contains."""
+"""Prefill the form for a new ballot or proposal from an earlier one, such as last year's, if it can be repeated."""
 
 from typing import Final, NamedTuple
 
@@ -28,9 +28,9 @@ _FORM_RULES: Final = frozenset(
 
 
 class RepeatedFiles(NamedTuple):
-    """The files of an earlier vote or text, which the form attaches again.
+    """The files of an earlier ballot or proposal, to be attached again when a member repeats it.
 
-    version: the operation that has them.
+    version: the id of the ballot or proposal version to which they are attached.
     """
 
     version: str

@@ -119,9 +119,9 @@ def _build_task_step(visit: Visit, ballot: Ballot, elected: list[str]) -> NextSt
 
 
 def prefill_rest(visit: Visit, id: str) -> FormDefaults:
-    """Return the initial content of the form that asks what happens with the money that a vote has left over.
+    """Return the initial values of the form for a follow-up ballot on the money left over from a budget vote.
 
-    id: that of the vote.
+    id: the id of the budget vote.
     """
     language, it = get_reader(visit).language, _get_answer(visit, id)
     if it.result is None or not _has_money(it):

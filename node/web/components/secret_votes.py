@@ -87,8 +87,9 @@ def get_secrecy_options(visit: Visit) -> SecrecyOptions:
 
 
 def build_rules_offer(visit: Visit, rules: list[str], **parts: object) -> RulesOffer:
-    """Return a ready-made motion that sets the charter's `rules`, its versions of the protocol's rules.
+    """Return a ready-made motion that changes which versions of the protocol's rules the council uses.
 
+    rules: the new value of the charter's field `rules`, the names of these versions.
     parts: other fields of the charter to change, as plain data. None removes a field. All others stay unchanged.
     """
     council, language = visit.council, get_reader(visit).language

@@ -1,4 +1,7 @@
-"""Show which members are strongly affected, before others answer, and ask the reader whether she is."""
+"""Show which members say that a proposal or ballot strongly affects them, and ask the reader whether it does.
+
+Their statements appear above the answer buttons, so that others read them before they answer.
+"""
 
 from collections.abc import Sequence
 from typing import NamedTuple

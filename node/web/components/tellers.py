@@ -98,10 +98,10 @@ def _get_last_seen(local: NodeContext, council: Council) -> dict[bytes, int | No
 
 
 def find_silence_start(local: NodeContext, council: Council) -> int | None:
-    """Return the last time (ms) at which enough tellers (computers that count votes) could be reached.
+    """Return since when (ms) too few of a council's tellers (computers that count votes) have been reachable.
 
-    None if they can be reached now, or if that time is less than a day ago. A subgroup that has moved to this computer
-    with its council does not wait for that day.
+    None if enough are reachable now, or if the outage has lasted less than a day. This grace period does not apply to a
+    subgroup that has moved to this computer with its council.
     """
     heard = _get_last_seen(local, council)
     lacking = council.head.charter.profile().q - sum(at is None for at in heard.values())
@@ -168,10 +168,10 @@ def describe_parent_silence(visit: Visit, parent: bytes, language: Language) -> 
 
 
 def list_silent_parents(visit: Visit, language: Language) -> list[tuple[str, str | None]]:
-    """Return a sentence for each parent council in which nothing takes effect because its tellers are offline.
+    """Return `(warning, path)` for each parent council that is stalled because its vote-counting computers are offline.
 
-    Each comes with the path of the page on which our delegate can choose another teller there, or None for readers who
-    do not represent us there.
+    The path leads to the page for choosing another such computer. It is None unless the reader is this council's
+    delegate in that parent council.
     """
     speaks: dict[bytes, str] = {one.council.id: f"{one.path}/computers" for one in list_parent_visits(visit)}
     found = [(id, describe_parent_silence(visit, id, language)) for id in sorted(visit.council.head.parents)]
@@ -326,9 +326,10 @@ def get_signing_step(visit: VisitDependency, data: JSONBody[MotionReference]) ->
 
 
 def is_signing_unfinished(visit: Visit, motion: bytes) -> bool:
-    """Return whether the reader has agreed to replace offline tellers, but their phone has not signed all it has to.
+    """Return whether the reader has agreed to a motion to replace offline tellers, but their phone has more to sign.
 
-    That happens if the connection breaks, or this computer stops, between the steps that follow one press.
+    Agreeing takes several signatures, which the phone sends one after the other. Some are missing if the connection
+    breaks, or this computer stops, in between.
     """
     found = visit.council.pending().motions.get(motion)
     if found is None or visit.me not in visit.council.count(found).yes:

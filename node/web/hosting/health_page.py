@@ -1,4 +1,4 @@
-"""The address at which an uptime monitor reads whether a host needs its administrator."""
+"""The health check endpoint of a server that hosts councils, for uptime monitors."""
 
 from collections.abc import Callable, Sequence
 from typing import Any

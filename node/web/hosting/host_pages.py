@@ -1,6 +1,6 @@
-"""The pages that a server shows itself, and not one of the councils that it hosts.
+"""The pages of a hosting server itself, as opposed to those of the councils that it hosts.
 
-These are its start page, its legal notice, its health, and a page in place of each council that cannot be opened.
+These are its start page, its legal notice, its health check, and a notice for councils that cannot be opened.
 """
 
 from collections.abc import Awaitable, Callable, Sequence

@@ -12,7 +12,7 @@ from node.web.json_file import JsonFile
 
 
 class CalendarOwner(msgspec.Struct, frozen=True):
-    """The member whose dates an address shows, and the language of the calendar."""
+    """The member whose calendar is served at a secret URL, with their council and the calendar's language."""
 
     council: bytes
     member: bytes
@@ -26,21 +26,21 @@ class CalendarLinks:
         self._shelf = JsonFile(path, CalendarOwner)
 
     def find_secret(self, member: bytes) -> str | None:
-        """Return the secret of a member's address, or None."""
+        """Return the secret part of a member's calendar URL, or None if they have no such URL."""
         return next((secret for secret, owner in self._shelf.items() if owner.member == member), None)
 
     def create_link(self, council: bytes, member: bytes, language: str) -> str:
-        """Create an address that replaces the member's old one, and return its secret."""
+        """Create a secret calendar URL for a member, replacing any earlier one, and return its secret part."""
         self.remove_link(member)
         secret = secrets.token_urlsafe(24)
         self._shelf.put(secret, CalendarOwner(council, member, language))
         return secret
 
     def remove_link(self, member: bytes) -> None:
-        """Remove a member's address, so that it stops working."""
+        """Delete a member's secret calendar URL, so that it stops working."""
         if (secret := self.find_secret(member)) is not None:
             self._shelf.drop(secret)
 
     def find(self, secret: str) -> CalendarOwner | None:
-        """Return the owner of an address, or None if it does not exist."""
+        """Return the member whose calendar URL contains `secret`, or None if there is none."""
         return self._shelf.get(secret)

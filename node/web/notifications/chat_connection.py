@@ -1,6 +1,6 @@
 """Open connections to the chat servers that members name.
 
-Anyone in a council can connect a chat, and the request then comes from the hall's computer. So it may only go to a
+Anyone in a council can connect a chat, and the request then comes from the web server. So it may only go to a
 public address, by https on the usual port, and never to a service of this computer or of its network. The administrator
 can list exceptions in the setting `chat_servers`.
 """
@@ -82,7 +82,7 @@ def parse_origin(address: str, listed: Collection[str]) -> str:
 
 
 class _PublicConnection(http.client.HTTPSConnection):
-    """An https connection that only goes to public addresses, whatever the host's name leads to."""
+    """An https connection that skips private and local IP addresses when it resolves the host name."""
 
     def connect(self) -> None:
         context = ssl.create_default_context()
@@ -105,9 +105,9 @@ class _PublicConnection(http.client.HTTPSConnection):
 
 
 class ChatConnector:
-    """Sends requests to chat servers.
+    """Sends HTTP requests to chat servers, by default only with https and to public IP addresses.
 
-    listed: the setting `chat_servers`.
+    listed: the origins that are exempt from this restriction (the setting `chat_servers`).
     """
 
     def __init__(self, listed: Collection[str]) -> None:

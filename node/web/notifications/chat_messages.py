@@ -74,7 +74,7 @@ class _Item(NamedTuple):
 
     @property
     def reminder(self) -> str:
-        """The key that records that the chat was reminded of this vote's deadline."""
+        """The key to store once the chat has been reminded that this vote ends soon, so that it is reminded once."""
         return f"soon {self.key}"
 
 
@@ -129,7 +129,7 @@ def build_news(hall: Hall, council: Council, room: ChatRoom) -> ChatNews | None:
 
 
 def list_unreachable_chats(hall: Hall) -> list[str]:
-    """List the chats to which nothing could be posted for a week: the council's name, and the chat's last error."""
+    """Return a line `council name: last error` for each chat to which posting has failed for a week."""
     now = hall.local.clock() / 1000
     return [
         f"{' '.join(hall.service.councils[id].charter.name.split())}: {room.error}"
@@ -177,9 +177,11 @@ def _skip_quiet_evening(hall: Hall, id: bytes, room: ChatRoom) -> None:
 
 
 def _is_daily_due(now: int, sent: int, language: Language) -> bool:
-    """Return whether the daily message is due.
+    """Return whether it is time to post the daily summary to a council's chat.
 
-    sent: when the last one was sent. Times are in ms.
+    now: the current time, in ms.
+    sent: when the last summary was posted, in ms.
+    language: supplies the time zone.
     """
     local = to_datetime(now).astimezone(language.zone)
     if local.hour not in _WAKING_HOURS or abs(now - sent) < _SHORTEST_GAP_MS:
@@ -188,7 +190,7 @@ def _is_daily_due(now: int, sent: int, language: Language) -> bool:
 
 
 def _find_next_evening(now: int, language: Language) -> int:
-    """Return the time of the next daily message, in ms."""
+    """Return when the next daily chat message is scheduled (ms): this evening or the next, in `language.zone`."""
     local = to_datetime(now).astimezone(language.zone)
     evening = local.replace(hour=_EVENING, minute=0, second=0, microsecond=0)
     return round(1000 * (evening if local < evening else evening + timedelta(days=1)).timestamp())

@@ -74,11 +74,11 @@ class ChatRooms:
         """Set when a room was connected."""
 
     def find(self, council: bytes) -> ChatRoom | None:
-        """Return a council's room, or None."""
+        """Return the chat room to which a council's news is posted, or None if no chat is connected."""
         return self._file.get(council.hex())
 
     def list_all(self) -> list[tuple[bytes, ChatRoom]]:
-        """Return all councils that have a room, with the room."""
+        """Return `(council id, chat room)` for each council that has connected a chat."""
         return [(bytes.fromhex(council), room) for council, room in self._file.items()]
 
     def record_attempt(self, council: bytes, now: float) -> None:
@@ -103,7 +103,10 @@ class ChatRooms:
             self.connect(council, structs.replace(room, member=member, is_orphaned=False))
 
     def update(self, council: bytes, before: ChatRoom, **fields: object) -> None:
-        """Change fields of a room, unless someone has connected or disconnected one since it was read (`before`)."""
+        """Change fields of a council's stored `ChatRoom`.
+
+        before: the room as the caller read it. Nothing is changed if the chat was disconnected or replaced since then.
+        """
         room = self.find(council)
         if room is not None and (room.since, room.member) == (before.since, before.member):
             self._file.put(council.hex(), structs.replace(room, **fields))

@@ -1,6 +1,6 @@
-"""The interfaces of the chats to which a hall can post: Matrix, Telegram, and incoming webhooks as in Mattermost and Slack.
+"""Post messages to chats through the APIs of Matrix, Telegram, and incoming webhooks as in Mattermost and Slack.
 
-The documentation of these interfaces:
+The documentation of these APIs:
 - https://spec.matrix.org/latest/client-server-api/#put_matrixclientv3roomsroomidsendeventtypetxnid
 - https://core.telegram.org/bots/api#sendmessage
 - https://developers.mattermost.com/integrate/webhooks/incoming/
@@ -76,7 +76,11 @@ class ChatAddress(msgspec.Struct, frozen=True):
 
 
 class ChatRefusal(Refused):
-    """Raised if a chat does not accept a message. pause: for how long to wait before the next attempt, in seconds."""
+    """Raised if a chat server rejects a message.
+
+    status: the HTTP status of its response.
+    pause: how long to wait before the next attempt, in seconds.
+    """
 
     def __init__(self, answer: ChatAnswer) -> None:
         told = answer.read_json()
@@ -182,9 +186,9 @@ async def post_message(room: ChatAddress, message: Message, key: str, connector:
 
 
 def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
-    """Return the request that posts a message.
+    """Return the HTTP request that posts `message` to a chat room.
 
-    room, message, key: as in `post_message`.
+    key: identifies the message, so that Matrix shows it only once if it is sent again.
     """
     if room.service == "matrix":
         path = f"{_MATRIX}/rooms/{quote(room.room, safe='')}/send/m.room.message/{quote(key, safe='')}"

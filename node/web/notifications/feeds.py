@@ -45,12 +45,11 @@ def plain_line(text: str) -> str:
 
 
 def build_calendar(name: str, found: Iterable[CalendarEvent], address: str, now: int) -> bytes:
-    """Return a calendar as a file.
+    """Return the contents of an iCalendar file (RFC 5545) with the events in `found`.
 
-    name: its title.
-    found: the dates.
-    address: that of the council's pages, to which each date links.
-    now: ms.
+    name: the calendar's title.
+    address: the URL of the council's pages, to which each event links.
+    now: the current time, in ms since 1970.
     """
     stamp = _format_calendar_time(now)
     lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Folkmoot//Hall//EN", f"X-WR-CALNAME:{_escape_text(name)}"]

@@ -80,10 +80,12 @@ class PushMessage(NamedTuple):
 
 
 class _NewItem(NamedTuple):
-    """A vote, question or task of which a phone was not notified yet.
+    """A vote, question or task to announce in a push message.
 
-    until: when it ends (ms), or 0.
-    by: the name of the person who asks for an answer today, or empty.
+    urgency: the sort key; a lower number is more urgent.
+    path: the page that the notification opens.
+    until: when the item ends (ms), or 0.
+    by: the name of the person who needs an answer today, or empty.
     """
 
     urgency: int

@@ -71,8 +71,10 @@ class _Task(NamedTuple):
 class _Row(NamedTuple):
     """A row in the chronological list of decisions.
 
-    deed: a sentence about who carries out the decision.
-    month: the month in which it was made.
+    words: the text shown with the title, such as the outcome.
+    address: the path of the decision's page.
+    deed: a sentence about who carries out the decision, or None.
+    month: the month in which it was made, formatted for display.
     """
 
     title: str
@@ -173,7 +175,10 @@ def _get_task_rank(task: _Task) -> tuple[bool, str, int]:
 
 
 def _list_roles(visit: Visit) -> list[tuple[str, str, str]]:
-    """List who represents us elsewhere and who has an office: the names, the role, and the path of its page."""
+    """List the council's delegates and office holders as `(names, role, path of a page with details)`.
+
+    A role is a text such as "Treasurer" or "Represents us in Valley Council".
+    """
     language = get_reader(visit).language
     above = list_mandates(visit.service, visit.council) if visit.council.head.parents else []
     found = [

@@ -1,4 +1,7 @@
-"""The pages of a common council that show what its communes are asked, and each delegate's instruction and vote."""
+"""A parent council's pages about its questions to its member councils, and how their delegates voted.
+
+They also show the voting instructions that each council gave its delegate.
+"""
 
 from typing import Final
 
@@ -43,7 +46,7 @@ def show_questions(visit: VisitDependency, skip: FromQuery[int] = 0) -> Response
 
 @get("/c/{council:str}/delegates/{ballot:str}", sync_to_thread=False)
 def show_delegate_votes(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
-    """Show each commune's instruction in one ballot, and what its delegate did."""
+    """Show for one ballot how each member council told its delegate to vote, and how the delegate voted."""
     found = get_ballot(visit.council, parse_operation_id(ballot))
     if not asks_member_councils(found):
         raise AccessDenied

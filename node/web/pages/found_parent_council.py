@@ -1,6 +1,6 @@
-"""Found a parent council in a member's own browser.
+"""Found a parent council (a council of councils) from a member's browser.
 
-The computer with the pages counts its votes until another one is chosen.
+The computer that serves the pages counts the new council's votes until another one is chosen.
 """
 
 from typing import Final

@@ -1,7 +1,7 @@
-"""The page that connects the group's chat, to which the hall then posts titles and links.
+"""The page for connecting a group chat, to which the web server then posts links to open votes and new decisions.
 
-Any member can connect a chat or disconnect it, and all members see who did. The secret with which the hall posts stays
-on its computer: no page shows it again.
+Any member can connect a chat or disconnect it, and all members see who did. The chat's access token stays on the web
+server's computer: no page shows it again.
 """
 
 from typing import Final, Literal

@@ -56,7 +56,7 @@ def find_guest_page(hall: Hall, browser: BrowserRequest) -> Response[Any] | None
     """
     if browser.url.path == "/":
         every = [one for one in hall.service.councils.values() if not one.charter.chooses]
-        is_alone = len(every) == 1 and _is_public(every[0]) and not _needs_members(hall, browser)
+        is_alone = len(every) == 1 and _is_public(every[0]) and not _needs_admin_options(hall, browser)
         return _show_council(Guest(hall, browser, every[0])) if is_alone else None
     found = _ADDRESS.fullmatch(browser.url.path)
     if found is None:
@@ -82,10 +82,11 @@ def find_guest_page(hall: Hall, browser: BrowserRequest) -> Response[Any] | None
     return page
 
 
-def _needs_members(hall: Hall, browser: BrowserRequest) -> bool:
-    """Return whether the start page has to show the administrator's options instead of the guest page.
+def _needs_admin_options(hall: Hall, browser: BrowserRequest) -> bool:
+    """Return whether `/` has to show the administrator's options instead of the public page for guests.
 
-    That is the case after a restore from backup, or while the founder can still start over.
+    That is the case for an administrator after a restore from backup, or while the founder can still discard the
+    council and start over.
     """
     return can_start_over(hall, browser) or bool(list_restored_councils(hall, browser))
 

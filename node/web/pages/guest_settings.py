@@ -32,7 +32,7 @@ def show_guest_settings(visit: VisitDependency) -> Response[str]:
 
 @post("/c/{council:str}/guests", status_code=200, sync_to_thread=False)
 def set_search_engines(visit: VisitDependency, data: JSONBody[SearchEngineChoice]) -> Accepted:
-    """Let search engines list the council's public pages, or no longer."""
+    """Allow or forbid search engines to list the council's public pages."""
     if visit.council.charter.visibility != "public":
         raise AccessDenied
     if data.listed:

@@ -92,9 +92,9 @@ def _list_notices(visit: Visit, since: int, reader: Reader) -> Iterator[PastEven
 
 
 def _list_backup_news(visit: Visit, reader: Reader) -> Iterator[PastEvent]:
-    """Yield a news item if this computer's data was restored from a backup.
+    """Yield a news item if this computer's data was recently restored from a backup.
 
-    The item stays on the page as long as something has to be decided again.
+    The item stays at the top as long as members have to repeat something that was lost, such as removing a member.
     """
     made, restored = find_backup_time(visit.hall), find_restore_time(visit.hall)
     if made is None or restored is None:

@@ -150,7 +150,7 @@ class PeopleToInvite(msgspec.Struct, frozen=True):
 
 @get("/c/{council:str}/letters/list", sync_to_thread=False)
 def show_list_form(visit: VisitDependency) -> Response[str]:
-    """Show the form that invites everyone on a list."""
+    """Show the form for inviting many people at once from a list of names."""
     return render_page(visit, "invite_list.html", "us", most=_count_places(visit))
 
 

@@ -101,9 +101,11 @@ def _format_reason(way: CouncilAddress, words: str) -> str:
 
 @get("/c/{council:str}/together/{parent:str}", sync_to_thread=False)
 def show_join_question(visit: VisitDependency, parent: FromPath[str]) -> Response[str]:
-    """Show the question whether we join a parent council, and who would represent us there.
+    """Show the page that asks members whether to join a parent council, and names the proposed delegates.
 
-    Later, show the progress.
+    Once they have decided, the page shows the progress of joining.
+
+    parent: the parent council's id.
     """
     return _render_question(visit, parent)
 
@@ -168,9 +170,9 @@ def _list_mandate_motions(visit: Visit, parent: bytes) -> list[Motion]:
 
 
 def _find_invitation_text(visit: Visit, wishes: Sequence[Motion]) -> str | None:
-    """Return the text of the invitation to a parent council, or None.
+    """Return the parent council's invitation text, which is stored as the reason of a motion to join it, or None.
 
-    wishes: the motions to join that council.
+    wishes: this council's motions to join that parent council.
     """
     for one in wishes:
         body = visit.council.motions[one.id].body

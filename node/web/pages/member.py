@@ -25,7 +25,13 @@ _MAX_QUOTE_LENGTH: Final = 120
 
 
 class _Row(NamedTuple):
-    """Something that a member proposed, asked or wrote, and its address."""
+    """A row on a member's page for a proposal, question or comment that they wrote.
+
+    kind: the type of contribution, such as `said` for a comment.
+    text: its text, shortened if it is long.
+    time: when it was written, in ms.
+    address: the path of its page.
+    """
 
     kind: str
     title: str | None

@@ -1,4 +1,7 @@
-"""The page of a motion: what members decide by agreeing, apart from texts, such as new members, offices and rules."""
+"""The page of a motion, such as one to admit a member, fill an office or change the rules.
+
+Members decide a motion by signing their agreement. Proposed texts have pages of their own.
+"""
 
 from litestar import Response, get
 from litestar.params import FromPath
@@ -37,7 +40,10 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 @get("/c/{council:str}/m/{motion:str}", sync_to_thread=False)
 def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
-    """Show a motion, or a request to join, whether or not anyone has proposed to admit the applicant yet."""
+    """Show the page of a motion, or of a request to join.
+
+    motion: the id of either. A request has a page even before anyone has proposed to admit the applicant.
+    """
     request = _find_request(visit, parse_operation_id(motion))
     moved = _find_motion(visit, parse_operation_id(request.motions[0] if request and request.motions else motion))
     if request is None and moved is None:
@@ -132,10 +138,10 @@ def _list_teller_warnings(visit: Visit, effect: object) -> list[str]:
 
 
 def list_side_effects(visit: Visit, effect: object) -> list[str]:
-    """Return sentences about the side effects of a proposed change (`effect`).
+    """Return warnings about the side effects of the change that a motion proposes (`effect`), one sentence or two each.
 
-    They name the parent councils that would lose our delegate, their texts that would begin or cease to apply, and
-    open ballots and motions on the same subject.
+    They name the parent councils in which we would lose our delegate, the texts of parent councils that would begin or
+    cease to apply to us, and open ballots and motions on the same subject.
     """
     wanted = effect_data(effect.data()) if isinstance(effect, Body) else None
     found = list_related_items(visit.service, visit.council, visit.names, wanted, by_vote=False)
@@ -143,9 +149,10 @@ def list_side_effects(visit: Visit, effect: object) -> list[str]:
 
 
 def _list_lost_delegates(visit: Visit, effect: object) -> list[str]:
-    """List the parent councils that would lose our delegate, and who would take over there.
+    """Return a warning for each parent council in which a motion would leave us without our current delegate.
 
-    This applies to motions that remove someone, or give them new keys.
+    For example: "Ana represents us in Valley Council. Ben would take over." Empty unless the motion removes a member or
+    gives them new keys.
 
     effect: the change that the motion would make.
     """

@@ -78,7 +78,10 @@ def show_account(visit: VisitDependency) -> Response[str]:
 
 
 def _render_delegate_account(visit: Visit) -> Response[str]:
-    """Show what each delegate of another council has signed here, by name."""
+    """Render a delegate's account page, which lists the latest operations signed for the council that they represent.
+
+    Each operation is shown with the name of the delegate who signed it.
+    """
     child = visit.council.head.seats[visit.me].council
     spoke = list_seat_delegates(visit.council, visit.me)
     deeds = [

@@ -1,4 +1,4 @@
-"""The form for asking everyone what they can give towards something we need, and a description of what will happen."""
+"""The form for a new pledge round, a ballot that asks members how much money or time they can give."""
 
 from datetime import date
 from typing import Annotated, Literal

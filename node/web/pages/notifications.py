@@ -53,9 +53,10 @@ class MailDigits(msgspec.Struct, frozen=True):
 
 
 class PushAddress(msgspec.Struct, frozen=True):
-    """The address for push messages to a phone, and the phone's keys as browsers encode them.
+    """A browser's Web Push subscription, as it sends it to the server.
 
-    An empty address ends the subscription.
+    address: the endpoint URL at the push service. An empty one ends the subscription.
+    point, secret: the browser's public key and authentication secret (RFC 8291), in base64.
     """
 
     address: str = ""
@@ -74,7 +75,7 @@ class PushKey(msgspec.Struct, frozen=True):
 
 
 class CalendarSwitch(msgspec.Struct, frozen=True):
-    """A request to create a secret address for a member's calendar, or to remove it."""
+    """A request to create (`open` is true) or remove the secret URL at which a member's calendar can be read."""
 
     open: bool
 
@@ -107,7 +108,7 @@ async def set_mail(visit: VisitDependency, data: JSONBody[MailAddress]) -> Accep
 
 @post("/c/{council:str}/mail/digits", status_code=200, sync_to_thread=False)
 def verify_mail(visit: VisitDependency, data: JSONBody[MailDigits]) -> Accepted:
-    """Verify the member's email address with the code."""
+    """Verify the member's email address with the code that was sent to it."""
     visit.hall.mailboxes.verify_digits(visit.me, data.digits.strip())
     return Accepted()
 

@@ -30,8 +30,9 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 class _PaperBallot(NamedTuple):
     """An open ballot, as it is printed for a member without a phone.
 
-    voted: whether the member has voted.
+    line: the ballot's summary.
     asked: the form with the ballot's options for this member.
+    voted: whether the member has voted.
     """
 
     line: BallotLine
@@ -41,10 +42,11 @@ class _PaperBallot(NamedTuple):
 
 
 class _PaperAssent(NamedTuple):
-    """An item that a member without a phone can agree to on paper.
+    """A proposal, motion or request to join that a member without a phone can agree to on paper.
 
-    what: the id of the text, request or motion to agree to.
-    holds: the id of the version of the text that is in force, None if the item is not about a text.
+    id: the id of that item.
+    what: the id to which the agreement refers. For a proposal this is its latest version, otherwise `id`.
+    holds: the id of the proposal's version that is in force, empty if there is none. None for other items.
     """
 
     id: str

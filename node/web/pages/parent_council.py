@@ -66,14 +66,16 @@ class InstructionRequest(msgspec.Struct, frozen=True):
 
 
 class _InstructionRow(NamedTuple):
-    """A choice that some members want this council to cast in a parent council's ballot.
+    """A row for one choice that some members want this council to vote for in a parent council's ballot.
 
     There can be several motions for the same choice, which are counted separately.
 
-    yes: how many agree to the best-supported motion.
-    mine: whether the reader does.
-    apart: how many agree only to another motion for this choice.
-    alone: whether the reader is one of those.
+    words: the choice, as text.
+    yes, needed: how many members agree to the best-supported motion, and how many have to.
+    mine: whether the reader agrees to that motion.
+    apart: how many members agree only to another motion for this choice.
+    alone: whether the reader is counted in `apart`.
+    why: the reasons given for the choice.
     """
 
     words: str
@@ -282,7 +284,11 @@ def _build_instruction_row(
 def draft_instruction(
     visit: VisitDependency, ballot: FromPath[str], data: JSONBody[InstructionRequest]
 ) -> TellingAnswer:
-    """Return the operations that a member signs to support this answer to a parent council's question."""
+    """Return the operations that a member signs to support a choice as this council's vote in a parent council.
+
+    ballot: the id of the parent council's ballot.
+    data: the choice, and the reasons for it.
+    """
     there, found = get_parent_ballot(visit, ballot)
     return build_instruction_plan(visit.council, there, found, visit.me, data.choice, " ".join(data.why.split()))
 

@@ -134,9 +134,9 @@ def show_proposal(
 
 
 def _list_own_attachments(visit: Visit, proposal: ProposalAnswer, version: Version) -> str:
-    """Return the indexes of the texts and files that an author can erase when they change a version.
+    """Return the attachment indexes of a proposal version's texts and files that the reader, as its author, can erase.
 
-    They are separated by spaces, as the form sends them. Empty if there are none.
+    The result is the value of a form field, such as "0 1 3". Empty if the reader can erase nothing.
     """
     body = version.body
     if (

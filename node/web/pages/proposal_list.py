@@ -188,7 +188,11 @@ def _build_proposal_row(visit: Visit, one: Proposal, standings: ProposalStatuses
 
 
 def _describe_support(visit: Visit, state: StatusText, missing: int) -> str:
-    """Say how many more members (`missing`) have to agree, or return the status text if support is not the issue."""
+    """Return the status line of an open item, such as "2 more needed" if `missing` more members have to agree.
+
+    Return the text of `state` instead if none are missing, if the item is held up by something else, or if the council
+    is still forming.
+    """
     if missing < 1 or state.name not in _COUNTED_STATES or visit.council.head.forming:
         return state.words
     language = get_reader(visit).language

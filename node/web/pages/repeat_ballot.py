@@ -42,7 +42,10 @@ class RepeatedBallot(msgspec.Struct, frozen=True):
 
 @post("/c/{council:str}/settled", status_code=200, sync_to_thread=False)
 def is_settled(visit: VisitDependency) -> SettledAnswer:
-    """Return whether no pending change of the members would affect who can vote in a ballot that is opened now."""
+    """Return whether a ballot opened now would have the right voters and rules.
+
+    It would not while a change to them, such as an admission, has been decided but has yet to take effect.
+    """
     return SettledAnswer(settled=is_roll_settled(visit.council))
 
 
@@ -74,9 +77,9 @@ def draft_repeated_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Repe
 
 
 def can_repeat_ballot(visit: Visit, ballot: Ballot) -> bool:
-    """Return whether the reader can repeat a question unchanged.
+    """Return whether the reader can open a new ballot with the same question as `ballot`, without editing it.
 
-    That is possible if no one could answer it, and nothing in it is outdated.
+    This is offered for a ballot in which no one was able to vote, unless the change that it proposes is obsolete.
     """
     body, council = ballot.body, visit.council
     if not ballot.refused() or body.committee is not None or body.endorses is not None or not can_open_ballot(visit):

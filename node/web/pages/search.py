@@ -24,7 +24,10 @@ _MAX_QUERY_LENGTH = 200
 class _ResultRow(NamedTuple):
     """A row in the list of search results.
 
-    source: the member who wrote it, or the archive that contains it.
+    found: the match, with an excerpt.
+    title, address: the title and the path of the page that contains the text.
+    source: the name of the text's author, or a phrase that names the archive that contains it.
+    day: the text's date, formatted for display.
     """
 
     found: SearchResult

@@ -61,7 +61,7 @@ class _Applicant(NamedTuple):
 def show_seat_applications(visit: VisitDependency) -> Response[str]:
     """Show which councils want to belong to this one, and the invitation for others."""
     language = get_reader(visit).language
-    way = _build_way(visit).text()
+    way = _build_council_address(visit).text()
     letter = _format_invitation(visit, way, language)
     return render_page(
         visit,
@@ -77,9 +77,9 @@ def show_seat_applications(visit: VisitDependency) -> Response[str]:
 
 
 def _list_own_councils(visit: Visit, letter: str) -> list[tuple[str, str]]:
-    """List the reader's other councils that could still join this one, each as (path, name).
+    """List the reader's other councils that could apply to join the visited council, each as `(path, name)`.
 
-    The path opens the page for asking that council's members.
+    The path opens that council's form for asking its members whether to join, with the invitation filled in.
 
     letter: the text of the invitation.
     """
@@ -95,7 +95,7 @@ def _list_own_councils(visit: Visit, letter: str) -> list[tuple[str, str]]:
     ]
 
 
-def _build_way(visit: Visit) -> CouncilAddress:
+def _build_council_address(visit: Visit) -> CouncilAddress:
     """Return this council's name and the addresses of its nodes, with which another council can find and join it."""
     council = visit.council
     called = " ".join(council.charter.name.split())
@@ -182,7 +182,7 @@ def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
 
 @post("/c/{council:str}/communes", status_code=200, request_max_body_size=_MAX_APPLICATION_BYTES, sync_to_thread=False)
 def upload_application(visit: VisitDependency, body: RawBody) -> Accepted:
-    """Store an application that someone uploads as a file or as text."""
+    """Verify and store another council's application to join this one, which a member uploads as a file or as text."""
     visit.service.seat_applications.add(visit.council.id, verify_application(visit.service, visit.council, body))
     return Accepted()
 

@@ -79,7 +79,7 @@ def show_sign_in(hall: HallDependency, request: BrowserRequest) -> Response[str]
 
 @get("/hello", sync_to_thread=False)
 def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[str] | Redirect:
-    """Show the page with which someone joins who has an invitation."""
+    """Show the page on which an invited person asks to join the council."""
     letter = hall.find_browser_invitation(request)
     if letter is None or hall.check_uses_left(letter):
         raise AccessDenied

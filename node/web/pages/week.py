@@ -9,7 +9,7 @@ from node.web.visits import VisitDependency
 
 @get("/c/{council:str}/week", sync_to_thread=False)
 def show_week(visit: VisitDependency) -> Response[str]:
-    """Show the next seven days."""
+    """Show the council's next seven days: shifts, meetings and absences."""
     return render_page(visit, "week.html", "now", days=list_days(visit))
 
 

@@ -17,7 +17,7 @@ _DYNAMIC_IMPORT: Final = re.compile(r'import\("\./(\w+\.js)"\)')
 
 
 def bundle_script(name: str, scripts: Mapping[str, str]) -> str:
-    """Return a script as one file.
+    """Return the source of the JavaScript file `name`, combined with the scripts that it imports into a single file.
 
     scripts: file name -> source of all scripts.
     """
