@@ -159,6 +159,7 @@ export class Report {
       shuffled: any(({ record }) => record.votes),
       rule: any((vote) => isCounted(vote) && vote.record.voted),
       lot: any(({ record, opening }) => record.result && (record.result.ties?.lots.length || opening.body.question.rule === "sortition/1")),
+      allowed: any(({ hasVotes }) => hasVotes),
       members: any(({ hasVotes }) => hasVotes),
       unread: any(({ item }) => item),
       replaced: any(({ item }) => item?.isNoticedByOthers),

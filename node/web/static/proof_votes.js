@@ -33,6 +33,8 @@ async function checkTurns({ file, record, opening, profile }) {
 async function readCloses({ file, record, opening, profile }) {
   const closes = await readOperations(file.closes, "teller.close");
   insist(isSame(await digestOf(idsOf(closes)), record.value) && closes.every(({ author }) => isAmong(author, file.tellers)));
+  insist(closes.every(({ body }) => isSame([body.ballot, body.instance], [record.ballot, record.instance])));
+  insist(record.instance <= file.charter.durations.extensions);
   const openings = [], lists = closes.map((close) => {
     const part = decode(readPart(close, close.body.casts)), [casts, , gives = []] = Array.isArray(part[0]) ? part : [part];
     if (!opening.body.hidden) return [...casts, ...gives];
@@ -120,6 +122,8 @@ export async function checkVotes(proof) {
   const { listed, openings } = await readCloses(proof);
   const groups = [await readOperations(file.casts, "ballot.cast", "proxy.cast"), await readOperations(gives, "proxy.give")];
   insist(groups.map(idsOf).every(isAscending) && isSame(idsOf(groups.flat()).map(hex).sort(), listed));
+  insist(groups[0].every(({ body }) => isSame(body.ballot, record.ballot)));
+  insist(groups[1].every(({ body }) => isSame(body.call, opening.body.call)));
   const votes = await chooseVotes(proof, groups.flat());
   const counted = await digestOf(votes.map(({ voter, cast }) => [cast.id, unhex(voter), cast.body.revision]));
   // A dishonest teller can list a hidden or secret vote that is not valid, which only a full check can tell.
