@@ -26,7 +26,7 @@ class JsonFile(Generic[T]):
                 self._kept = msgspec.json.decode(private_files.read(path), type=dict[str, kind])  # type: ignore[valid-type]  # known when it runs
             except msgspec.DecodeError as fault:
                 raise Refused(
-                    "hall-file", f"{path} is damaged ({fault}): delete it. Invitations have to be created again."
+                    "hall-file", f"{path} is damaged ({fault}). Delete it, and set up again what it stored."
                 ) from fault
 
     def __getitem__(self, name: str) -> T:

@@ -10,7 +10,8 @@ from node.cli.terminal.help_pages import JsonPart, describe_json_output
 
 
 def list_contexts(command: click.Command, name: str, parent: click.Context | None = None) -> Iterator[click.Context]:
-    ctx = command.context_class(command, info_name=name, parent=parent, terminal_width=200)
+    # Click builds a command's help option once, so later tests would lack `-h` without these settings.
+    ctx = command.context_class(command, info_name=name, parent=parent, terminal_width=200, **command.context_settings)
     yield ctx
     if isinstance(command, click.Group):
         for child in command.list_commands(ctx):
