@@ -19,6 +19,7 @@ from node.demo.village import free_ports
 from node.hosting.room_registry import RoomRegistry
 from node.storage.store import Store
 from node.testing import node_at
+from node.tls import create_unverified_context
 from protocol.codec import encode
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
@@ -141,8 +142,7 @@ class Phone:
 
     def connect(self, protocols: Sequence[str] = ("http/1.1",)) -> ssl.SSLSocket:
         """Open a TLS connection to the council's pages. protocols: those that the browser offers with ALPN."""
-        trust = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        trust.check_hostname, trust.verify_mode = False, ssl.CERT_NONE
+        trust = create_unverified_context()
         trust.set_alpn_protocols(list(protocols))
         line = socket.create_connection(("127.0.0.1", self.port), 60, (self.ip, 0))
         return trust.wrap_socket(line, server_hostname=self.name)

@@ -9,10 +9,11 @@ import gzip
 import http.client
 import re
 import socket
-import ssl
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Final
+
+from node.tls import create_unverified_context
 
 _OWN_HEADERS: Final = {"connection", "content-length", "keep-alive", "strict-transport-security", "transfer-encoding"}
 _CHUNK_BYTES: Final = 1 << 16
@@ -50,8 +51,7 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         """Pass a request on to the server for hosted councils, and return its answer."""
         name, _, port = self.headers["host"].partition(":")
-        trust = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        trust.check_hostname, trust.verify_mode = False, ssl.CERT_NONE
+        trust = create_unverified_context()
         line = http.client.HTTPSConnection(name, int(port or 80))
         line.sock = trust.wrap_socket(
             socket.create_connection((self.server.host_ip, self.server.server_port)), server_hostname=name

@@ -5,7 +5,6 @@ import json
 import re
 import secrets
 import socket
-import ssl
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -15,6 +14,7 @@ from urllib.parse import urlsplit
 
 from node.demo.people import Neighbour
 from node.errors import Refused
+from node.tls import create_unverified_context
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Admit
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
@@ -58,8 +58,7 @@ class HostedPhone:
 
     def _request(self, method: str, path: str, body: bytes | None, kind: str) -> bytes:
         name, port = urlsplit(self.address).hostname or "", urlsplit(self.address).port or 443
-        trust = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        trust.check_hostname, trust.verify_mode = False, ssl.CERT_NONE  # its certificate was made here
+        trust = create_unverified_context()  # its certificate was made here
         line = http.client.HTTPSConnection(name, port)
         line.sock = trust.wrap_socket(socket.create_connection((self.ip, port)), server_hostname=name)
         headers = {"cookie": "; ".join(f"{one}={value}" for one, value in self._cookies.items()), "accept": "text/html"}

@@ -4,11 +4,10 @@ The owner of a gateway's domain could get a certificate for that name too, and i
 cannot notice that, but the web server's node can: it connects to the gateway like a phone, and compares the keys.
 """
 
-import ssl
-
 import trio
 
 from node.gateway.tls_certificate import hash_public_key
+from node.tls import create_unverified_context
 
 _TIMEOUT_SECONDS = 20.0
 
@@ -20,8 +19,7 @@ async def fetch_key_hash(name: str, port: int, at: str) -> str:
 
     at: the address to connect to.
     """
-    trust = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    trust.check_hostname, trust.verify_mode = False, ssl.CERT_NONE  # accept any certificate: its key is compared
+    trust = create_unverified_context()  # accept any certificate: its key is compared
     trust.set_alpn_protocols(["h2", "http/1.1"])
     try:
         with trio.fail_after(_TIMEOUT_SECONDS):

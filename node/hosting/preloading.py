@@ -21,6 +21,7 @@ from node.gateway.client_tokens import TOKEN_LENGTH
 from node.gc_pause import paused_gc
 from node.home.hosted_room import HostedRoom, HostNotice
 from node.hosting.messages import MAX_MESSAGE_BYTES, StartRoom, create_socket_pair
+from node.tls import create_unverified_context
 from node.transport.libp2p_import import import_libp2p
 from node.web.app import build_litestar_app
 
@@ -85,8 +86,7 @@ def _visit(line: socket.socket, is_safe: bool) -> None:
     phone, accepted = socket.socketpair()
     with line, phone, accepted:
         if is_safe:
-            trust = ssl.create_default_context()
-            trust.check_hostname, trust.verify_mode = False, ssl.CERT_NONE  # it is our own
+            trust = create_unverified_context()  # it is our own
             phone.setblocking(False)
             safe = trust.wrap_socket(phone, server_hostname=_NAME, do_handshake_on_connect=False)
             with suppress(ssl.SSLWantReadError):

@@ -220,7 +220,7 @@ async def serve_hall_pages(
 
         return build_https_redirect(named.origin, request)
 
-    async def through_gates(gateways: GatewayAccess) -> None:
+    async def serve_gateway_names(gateways: GatewayAccess) -> None:
         """Serve phones at each host name that a gateway (a public relay server) has assigned to this computer.
 
         Listeners are started and stopped as the names change. The last name is the current one, and pages at former
@@ -236,7 +236,7 @@ async def serve_hall_pages(
                     open_sockets.pop(name).cancel()
                 for name in names.keys() - open_sockets.keys():
                     open_sockets[name] = trio.CancelScope()
-                    ward.keep_running(through_gate, gateways, name, within=open_sockets[name])
+                    ward.keep_running(serve_gateway_name, gateways, name, within=open_sockets[name])
                 places = list(dict.fromkeys([*([before[0]] if before[0] != own else []), *map(HallAddress, names)]))
                 lent.clear()
                 lent.update({place.host: place for place in map(HallAddress, names)})
@@ -249,7 +249,7 @@ async def serve_hall_pages(
                     one.public_address = named
                 await changed.wait()
 
-    async def through_gate(gateways: GatewayAccess, name: str) -> None:
+    async def serve_gateway_name(gateways: GatewayAccess, name: str) -> None:
         """Serve the pages at `name`, a host name that a gateway (a public relay server) has assigned to this computer.
 
         Phones connect through the gateway, or directly in the local network.
@@ -312,7 +312,7 @@ async def serve_hall_pages(
                 await nursery.start(partial(serve_http, at_home, one, faults, limits=crowd))
             links.origin, links.outside = own.origin, links.outside or own.origin
 
-        async def tell_phones() -> None:
+        async def notify_phones() -> None:
             """Send push messages to subscribed phones. If none ever subscribed, wait for the first visitor."""
             if not (local.config.hall_path / push_subscriptions.FILE_NAME).exists():
                 await visited.wait()
@@ -320,7 +320,7 @@ async def serve_hall_pages(
 
             await keep_sending_push_messages(hall(own))
 
-        async def tell_chats() -> None:
+        async def post_to_chats() -> None:
             """Post to the councils' group chats. If none was ever connected, wait for the first visitor."""
             if not (local.config.hall_path / chat_rooms.FILE_NAME).exists():
                 await visited.wait()
@@ -329,7 +329,7 @@ async def serve_hall_pages(
             links.unreachable_chats = partial(list_unreachable_chats, hall(own))
             await keep_posting(hall(own))
 
-        async def foresee() -> None:
+        async def warm_caches() -> None:
             """Keep the caches warm.
 
             This starts at once if the pages were used before, and otherwise with the first visitor.
@@ -340,14 +340,14 @@ async def serve_hall_pages(
 
             await keep_caches_warm(local.service, hall(own).search_index)
 
-        async def come_back() -> None:
+        async def regain_local_port() -> None:
             """Wait until another program has released the port for `localhost`, and then serve the pages there."""
             while True:
                 await trio.sleep(_PORT_RETRY_SECONDS)
                 if sockets := _open_local_sockets(open_sockets, links):
                     return await answer(sockets)
 
-        IsolatedNursery(nursery, "hall", faults).keep_running(foresee)
+        IsolatedNursery(nursery, "hall", faults).keep_running(warm_caches)
         if listener is not None:
             assert tls_context is not None
             IsolatedNursery(nursery, "hall", faults).keep_running(
@@ -360,14 +360,14 @@ async def serve_hall_pages(
         if sockets:
             await answer(sockets)
         else:
-            IsolatedNursery(nursery, "hall", faults).keep_running(come_back)
+            IsolatedNursery(nursery, "hall", faults).keep_running(regain_local_port)
         if gateways is not None:
-            IsolatedNursery(nursery, "hall", faults).keep_running(through_gates, gateways)
+            IsolatedNursery(nursery, "hall", faults).keep_running(serve_gateway_names, gateways)
         if local.config.settings.mail_server and (server := hall(own).mail_server) is not None:
             from node.web.notifications.email_digests import keep_sending_digests
 
             links.unsent = lambda: server.error
             IsolatedNursery(nursery, "hall", faults).keep_running(keep_sending_digests, hall(own), server)
-        IsolatedNursery(nursery, "hall", faults).keep_running(tell_phones)
-        IsolatedNursery(nursery, "hall", faults).keep_running(tell_chats)
+        IsolatedNursery(nursery, "hall", faults).keep_running(notify_phones)
+        IsolatedNursery(nursery, "hall", faults).keep_running(post_to_chats)
         task_status.started()

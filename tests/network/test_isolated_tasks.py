@@ -25,7 +25,7 @@ ADA, BEN = people(2)
 
 _ELSEWHERE: Final = {
     "accept_from_gateway": "comes where a hall uses a gate: tests/network/test_gateway_client.py",
-    "come_back": "comes where another program has the pages' port: tests/unit/node/test_ports.py",
+    "regain_local_port": "comes where another program has the pages' port: tests/unit/node/test_ports.py",
     "keep_sending_digests": "writes mails where a mail server is set: tests/pages/test_notifications.py",
     "serve_listeners": "trio's own, which raises nothing that strangers provoke, and cannot begin anew",
     "fresh": "takes up the certificate of a hall that uses a gate: tests/pages/test_gateway.py",
@@ -35,15 +35,15 @@ _ELSEWHERE: Final = {
     "serve": "comes where a node is a gate: tests/network/test_gateway_server.py",
     "_drop_stranded_phones": "comes where a node is a gate: tests/network/test_gateway_server.py",
     "miss": "lets phones go whose hall went away: tests/network/test_gateway_server.py",
-    "tell_chats": "comes where a hall has pages: tests/pages/test_group_chat.py",
-    "tell_phones": "comes where a hall has pages: tests/pages/test_web_push.py",
-    "through_gate": "comes where a hall uses a gate: tests/pages/test_gateway.py",
-    "through_gates": "comes where a hall uses a gate: tests/pages/test_gateway.py",
+    "post_to_chats": "comes where a hall has pages: tests/pages/test_group_chat.py",
+    "notify_phones": "comes where a hall has pages: tests/pages/test_web_push.py",
+    "serve_gateway_name": "comes where a hall uses a gate: tests/pages/test_gateway.py",
+    "serve_gateway_names": "comes where a hall uses a gate: tests/pages/test_gateway.py",
     "_fetch_addresses": "asks a hall that was met by chance where it can be found: tests/network/test_hub_failure.py",
     "_fetch_phone": "one phone at a gate: tests/network/test_gateway_server.py",
     "_relay_socket": "one relayed connection: tests/network/test_relay.py",
     "_run_worker": "comes where there is much to examine: tests/unit/councils/test_signature_pool.py",
-    "foresee": "works out what pages need, once somebody opens one: tests/unit/web/server/test_cache_warmup.py",
+    "warm_caches": "works out what pages need, once somebody opens one: tests/unit/web/server/test_cache_warmup.py",
     "_handle_new_peer_with_retry": "libp2p's own, for who is connected before the first topic",
     "_disconnect_blocked": "comes where a peer is kept away: tests/network/test_hostile_peers.py",
     "_maintain_name": "comes where a hall uses a gate: tests/pages/test_gateway.py",
@@ -74,6 +74,7 @@ def guarded() -> set[str]:
     }
 
 
+@pytest.mark.long
 async def test_council_continues_after_each_task_has_failed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:

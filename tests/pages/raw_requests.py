@@ -5,13 +5,13 @@ this.
 import http.client
 import json
 import socket
-import ssl
 from contextlib import closing
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any
 
 from node.errors import Refused
+from node.tls import create_unverified_context
 from protocol.codec import encode
 from protocol.ids import format_did_key, parse_operation_id
 from protocol.keys import OPERATION_DOMAIN, SESSION_DOMAIN, sign
@@ -19,8 +19,7 @@ from tests.pages.halls import Street
 from tests.small_councils import Person, attachment
 
 SALT = bytes(16)
-_TRUST = ssl.create_default_context()
-_TRUST.check_hostname, _TRUST.verify_mode = False, ssl.CERT_NONE  # halls of tests use self-signed certificates
+_TRUST = create_unverified_context()  # halls of tests use self-signed certificates
 
 
 @dataclass

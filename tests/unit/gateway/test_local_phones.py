@@ -20,6 +20,7 @@ from node.gateway.lease import NameLease
 from node.home.config import Config, Settings
 from node.run import serve
 from node.testing import node_at
+from node.tls import create_unverified_context
 from protocol.keys import derive_public_key
 from tests.small_councils import World, wire
 from tests.tls_certificates import certified
@@ -32,8 +33,7 @@ def asked(port: int, name: str, host: str) -> tuple[int, str]:
 
     name: the domain name in the TLS handshake. host: the one in the HTTP request.
     """
-    trust = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    trust.check_hostname, trust.verify_mode = False, ssl.CERT_NONE
+    trust = create_unverified_context()
     with closing(http.client.HTTPSConnection("127.0.0.1", port, timeout=60, context=trust)) as phone:
         phone.sock = trust.wrap_socket(socket.create_connection(("127.0.0.1", port), 60), server_hostname=name)
         shown = ssl.DER_cert_to_PEM_cert(phone.sock.getpeercert(binary_form=True) or b"")
