@@ -15,6 +15,7 @@ from tests.soak.network_links import namespaces_work, spaces
 from .libp2p_hosts import hosts, settings
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not namespaces_work(), reason="only in a network namespace can a test change addresses")
 def test_a_node_is_found_at_its_new_address() -> None:
     with spaces(1) as places:

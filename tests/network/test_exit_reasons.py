@@ -38,6 +38,7 @@ def again(node: NodeProcess) -> None:
     node.ready()
 
 
+@pytest.mark.long
 def test_log_says_how_the_previous_process_ended(node: NodeProcess) -> None:
     assert node.end(signal.SIGHUP) == 0, "as when the terminal is closed that it was started in"
     *_, told, last = log_of(node).splitlines()

@@ -48,6 +48,7 @@ def count_operations(host: HostHome) -> int:
         return store.count()[1]
 
 
+@pytest.mark.long
 @pytest.mark.trio
 async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(tmp_path: Path, warm_moot: Warm) -> None:
     world, old, new = with_open_request(), HostHome(tmp_path / "old"), HostHome(tmp_path / "new")

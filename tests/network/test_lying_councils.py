@@ -77,6 +77,7 @@ def told(ballot: Ballot) -> set[bytes]:
     return {seat for seat, one in ballot.obedience().items() if one.point.instruction is not None}
 
 
+@pytest.mark.long
 async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     parent, time = parent_of(), Time()
     parent.clock = read_clock() - 3_600_000

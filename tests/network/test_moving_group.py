@@ -1,6 +1,7 @@
 """Tests: a group follows its hosted council to a computer of its members, while processes are killed in between."""
 
 import signal
+from contextlib import closing
 from html import unescape
 from pathlib import Path
 from typing import Any
@@ -93,8 +94,7 @@ def test_a_group_moves_though_a_computer_is_killed_at_each_step(
     world = World(charter=small_charter(rules=[NEWEST_RULES], durations={"notice": 1800, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock):
-        it = Move(tmp_path, moot, world)
+    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as it:
         it.start()
         garden = Garden(it, world)
         for council in (it.council, garden.id):  # too short, so the server declines them and never counts them
@@ -148,7 +148,6 @@ def test_a_group_moves_though_a_computer_is_killed_at_each_step(
             it.vote(who, second, garden.id)
         moot.clock.reach(ends)
         assert garden.count_voters(second) == 2
-        it.stop()
 
 
 @pytest.mark.trio

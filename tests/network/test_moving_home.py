@@ -63,7 +63,7 @@ class Move:
         self.home.begin()
         self.home.ready()
 
-    def stop(self) -> None:
+    def close(self) -> None:
         """Stop the server and the computer at home."""
         self._running.close()
         self.home.end(signal.SIGTERM)
@@ -177,8 +177,7 @@ def test_a_council_moves_though_everything_is_killed_at_each_step(
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock):
-        it = Move(tmp_path, moot, world)
+    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as it:
         it.start()
         assert "So ask them first" in it.see(ADA)
         first, ends = it.ask_for_vote(BEN)
@@ -216,7 +215,6 @@ def test_a_council_moves_though_everything_is_killed_at_each_step(
             result = it.until(lambda ballot=ballot: _find_result(it.home.ask("GET", f"{place}/{ballot}")))
             assert result["voted"] == voted
         assert it.host.moot("gate", "list", "--json").json["host"]["councils"][0]["state"] == "moved"
-        it.stop()
 
 
 def _find_result(ballot: dict[str, Any]) -> dict[str, Any] | None:

@@ -2,12 +2,15 @@
 styles.
 """
 
+import pytest
+
 from tests.pages.halls import Phones, barriers
 
 PAGE = """<!doctype html><html lang="en"><title>A page</title><main><h1>A page</h1>
 <p>To be read</p><p style="color: #999">Too pale</p><div style="background: #666"><p>Too dark</p></div><input></main>"""
 
 
+@pytest.mark.long
 def test_low_contrast_is_reported_every_time(phones: Phones) -> None:
     phone = phones.new()
     for _ in range(2):

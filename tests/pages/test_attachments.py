@@ -12,6 +12,8 @@ from protocol.log.operation import MAX_ATTACHMENT
 from tests.pages.halls import ADA, BEN, Phones, Street
 from tests.pages.raw_requests import ask, attached, line, signed_in, upload
 
+pytestmark = pytest.mark.long
+
 PNG = b"\x89PNG\r\n\x1a\n" + bytes(20)
 JPEG = b"\xff\xd8\xff\xe0" + bytes(20)
 WEBP = b"RIFF\x10\x00\x00\x00WEBPVP8 "
@@ -81,7 +83,6 @@ def test_iphone_app_shares_files_instead_of_opening_them_over_the_page(phones: P
     phone.wait_for_url(f"**{place}/3")  # a picture is displayed
 
 
-@pytest.mark.long
 def test_unread_download_uses_no_memory(named: Street) -> None:
     ben, data = signed_in(named, BEN), PNG + bytes(14 << 20)
     place = f"{attached(named, BEN, ben, data)}/2"

@@ -10,6 +10,8 @@ from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, Street, barriers, next
 from tests.pages.test_sign_in import letter
 from tests.small_councils import Person
 
+pytestmark = pytest.mark.long
+
 _IPHONE = """
     Object.defineProperty(navigator, "standalone", { value: false });
     StorageManager.prototype.persist = () => new Promise(() => {});  // Firefox, until somebody answers
@@ -47,7 +49,6 @@ _KEEPING = """async () => {
 }"""
 
 
-@pytest.mark.long
 def test_iphone_is_advised_to_install_the_page(phones: Phones, hall: Street) -> None:
     new = phones.new()
     new.add_init_script(_IPHONE)
@@ -120,7 +121,6 @@ def test_page_ends_its_own_storage_transactions(phones: Phones) -> None:
     assert phone.evaluate(_KEEPING) == [{"title": "A bench", "text": "By the oak."}, ["draft"], [], 7, 7]
 
 
-@pytest.mark.long
 def test_ten_tabs_open_with_notices(phones: Phones, hall: Street) -> None:
     phone = phones.of(CLEO, fresh=True)
     phone.context.grant_permissions(["notifications"])
@@ -137,7 +137,6 @@ def test_ten_tabs_open_with_notices(phones: Phones, hall: Street) -> None:
     expect(tabs[0].get_by_role("heading", name="How we decide")).to_be_visible()
 
 
-@pytest.mark.long
 def test_page_without_its_script_says_so(phones: Phones, hall: Street) -> None:
     """The connection fails between a page of the council and its script, so that no button would ever work."""
     ben = phones.of(BEN)
@@ -153,7 +152,6 @@ def test_page_without_its_script_says_so(phones: Phones, hall: Street) -> None:
     expect(broken).to_have_count(0)
 
 
-@pytest.mark.long
 def test_outdated_browser_gets_an_explanation(phones: Phones, hall: Street) -> None:
     """Browsers that are too old are not installed here. They do not support `:has()`, and they reject the entire
     script.

@@ -17,6 +17,8 @@ from tests.pages.halls import ADA, BEN, Phones, Street, turned
 from tests.pages.raw_requests import ask, posted, signed_in
 from tests.small_councils import World, wire
 
+pytestmark = pytest.mark.long
+
 
 @contextmanager
 def lines(hall: Street, *sources: str) -> Iterator[list[socket.socket]]:
@@ -40,7 +42,6 @@ def closed(connections: list[socket.socket], number: int) -> int:
         return len(found)
 
 
-@pytest.mark.long
 def test_an_address_has_64_connections_and_the_hall_256(named: Street) -> None:
     """Members who share a router at a meeting are within these limits of the council's web server. Other visitors get
     an error message.

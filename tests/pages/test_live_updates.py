@@ -4,11 +4,14 @@ place.
 
 import re
 
+import pytest
 from playwright.sync_api import Route, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, Street, done, next_time, unanswered
 from tests.pages.reviewing_councils import QUIN, RAE
+
+pytestmark = pytest.mark.long
 
 
 def test_error_and_focus_stay_at_the_button(phones: Phones, hall: Street) -> None:

@@ -28,6 +28,7 @@ def propose(phone: Page, title: str, text: str) -> None:
     expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
 
 
+@pytest.mark.long
 def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: Street) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     address = hall.proposes(BEN, "A bench", "A bench of oak for the square.")
@@ -65,6 +66,7 @@ def test_changed_text_is_shown_to_those_who_agreed(phones: Phones, hall: Street)
     expect(ben.locator("#answer")).to_be_empty()
 
 
+@pytest.mark.long
 def test_a_question_without_an_answer_comes_first(phones: Phones, hall: Street) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     ben.goto(hall.proposes(BEN, "A lamp", "A lamp for the yard."))
@@ -104,6 +106,7 @@ def test_a_question_without_an_answer_comes_first(phones: Phones, hall: Street) 
     expect(cleo.get_by_role("heading", name="You said: not as it stands.")).to_be_visible()
 
 
+@pytest.mark.long
 def test_member_starts_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
     place(phone, "Proposals")
@@ -155,6 +158,7 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     expect(phone.locator(".answer", has_text="A pump")).to_contain_text("1,250")
 
 
+@pytest.mark.long
 def test_pages_us_and_me_show_the_members_and_the_reader(phones: Phones) -> None:
     phone = phones.of(CLEO)
     place(phone, "Us")

@@ -1,5 +1,6 @@
 """Test: a group moves its council from the server that hosts it to a computer of its own, on pages alone."""
 
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -52,8 +53,7 @@ def test_a_group_moves_its_council(browser: Browser, tmp_path: Path, monkeypatch
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
     admitted(world, BEN, [ADA])
     admitted(world, CLEO, [ADA, BEN])
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock):
-        it = Move(tmp_path, moot, world)
+    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as it:
         it.start()
         url = f"https://{MILL}.{DOMAIN}:{it.host.port}"
         with Phones(browser, url) as phones:
@@ -129,4 +129,3 @@ def test_a_group_moves_its_council(browser: Browser, tmp_path: Path, monkeypatch
             expect(cleo.get_by_role("listitem").filter(has_text="The hall’s computer")).to_contain_text("It is on.")
             cleo.goto(f"{garden}/us")
             expect(cleo.get_by_text("which Ada looks after")).to_be_visible()
-        it.stop()

@@ -16,6 +16,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, SETTINGS, SIGN_IN, Phones, Street, barriers, looks, street
 from tests.small_councils import Person
 
+pytestmark = pytest.mark.long
+
 KEPT = """async () => {
   const names = await caches.keys(), found = [];
   for (const name of names) for (const { url } of await (await caches.open(name)).keys()) found.push(url);
@@ -103,7 +105,6 @@ def back(hall: Street, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
     hall.node.ready()
 
 
-@pytest.mark.long
 def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Browser, own: Street) -> None:
     until = own.world.clock + 10 * 86_400_000
     own.node.say(
@@ -170,7 +171,6 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         expect(ada.locator("#main")).to_contain_text("1 of 3 have voted")
 
 
-@pytest.mark.long
 def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     phones: Phones, hall: Street, question: Ask
 ) -> None:
@@ -199,7 +199,6 @@ def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     assert ben.evaluate(KEPT) == []
 
 
-@pytest.mark.long
 def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phones, hall: Street) -> None:
     ben = watched(phones)
     ben.goto(f"{hall.path}/letters")
@@ -216,7 +215,6 @@ def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phon
         ben.goto(f"{hall.path}/decided")
 
 
-@pytest.mark.long
 def test_kept_places_are_renewed_after_a_decision(phones: Phones, hall: Street) -> None:
     """After a decision, the phone renews the pages that it keeps for offline use. Otherwise it would show a stored page
     that mentions the decision, and an older list of decisions without it.
@@ -234,7 +232,6 @@ def test_kept_places_are_renewed_after_a_decision(phones: Phones, hall: Street) 
     eventually(ben, kept % f"{hall.path}/decided")
 
 
-@pytest.mark.long
 def test_quick_question_is_written_without_a_line_and_asked_later(phones: Phones, hall: Street) -> None:
     """Someone writes a quick question while the phone is offline. It is for today, so the phone does not send it later.
 
@@ -257,7 +254,6 @@ def test_quick_question_is_written_without_a_line_and_asked_later(phones: Phones
     ben.wait_for_url(hall.path)
 
 
-@pytest.mark.long
 def test_shared_computer_stores_no_pages(phones: Phones, hall: Street) -> None:
     ben = watched(phones)
     phones.aside(ben)
@@ -336,7 +332,6 @@ def nothing_waits(phone: Page) -> None:
     )
 
 
-@pytest.mark.long
 def test_waiting_answer_yields_to_a_newer_one_and_ends_with_its_question(
     phones: Phones, hall: Street, question: Ask
 ) -> None:
@@ -370,7 +365,6 @@ def test_waiting_answer_yields_to_a_newer_one_and_ends_with_its_question(
     expect(ben.locator("#quick .result")).to_have_text("No one has answered.")
 
 
-@pytest.mark.long
 def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall: Street, question: Ask) -> None:
     ask = question("Pizza", "Soup")
     ben = phones.of(BEN, fresh=True)
@@ -406,7 +400,6 @@ def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall
     expect(ben.locator("#talk")).not_to_contain_text("pain")
 
 
-@pytest.mark.long
 def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: Street) -> None:
     """When the council's server is on again, it still knows the session, so the phone must end it then."""
     vote = hall.asks("Do we heat with wood?")
@@ -446,7 +439,6 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: Street) ->
     expect(ben.get_by_role("heading", name="You have voted")).to_have_count(0)
 
 
-@pytest.mark.long
 def test_a_kept_page_says_of_what_day_it_is_and_offers_nothing_that_has_ended(
     phones: Phones, hall: Street, question: Ask
 ) -> None:
@@ -474,7 +466,6 @@ def test_a_kept_page_says_of_what_day_it_is_and_offers_nothing_that_has_ended(
     expect(ben.get_by_role("button", name="Vote", exact=True)).to_have_count(0)
 
 
-@pytest.mark.long
 def test_hall_that_accepts_connections_but_stays_silent_counts_as_off(phones: Phones, hall: Street) -> None:
     ben = watched(phones)
     with silent(hall):
@@ -483,7 +474,6 @@ def test_hall_that_accepts_connections_but_stays_silent_counts_as_off(phones: Ph
     expect(ben.locator("#off")).to_be_hidden()
 
 
-@pytest.mark.long
 def test_two_windows_send_waiting_answers_once_and_keep_drafts(phones: Phones, hall: Street, question: Ask) -> None:
     comments = f"/v1/councils/{format_operation_id(hall.world.council.id)}/operations?kind=comment.write"
     ask, before = question(), len(hall.node.ask("GET", comments))

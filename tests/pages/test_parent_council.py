@@ -19,6 +19,8 @@ from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import ask, posted, signed_in
 from tests.small_councils import Person, World, wire
 
+pytestmark = pytest.mark.long
+
 KEEP = """async ([name, seed]) => {
   const [{ keep }, { keyOf }] = [await import(STATIC + '/browser_storage.js'), await import(STATIC + '/key.js')];
   await keep(name, await keyOf(Uint8Array.from(seed)));
@@ -32,7 +34,6 @@ def above(phones: Phones, who: Person) -> Page:
     return phone
 
 
-@pytest.mark.long
 def test_several_councils_are_one_press_apart(phones: Phones, hall: Street) -> None:
     gus = phones.of(GUS, council="Mill Row")
     gus.locator("summary.home").click()
@@ -47,7 +48,6 @@ def test_several_councils_are_one_press_apart(phones: Phones, hall: Street) -> N
     expect(gus.get_by_role("navigation", name="Mill Row")).to_be_visible()
 
 
-@pytest.mark.long
 def test_members_instruct_their_delegate(phones: Phones) -> None:
     fay, hal = above(phones, FAY), above(phones, HAL)
     assert barriers(fay) == []
@@ -84,7 +84,6 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     assert barriers(gus) == []
 
 
-@pytest.mark.long
 def test_commune_decides_whether_a_text_from_above_applies(phones: Phones) -> None:
     hal = phones.of(HAL, council="Mill Row")
     hal.get_by_role("link", name="Decided", exact=True).click()
@@ -115,7 +114,6 @@ def test_commune_decides_whether_a_text_from_above_applies(phones: Phones) -> No
     assert barriers(hal) == []
 
 
-@pytest.mark.long
 def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones, hall: Street) -> None:
     valley = format_operation_id(hall.others["The Valley"].council.id)
     gus = phones.of(GUS, council="Mill Row")
@@ -135,7 +133,6 @@ def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones
     assert posted(hall, f"{place}/draft", {"needs": []}, **signed_in(hall, FAY)).status == 403
 
 
-@pytest.mark.long
 def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Street) -> None:
     hal = above(phones, HAL)
     hal.get_by_text("I’d like to represent us", exact=True).click()

@@ -9,6 +9,8 @@ from node.i18n.languages import load_language
 from tests.pages.halls import ADA, BEN, CLEO, Phones, Street, barriers
 from tests.pages.test_offline import eventually
 
+pytestmark = pytest.mark.long
+
 STORED = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.some((one) => one.startsWith('%s')))"
 DAYS = "(which|what) (days?|dates?|evenings?|mornings?|afternoons?|nights?|weekends?)|when"
 
@@ -70,7 +72,6 @@ def test_pizza_or_soup(phones: Phones, hall: Street) -> None:
     expect(ada.locator("[name=options]")).to_have_value("Pizza\nSoup")
 
 
-@pytest.mark.long
 def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: Street) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     asks(ada, hall, "Who moves out?")
@@ -93,7 +94,6 @@ def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Ph
     expect(ben.locator("#main")).not_to_contain_text("moves out")
 
 
-@pytest.mark.long
 def test_one_thing_at_a_time_is_yellow(phones: Phones, hall: Street) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     for question in ("Does Cleo cook?", "Is Ben in tonight?", "Tea or coffee?"):
@@ -166,7 +166,6 @@ def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: 
     expect(plain).to_be_checked()
 
 
-@pytest.mark.long
 def test_members_choose_an_evening_together(phones: Phones, hall: Street) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     asks(ada, hall, "Which evening suits most?")

@@ -9,6 +9,8 @@ from node.home.recovery_words import seed_to_words
 from tests.pages.halls import BEN, BROKEN, CLEO, SIGN_IN, Phones, Street, awake, barriers, next_time, unanswered
 from tests.small_councils import Person
 
+pytestmark = pytest.mark.long
+
 
 def comes(phones: Phones, hall: Street, computer: Page, who: Person, figures: str) -> None:
     """Sign another person in on the shared computer. figures: the PIN that she chooses."""
@@ -42,7 +44,6 @@ def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall
     expect(computer.get_by_text("No comments yet.")).to_be_visible()
 
 
-@pytest.mark.long
 def test_each_person_signs_in_with_a_pin(phones: Phones, hall: Street) -> None:
     computer = phones.new()
     computer.clock.install()

@@ -23,6 +23,7 @@ from tests.pages.raw_requests import Answer, ask, posted, signed_in
 from tests.small_councils import Person, attachment
 
 
+@pytest.mark.long
 def test_person_with_a_key_in_this_home_signs_in_with_the_passphrase(phones: Phones, hall: Street) -> None:
     at_home(hall.node.home, ADA, "correct horse")
     environment = {name: value for name, value in os.environ.items() if name not in ("DISPLAY", "BROWSER")}

@@ -16,8 +16,9 @@ from tests.pages.halls import ADA, BEN, Phones, Street
 from tests.pages.raw_requests import ask, posted, signed_in
 from tests.small_councils import Person
 
+pytestmark = pytest.mark.long
 
-@pytest.mark.long
+
 def test_phone_signs_in_at_the_printed_name_of_the_hall(named: Street, browser: Browser) -> None:
     assert named.url.startswith("https://hall.test:")
     with Phones(browser, named.url) as phones:

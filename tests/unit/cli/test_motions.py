@@ -575,6 +575,7 @@ def test_a_log_is_exported_and_checked_without_a_node(hall: Hall, tmp_path_facto
     assert (done_badly.code, "cannot be read" in done_badly.err) == (1, True)
 
 
+@pytest.mark.long
 def test_watch_prints_events_until_the_given_one(hall: Hall, warm_moot: Warm) -> None:
     with child(
         [warm_moot.moot, "watch", "--json", "--until", "epoch"],

@@ -26,6 +26,7 @@ def make(hall: Hall, file: Path, *work: str, name: str = "Reminder bot") -> str:
     return device
 
 
+@pytest.mark.long
 def test_program_comments_in_its_owners_name_and_cannot_vote(hall: Hall, tmp_path: Path) -> None:
     device = make(hall, tmp_path / "bot.key", "comment")
     assert (tmp_path / "bot.key").stat().st_mode & 0o777 == 0o600
@@ -70,6 +71,7 @@ def test_program_that_may_do_everything_votes(hall: Hall, tmp_path: Path) -> Non
             mistake()
 
 
+@pytest.mark.long
 def test_work_that_no_limited_key_can_do_is_refused(hall: Hall, tmp_path: Path) -> None:
     for work, words in (("dance", "Choose from: comment, "), ("ballot.cast", "--may everything")):
         with pytest.raises(Refused, match=words):

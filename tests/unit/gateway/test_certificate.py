@@ -15,6 +15,8 @@ from node.gateway.acme_account import AcmeAccount
 from node.gateway.tls_certificate import find_renewal_time, get_wait_seconds, hash_public_key, obtain_certificate
 from tests.certificate_authority import authority, given
 
+pytestmark = pytest.mark.long
+
 NAME, DAY = "mill.gate.test", 86_400
 
 

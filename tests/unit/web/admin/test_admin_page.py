@@ -34,6 +34,7 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Running, Br
         yield node, browser
 
 
+@pytest.mark.long
 def test_the_page_shows_the_computers_state_and_offers_a_backup(hall: tuple[Running, Browser], tmp_path: Path) -> None:
     node, browser = hall
     only = "What you write here is stored only on this computer."
@@ -65,6 +66,7 @@ def test_an_invitation_line_without_a_name_is_refused(hall: tuple[Running, Brows
     assert (came.status, came.said["rule"]) == (400, "gate-invitation")
 
 
+@pytest.mark.long
 def test_confirming_the_clock_lets_the_teller_count_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.run.Clock", partial(Clock, synchronised=lambda: False))
     home = Home(tmp_path / "home")

@@ -4,6 +4,8 @@ import os
 from contextlib import closing
 from pathlib import Path
 
+import pytest
+
 from node.home.config import load_config
 from node.home.start_record import read_node_key
 from node.storage.store import Store
@@ -14,6 +16,7 @@ from tests.small_councils import Person
 ANA, BEN = Person("Ana"), Person("Ben")
 
 
+@pytest.mark.long
 def test_the_old_home_is_aside_and_the_node_has_new_keys(tmp_path: Path) -> None:
     """Only the administrator can start over. The old data folder is kept under another name."""
     with computer(tmp_path / "home") as (node, browser):
