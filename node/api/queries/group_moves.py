@@ -117,11 +117,12 @@ def get_groups_status(local: NodeContext) -> GroupsStatus:
 
 
 def list_open_votes(council: Council) -> list[Ballot]:
-    """List the ballots that still need their tellers.
+    """List the ballots whose result the tellers (the counting computers) still have to sign.
 
-    Those that the tellers declined never get a signed result, so a move must not wait for them.
+    A council cannot move to another computer while it has any. Declined and withdrawn ballots are left out, since they
+    decide nothing and may never get a signed result.
     """
-    return [one for one in council.box.running.values() if not one.refused()]
+    return [one for one in council.box.running.values() if not one.refused() and not one.withdrawn()]
 
 
 def skips_groups(service: CouncilService, council: Council, tellers: set[bytes]) -> bool:
