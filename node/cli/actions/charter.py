@@ -43,7 +43,7 @@ _ENDORSEMENT: Final = (
     (
         "endorsement",
         "SHARE",
-        "The share of member councils that have to approve a common council's text before it comes into force, such as at_least:2/3. If the member councils should not be asked, enter 'none'.",
+        "The share of member councils that have to approve a common council's text before it comes into force, such as at_least:2/3. To let texts come into force without their approval, enter 'none'.",
     ),
     (
         "endorsement-notice",

@@ -76,7 +76,7 @@ def build_import_command(sort: Literal["hours", "money"]) -> click.Command:
         "others",
         metavar="NAME",
         multiple=True,
-        help="Add a person whom the file does not mention. If a row in the file is for the whole group, this person then gets a share too. Can be repeated.",
+        help="Add a person whom the file does not mention. If a row in the file is for the whole group, its amount is then divided among everyone, including this person. Can be repeated.",
     )
     @click.option("--write", is_flag=True, help="Record the debts, instead of only showing them.")
     @signs_in_council

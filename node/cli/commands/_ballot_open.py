@@ -71,7 +71,7 @@ from node.errors import Refused
     "--parts",
     type=click.IntRange(1, 100_000),
     metavar="N",
-    help="If you use --need, say how many items the total pays for. Members then also see the average price of one item. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. If a member takes two boxes, their pledge has to cover both.",
+    help="If the amount in --need buys several equal things, say how many. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. Members then also see the average price of one box. Each member makes a single pledge, even if they take several boxes.",
 )
 @click.option("--openly", is_flag=True, help="With --need, show each pledge to everyone as soon as it is entered.")
 @click.option("--text", metavar="TEXT", help="An explanation that members see before they vote.")
@@ -135,7 +135,7 @@ def open_(
     \b
       moot ballot open "Buy a stove?" --in 3d
 
-    To let each member name all the colours that suit them:
+    To offer several options, of which each member can pick any number:
 
     \b
       moot ballot open "Which colour?" --option Red --option Green --option Blue
@@ -146,8 +146,8 @@ def open_(
     and no one votes. docs/guides/ballots.md has a table of the kinds.
 
     You can divide the members into classes, such as workers and users, with --class. A vote then has to pass within
-    each class, as well as overall. With --share, the classes are not counted separately: each gets a fixed share of the
-    total vote. If the charter already defines classes, leave out --class and --share.
+    each class, as well as overall. With --share, a vote only has to pass overall, and each class gets a fixed share of
+    the total vote. If the charter already defines classes, leave out --class and --share.
 
     Arguments:
         TITLE: The question to vote on.

@@ -300,8 +300,8 @@ def petname(caller: CommandContext, member: str, name: str | None) -> None:
     \b
       moot council petname ana Mum
 
-    Another member might use "Mum" as their own name. You then see part of that member's key beside their name, so that
-    you do not mistake them for Ana.
+    If Ben now calls himself "Mum", you could mistake him for Ana. To prevent this, Folkmoot shows part of his key
+    beside that name.
 
     Arguments:
         MEMBER: The member's name, or the start of their id.

@@ -111,8 +111,8 @@ def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
     - The councils were not asked automatically, because the charter does not say
       how long they have to answer. Set the time with --in or --deadline.
     - The councils did not endorse the text, and you want to ask them again.
-    - Your common council belongs to a larger one, which has asked it to endorse a
-      text. You want to pass this question on to your member councils.
+    - A higher council has asked your common council to endorse a text. You want
+      to pass this question on to your member councils.
 
     In the last case, your member councils have to answer before the larger council's deadline. By default, they get two
     thirds of the remaining time, such as six days out of nine. They always get at least the time that your charter

@@ -104,8 +104,8 @@ def leave(caller: CommandContext, last: bool) -> None:
     Any phone that still uses the old address then has to be set up again. For that, its owner needs their 24 recovery
     words.
 
-    If the hall has moved to another gate and kept its address, this command only disconnects the hall from the old
-    gate.
+    If your hall has its own domain name, its address stays the same when you change gates. The command then only
+    disconnects the hall from the old gate.
 
     JSON:
         name: The name that the hall no longer uses.

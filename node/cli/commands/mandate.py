@@ -224,8 +224,8 @@ def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
     Once enough members have agreed to dismiss the delegate, the next substitute takes over at once. In votes that are
     still open, the old delegate's answers no longer count.
 
-    If too few members respond, you can put the recall to a vote by adding --in or --deadline. Some councils allow such
-    a vote only after a certain number of members have agreed to the recall.
+    If too few members respond, you can put the recall to a vote by adding --in or --deadline. Your charter may require
+    a petition first: a few members then have to agree to the recall before the vote can start.
 
     Arguments:
         WHO: The name of the delegate or substitute.

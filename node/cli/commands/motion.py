@@ -163,8 +163,8 @@ def charter(caller: CommandContext, /, **asked: Any) -> None:
       moot motion charter --notice 3d
 
     You can divide the members into classes, such as workers and users, with --class. A vote then has to pass within
-    each class, as well as overall. With --share, the classes are not counted separately: each gets a fixed share of the
-    total vote.
+    each class, as well as overall. With --share, a vote only has to pass overall, and each class gets a fixed share of
+    the total vote.
 
     JSON: the MotionAnswer.
     """

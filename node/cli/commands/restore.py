@@ -40,7 +40,7 @@ def command(caller: CommandContext, file: str) -> None:
         councils: How many councils the backup contains.
         operations: How many signed records the backup contains.
         brought: How many of these records were missing here, or null if everything was restored.
-        noted: How many names, addresses and signatures were missing here.
+        noted: How many of the node's own notes were missing here, such as your nicknames for members.
         keys: The key files that were missing here.
         receipts: How many receipts were restored.
     If you restore a server from a folder, the only keys are home and councils.

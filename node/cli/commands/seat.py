@@ -342,9 +342,9 @@ def remove(caller: CommandContext, /, seat: str, **asked: Any) -> None:
 def believe(caller: CommandContext, /, seat: str, **asked: Any) -> None:
     """Propose to trust the new counting computers of a member council.
 
-    Normally, a council's old counting computer confirms its successor. Suppose that the member council Mill has lost
-    its counting computer, and has chosen a new one. The lost computer cannot confirm the change, so the common council
-    ignores Mill's new decisions.
+    When a member council replaces its counting computer, the old computer normally confirms the change to the common
+    council. But suppose that the member council Mill has lost its old computer. Then the change stays unconfirmed, and
+    the common council ignores Mill's new decisions.
 
     To accept the change, the members of the common council type `moot seat believe Mill`. Before you do so, ask people
     in Mill whether the change is real.

@@ -32,7 +32,7 @@ def _options(function: click.decorators.FC) -> click.decorators.FC:
     return click.option(
         "--system",
         is_flag=True,
-        help="Use a service for the whole computer, instead of one for your own account. Choose this on a computer that serves a council's web pages. You have to run the command as root.",
+        help="Apply the command to the system-wide service, instead of the one for your own account. A computer that serves a council's web pages should use the system-wide service. You have to run the command as root.",
     )(function)
 
 

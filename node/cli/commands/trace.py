@@ -56,8 +56,8 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
     This explanation is called a trace. It shows whether your vote counted, what each council decided, and how each
     council's delegate then voted in the common council.
 
-    To save the trace, add `--file FILE`. Anyone can then check it with `moot trace --file FILE`. A member who does this
-    on their own computer also sees whether their own vote counted.
+    To save the trace, add `--file FILE`. Anyone can then check it with `moot trace --file FILE`. If another member checks
+    it on their computer, they also see whether their vote counted.
 
     Arguments:
         DECISION: The title of a vote in your council or in a common council. Without DECISION, the command lists the

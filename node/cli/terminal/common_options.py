@@ -17,7 +17,7 @@ may_be_off_option = click.option(
     "--may-be-off",
     type=click.IntRange(min=0),
     metavar="N",
-    help="If there are three counting computers, say how many may be switched off: 0 or 1. With 0, all three have to be on, but none can falsify a result alone. With 1, any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0. When you replace three counting computers with three others, the default is the current setting.",
+    help="If there are three counting computers, say how many may be switched off: 0 or 1. 0 is safer: all three have to be on, so no single one can falsify a result. 1 is more convenient: any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0. When you replace three counting computers with three others, the default is the current setting.",
 )
 
 parent_option = click.option(
@@ -62,13 +62,10 @@ def ballot_deadline_options(function: _F) -> _F:
     function = click.option(
         "--deadline",
         metavar="TIME",
-        help='Decide by a vote in your own council. TIME is when the vote ends in your local time, such as "Friday 8pm" or "24.12.2026 20:00".',
+        help='Let your own council vote until TIME. Enter your local time, such as "Friday 8pm" or "24.12.2026 20:00".',
     )(function)
     return click.option(
-        "--in",
-        "within",
-        metavar="SPAN",
-        help="Decide by a vote in your own council. SPAN is how long the vote lasts, such as 3d.",
+        "--in", "within", metavar="SPAN", help="Let your own council vote for this length of time, such as 3d."
     )(function)
 
 

@@ -1,6 +1,6 @@
 """Record who helped whom, and for how long."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 
 import click
@@ -106,20 +106,16 @@ def _join_parts(*parts: str) -> str:
     return " ".join(clean_text(part) for part in parts if part)
 
 
-_and_option = click.option(
-    "--and",
-    "too",
-    metavar="MEMBER",
-    multiple=True,
-    help="Add another member who took part for the same length of time. Can be repeated.",
-)
+def _and_option(words: str) -> Callable[[click.decorators.FC], click.decorators.FC]:
+    """Return the option `--and`, which names further members. words: its help text."""
+    return click.option("--and", "too", metavar="MEMBER", multiple=True, help=f"{words} Can be repeated.")
 
 
 @command.command("got")
 @click.argument("length")
 @click.argument("member")
 @click.argument("what", required=False)
-@_and_option
+@_and_option("Add another member who helped you for the same length of time.")
 @signs_in_council
 def got(caller: CommandContext, length: str, member: str, what: str | None, too: tuple[str, ...]) -> None:
     """Record that someone helped you.
@@ -154,7 +150,9 @@ def got(caller: CommandContext, length: str, member: str, what: str | None, too:
     metavar="WHAT",
     help="Record work that you did for the whole council, such as cooking. WHAT describes the work. With this option, leave out MEMBER.",
 )
-@_and_option
+@_and_option(
+    "Add another member whom you helped for the same length of time. With --for-us, add a member who did the work with you."
+)
 @signs_in_council
 def gave(
     caller: CommandContext, length: str, member: str | None, what: str | None, for_us: str | None, too: tuple[str, ...]

@@ -55,11 +55,11 @@ def command() -> None:
     """Order goods together, in whole packs.
 
     \b
-    1. One member starts the order:                moot order open
+    1. One member, the buyer, starts the order:    moot order open
     2. Everyone says how much they want:           moot order say
-    3. The first member records the purchase:      moot order sent
-    4. That member records any missing goods:      moot order came
-    5. That member splits the bill:                moot order bill
+    3. The buyer records the purchase:             moot order sent
+    4. The buyer records any missing goods:        moot order came
+    5. The buyer splits the bill:                  moot order bill
 
     In step 2, members can also say how much they would take at most. This helps to fill whole packs.
     """

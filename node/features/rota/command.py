@@ -185,7 +185,7 @@ def _print_recorded(caller: CommandContext, operation: str) -> None:
 @click.option(
     "--was",
     type=click.Choice(["heavy", "plain", "pleasant", "leading"]),
-    help="How you find the task. Choose 'plain' for an ordinary task. Choose 'leading' for a task in which you lead, teach or represent others.",
+    help="What kind of task this is for you: hard work ('heavy'), ordinary ('plain'), enjoyable ('pleasant'), or one in which you lead, teach or represent others ('leading').",
 )
 @click.option("--can", type=click.Choice(["yes", "rather-not", "no"]), help="Whether you can do the task.")
 @signs_in_council
