@@ -75,9 +75,10 @@ def list_spellings(text: str) -> frozenset[str]:
 
 
 def is_copied_id(given: str) -> bool:
-    """Return whether a typed text begins with the prefix of an id or a key.
+    """Return whether a typed text looks like an id or a key: it begins with `bafyrei`, `did:key:` or `z6Mk`.
 
-    Such a text is looked up as an id, even if a member has chosen it as a name.
+    It also needs more than seven characters. Such a text is looked up as an id, even if a member has chosen it as a
+    name.
     """
     return len(given) > len(_ID_PREFIXES[0]) and given.startswith(_ID_PREFIXES)
 
@@ -134,12 +135,19 @@ def find_by_name(
 
 
 def _is_spelled_alike(name: str, given: str) -> bool:
-    """Return whether `given` is another spelling of the beginning of a name, or of a word in it."""
+    """Return whether `name`, or a word in it, begins with `given` when accents and punctuation are disregarded.
+
+    For example, both `mul` and `muel` match `Anna Müller`.
+    """
     return any(part and f" {part}" in f" {known}" for part in list_spellings(given) for known in list_spellings(name))
 
 
 def _has_id_prefix(id: str, given: str) -> bool:
-    """Return whether `given` is the beginning of an id or a key. The letters that begin all of them may be left out."""
+    """Return whether the typed text `given` is the beginning of `id`, an id or a public key.
+
+    It may leave out the `bafyrei` with which ids begin, or the `did:key:` of keys. For a key it needs more than four
+    characters.
+    """
     bare = id.removeprefix("did:key:")
     if bare != id or id.startswith("z6Mk"):
         # Nearly all keys begin alike, so these few letters identify no one.

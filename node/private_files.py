@@ -254,6 +254,6 @@ def find_unused_path(folder: Path, pattern: str) -> Path:
 
 
 def set_aside(path: Path) -> None:
-    """Rename the file or folder at `path`, if there is one, to a new name in the same folder."""
+    """Rename the file or folder at `path`, if it exists, to `NAME.damaged-N`, so that a new one can take its place."""
     if path.exists():
         path.rename(find_unused_path(path.parent, f"{path.name}.damaged-*"))

@@ -85,7 +85,10 @@ class Program:
             raise Refused("unknown-path", f"A council has no path {path}. docs/reference/api.md lists all.") from fault
 
     def events(self) -> Iterator[Event]:
-        """Yield the events in the council from now on, without the `alive` events of a quiet node."""
+        """Yield what happens in the council from now on, such as each new operation in its log.
+
+        The node's keep-alive messages (`alive` events) are left out.
+        """
         with closing(self.client.events(self.council)) as events:
             yield from (event for event in events if event.name != "alive")
 
@@ -97,7 +100,10 @@ class Program:
         return self.sign("comment.write", on=on, text=text)
 
     def propose(self, title: str, text: str) -> str:
-        """Open a proposal, and return its id."""
+        """Publish a text as a new proposal for the council to discuss, in the member's name. Return the proposal's id.
+
+        This neither agrees to the proposal nor starts a vote on it.
+        """
         return self.sign("proposal.open", title=title, text=text)
 
     def vote(self, ballot: str, choice: str) -> str:

@@ -49,7 +49,7 @@ QUICK: Final = RetryIntervals(
 
 
 def give_keys(config: Config, keys: NodeKeys) -> None:
-    """Store these keys in a data folder, unless it has keys already."""
+    """Give a test node a chosen identity: store its secret `keys` in its data folder, unless that has keys already."""
     if not config.node_key_path.exists():
         config.prepare()
         Store(config.database_path).close()  # keys without a database are those of a home that lost it

@@ -698,7 +698,10 @@ name.
 
 
 class OldPaths(MetaPathFinder, Loader):
-    """Finds the modules of `package` by their old paths, and adds the earlier names of their contents."""
+    """An import hook that keeps old imports from `package` working after modules were moved or their contents renamed.
+
+    `MOVED` and `RENAMED` list the former paths and names.
+    """
 
     def __init__(self, package: str) -> None:
         self._prefix = f"{package}."
@@ -736,7 +739,7 @@ class OldPaths(MetaPathFinder, Loader):
 
 
 class _WithEarlierNames(SourceFileLoader):
-    """Loads a module that is still at its old path, and adds the former names of its renamed contents as aliases."""
+    """A loader for a module that never moved, but whose contents were renamed. It adds the former names as aliases."""
 
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)

@@ -165,7 +165,12 @@ def parse_node_key(text: str) -> NodeKey:
 
 
 def _decode_peer_cid(text: str) -> bytes:
-    """Return the multihash in a CIDv1 of a libp2p key, or empty bytes if it is not one."""
+    """Decode a libp2p PeerId that is written as a CIDv1 (`bafz...`) into its multihash, which wraps the node's key.
+
+    Return empty bytes if it is not such a CID.
+
+    text: must begin with a letter in `_MULTIBASES`, which names its alphabet.
+    """
     letters, number = _MULTIBASES[text[0]], 0
     for letter in text[1:]:
         if letter not in letters:

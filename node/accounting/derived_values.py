@@ -1,4 +1,7 @@
-"""Cache values derived from accounting entries: shared by all callers, and recomputed only for entries that changed."""
+"""Cache what functions compute from each accounting entry, such as whether it is a payment between two members.
+
+The results are shared by all callers, and recomputed only for entries that changed.
+"""
 
 from collections.abc import Callable, Iterator
 from functools import wraps
@@ -85,7 +88,7 @@ def cached_sum(*parts: Callable[[Council], Any]) -> Callable[[Callable[..., S]],
 
 
 class _EntryValues(Generic[T]):
-    """The cached values that one function derived from the accounting entries of a council."""
+    """The cache of one function decorated with `cached_by_entry`: its result for each accounting entry of a council."""
 
     def __init__(self) -> None:
         self._kept: CachedValue[list[T]] = CachedValue()
@@ -100,7 +103,13 @@ class _EntryValues(Generic[T]):
         return self._kept.of((council.head, book.changes), lambda: self._update(book, work_out))
 
     def compute_new_entries(self, book: Book, work_out: _EntryFunction[T], most: int | None = None) -> bool:
-        """Derive the values of up to `most` new accounting entries. Return whether there may be more."""
+        """Continue the first filling of the cache: store the results of `work_out` for the next accounting entries.
+
+        Return whether there may be more entries to process.
+
+        book: all accounting entries of the council.
+        most: the maximum number of entries to process, or None for all.
+        """
         if self._number is None:
             self._number, self._rest = book.begin(), iter(list(book.entries()))
         looked = 0

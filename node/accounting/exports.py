@@ -1,4 +1,4 @@
-"""Export the accounting entries that count, with names and texts, for spreadsheets and accounting programs."""
+"""Export the accounting entries that make up a council's balances, for spreadsheets and accounting programs."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
@@ -50,9 +50,9 @@ FORMATS: Final[Mapping[str, Callable[[Sequence[NamedEntry], ColumnTitles], bytes
 
 
 def get_export_format(file: str) -> str:
-    """Return the extension in `FORMATS` that a file's name has.
+    """Return a file name's extension, which selects the export format: `.xlsx`, `.csv`, `.journal` or `.beancount`.
 
-    Raises `Refused` for any other.
+    Raises `Refused` for any other extension.
     """
     suffix = PurePath(file).suffix.casefold()
     if suffix not in FORMATS:

@@ -33,7 +33,7 @@ AccountNames = dict[tuple[NamedAccount, str], str]
 
 
 def format_hledger(items: Sequence[NamedEntry]) -> str:
-    """Return a journal that passes `hledger check --strict`."""
+    """Format a council's accounting entries as the text of an hledger journal that passes `hledger check --strict`."""
 
     def head(item: NamedEntry) -> str:
         pending = "! " if item.unconfirmed else ""
@@ -47,7 +47,7 @@ def format_hledger(items: Sequence[NamedEntry]) -> str:
 
 
 def format_beancount(items: Sequence[NamedEntry]) -> str:
-    """Return a ledger that passes `bean-check`."""
+    """Format a council's accounting entries as the text of a Beancount file that passes `bean-check`."""
 
     def head(item: NamedEntry) -> str:
         what = _flatten_text(item.what).replace("\\", "\\\\").replace('"', '\\"')
@@ -131,7 +131,7 @@ def _get_commodity(unit: str) -> str:
 
 
 def _flatten_text(text: str) -> str:
-    """Return a text as one line of limited length."""
+    """Return a text as one line of printable characters with single spaces, cut to 200 characters."""
     return " ".join(make_printable(text).split())[:_MAX_TEXT_LENGTH]
 
 

@@ -1,4 +1,7 @@
-"""Copies of receipts in a local folder. Members can erase the originals from the log, also after a repayment."""
+"""Keep copies of the receipts for a council's expenses as files in a local folder.
+
+The copies are needed because members can erase the originals from the log, even after they were reimbursed.
+"""
 
 import io
 import zipfile
@@ -13,9 +16,10 @@ _EXTENSIONS: Final = {b"\xff\xd8\xff": ".jpg", b"\x89PNG": ".png", b"%PDF-": ".p
 
 
 def save_receipt(folder: Path, day: str, operation: str, index: int, data: bytes) -> None:
-    """Save a receipt, unless the file exists.
+    """Save a copy of a receipt in `folder`, under a name like `DAY OPERATION-INDEX.pdf`, unless that file exists.
 
-    operation, index: the operation that it is attached to, and its place there.
+    day: the ISO date of the accounting entry that the receipt belongs to.
+    operation, index: the id of the operation that the receipt is attached to, and its index among the attachments.
     """
     ending = next((ending for begins, ending in _EXTENSIONS.items() if data.startswith(begins)), "")
     path = folder / f"{day} {operation}-{index}{ending}"
@@ -24,7 +28,7 @@ def save_receipt(folder: Path, day: str, operation: str, index: int, data: bytes
 
 
 def list_saved_receipts(folder: Path, year: str) -> dict[str, Path]:
-    """Return the saved receipts of a year by file name."""
+    """Return file name -> path for the copies of receipts in `folder` that are dated in `year`, such as `2025`."""
     return {path.name: path for path in sorted(folder.glob(f"{year}-*"))} if year.isdecimal() else {}
 
 

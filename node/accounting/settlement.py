@@ -103,7 +103,7 @@ def list_fewest_payments(owed: Debts, gone: Collection[bytes] = ()) -> list[Tran
 
 
 class _Tally:
-    """Running totals of transfers.
+    """Running totals of the money or hours that people gave each other.
 
     pairs: (receiver, giver) -> amount.
     stands: person -> balance, without balances of 0.

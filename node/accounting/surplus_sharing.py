@@ -52,7 +52,7 @@ def split_by_effort(amount: int, hours: Mapping[str, Mapping[str, int]], marks: 
 
 
 def format_share(name: str, amount: int, unit: str, beside: str = "") -> str:
-    """Format one person's line in the text that members agree to: `- Ana: 120.00 EUR` for 12000 cents.
+    """Format one person's line in a proposal to share out surplus money: `- Ana: 120.00 EUR` for 12000 cents.
 
     beside: a note to add in brackets.
     """
@@ -65,7 +65,10 @@ def format_total(amount: int, unit: str) -> str:
 
 
 def format_period(first: date, last: date) -> str:
-    """Format the period of work as a line of the text that members agree to: two ISO dates with a dash between."""
+    """Format the period whose work is rewarded in a proposal to share out surplus money.
+
+    The line consists of two ISO dates with a dash between.
+    """
     return f"{first.isoformat()} \N{EN DASH} {last.isoformat()}"
 
 

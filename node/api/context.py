@@ -17,7 +17,10 @@ from protocol.ids import parse_operation_id
 
 
 class Network(Protocol):
-    """The network of the running node; `node.p2p.peer_connections.PeerConnections` implements it."""
+    """The API's view of this node's connections to other nodes (peers), with methods to list, add and block peers.
+
+    `node.p2p.peer_connections.PeerConnections` implements it.
+    """
 
     def list_own_addresses(self) -> Sequence[str]:
         """Return the addresses at which others reach this node: multiaddrs without PeerId."""
@@ -32,13 +35,16 @@ class Network(Protocol):
         """Return whether a peer and this node have ever had the same operations of a council."""
 
     def is_resting(self, peer: bytes) -> bool:
-        """Return whether a peer runs only on demand, like the node of a hosted council."""
+        """Return whether a peer exits when idle and is started by the next connection, as a hosted council does."""
 
     def list_known_peers(self) -> list[KnownPeer]:
         """List all nodes that this one knows, connected ones first."""
 
     async def add_peer(self, address: Address) -> None:
-        """Remember an address that names its peer, and dial it soon."""
+        """Store the address of another node, and connect to it soon.
+
+        Raises `Refused` if the address lacks that node's PeerId (`/p2p/12D3KooW...`), or is this node's own.
+        """
 
     def forget_peer(self, peer: bytes) -> None:
         """Forget the addresses that a person entered for a peer."""
@@ -131,7 +137,7 @@ class CarrierInterface(Protocol):
 
 
 class SignInInterface(Protocol):
-    """The web pages for members, as the API uses them.
+    """The API's view of the members' web pages: their URLs, their current problems, and links for signing in.
 
     `node.web.auth.sign_in_links.SignInLinks` implements it.
     """
@@ -171,10 +177,10 @@ class SignInInterface(Protocol):
         """A function that returns the chats to which nothing could be posted for a week, each with the reason."""
 
     def open(self, person: bytes, name: str, again: str | None = None) -> str:
-        """Return an address at which a browser can sign in as a person whose key is on this node.
+        """Create a short-lived URL at which a browser can sign in as a person whose key is on this node.
 
         person, name: their key, and the name that this node uses for them.
-        again: an address that an earlier call returned, to get the same address again.
+        again: a URL that an earlier call returned, to renew it instead of creating a different one.
         """
 
     async def knocked(self, address: str) -> tuple[bytes, Mapping[bytes, bytes]] | None:
@@ -234,7 +240,7 @@ class HostInterface(Protocol):
         """The maximum number of councils that this server will host."""
 
     def find_problems(self) -> list[str]:
-        """Return the problems that the administrator has to solve, one sentence for each."""
+        """Return a sentence for each problem that the server's administrator has to solve, such as a full disk."""
 
     def list_councils(self) -> list[HostedCouncilStatus]:
         """List all hosted councils, the oldest first."""
@@ -246,10 +252,13 @@ class HostInterface(Protocol):
         """Close a council, whose members can still read the reason and download everything."""
 
     async def block_council(self, name: str, reason: str) -> HostedCouncilStatus:
-        """Close a council to everyone, and keep its files."""
+        """Deny everyone access to a hosted council, but keep its files for a time.
+
+        Unlike after `close_council`, its members cannot download their data.
+        """
 
     async def reopen_council(self, name: str) -> HostedCouncilStatus:
-        """Open a closed or blocked council again."""
+        """Undo `close_council` or `block_council`, so that the members can use their hosted council again."""
 
     async def allow_move(self, name: str, invitation: str) -> HostedCouncilStatus:
         """Let a hosted council move to a computer of its own.
@@ -288,7 +297,10 @@ class GateInterface(Protocol):
 
     @property
     def trouble(self) -> str:
-        """A sentence that says why phones cannot connect. Empty if they can."""
+        """A sentence that says why phones cannot connect through this gateway to groups' web servers.
+
+        For example, the gateway cannot listen on its port. Empty if there is no problem.
+        """
 
     def invite(self, text: str, *, move: bool = False) -> tuple[str, str]:
         """Return an invitation to use a host name of this gateway for a group's web server, and the full host name.
@@ -346,10 +358,11 @@ class GateClientInterface(Protocol):
         """
 
     async def use(self, text: str, *, instead: bool = False) -> str:
-        """Use the host name that an invitation offers, and get a certificate for it. Returns the name.
+        """Accept an invitation from a gateway (a public relay server) to use a host name for this node's web server.
 
-        Raises `Refused`, which says why not.
+        Obtain a TLS certificate for the name, and return the name. Raises `Refused` with the reason if that fails.
 
+        text: the invitation.
         instead: replace the web server's current host name. Both names work until `leave` is called.
         """
 
@@ -360,14 +373,18 @@ class GateClientInterface(Protocol):
         """
 
     def leave(self, *, last: bool = False) -> str:
-        """Stop using the web server's previous host name, and return that name.
+        """Finish a change of gateway (a public relay server) or of host name by giving up the old one.
 
-        If the web server has kept its name and changed gateways, stop using the previous gateway instead. Raises
-        `Refused` if the name is the only one, unless `last` is set.
+        If this web server's host name has moved to a new gateway, drop the old gateway and return its address.
+        Otherwise give up the oldest host name and return it. Raises `Refused` if the name is the only one, unless
+        `last` is set.
         """
 
     async def look(self) -> list[GateStatus]:
-        """Return the status of this web server's host name at each gateway that lends one."""
+        """Check for each of this web server's host names whether phones can reach it from the internet.
+
+        Each result says whether the gateway (a public relay server) still lends the name, and which computer answers.
+        """
 
 
 @dataclass(frozen=True, slots=True)

@@ -36,7 +36,7 @@ class ConnectionSlot:
         return self.is_member
 
     def release(self) -> None:
-        """Free the slot when the connection has ended."""
+        """Stop counting this connection towards the port's limits, after it has ended."""
         self._crowd.release_slot(self._address, over=self.is_surplus, known=self.is_member)
 
 
@@ -55,7 +55,11 @@ class ConnectionLimits:
 
     @contextlib.contextmanager
     def reserve_slot(self, address: str) -> Iterator[ConnectionSlot | None]:
-        """Reserve a slot for a connection from this address until the block ends. Yields None if there is none."""
+        """Count a new connection from `address` towards the port's limits until the block ends, and yield its slot.
+
+        Beyond the limits, it gets a spare slot (`is_surplus`), so that the client can prove to be a member. Yields None
+        if no spare slot is left either.
+        """
         free = self._counts.total() < self._most and self._counts[address] < self._each
         if not free and not self._spare:
             yield None

@@ -159,7 +159,10 @@ class _IdleTimeout:
 
 
 class Connection(TCPServer):
-    """Answers the requests on one connection, until it ends or is idle for a while."""
+    """Hypercorn's server for one client's HTTP connection, with our own idle timeout and handling of failed writes.
+
+    It answers requests until the connection ends or is idle for a while.
+    """
 
     def __init__(
         self,

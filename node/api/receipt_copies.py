@@ -40,7 +40,10 @@ def copy_receipts(config: Config, service: CouncilService, council: Council, ent
 
 
 def pack_yearly_receipts(config: Config, council: Council, year: str) -> bytes:
-    """Return the saved receipts of a year as a ZIP file. Raises `Refused` if there are none."""
+    """Return a ZIP file of the receipts for a year's accounting entries that were copied to this node's data folder.
+
+    Raises `Refused` if there are none.
+    """
     found = list_saved_receipts(_get_folder(config, council), year)
     if not found:
         raise Refused("no-receipts", f"This computer has no receipts for {year}.")
@@ -48,7 +51,7 @@ def pack_yearly_receipts(config: Config, council: Council, year: str) -> bytes:
 
 
 def has_receipts(config: Config, council: Council, year: str) -> bool:
-    """Return whether any receipts of a year were saved here."""
+    """Return whether this node's data folder has copies of receipts for the council's accounting entries of a year."""
     return bool(list_saved_receipts(_get_folder(config, council), year))
 
 
@@ -62,7 +65,10 @@ class ReceiptCopier(OperationObserver):
         self._config, self._service = config, service
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
-        """Copy the receipts of accounting entries that newly stored operations add or confirm, if the entries count.
+        """Copy receipts from the log to the data folder when new operations add or confirm an accounting entry.
+
+        This also applies to a receipt that is added later. Entries that are not included in the balances, usually
+        because a confirmation is missing, are skipped.
 
         This only happens in councils whose receipts this computer copies. Importing a line of a bank statement on this
         node starts the copying for that council.

@@ -42,7 +42,10 @@ def ensure_token(path: Path) -> str:
 
 
 def read_token(path: Path) -> str:
-    """Return the token in `path`. Raises `Refused` if others can read it too, or if there is none."""
+    """Return the secret token that programs have to send to this node's API, from the file `path`.
+
+    Raises `Refused` if other users can read the file too, or if it contains no token.
+    """
     token = private_files.read(path).decode("latin-1").strip()
     if not _TOKEN.fullmatch(token):
         raise _NoToken("token", f"{path} contains no token. Restart the node, which creates a new one.")

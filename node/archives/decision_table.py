@@ -147,7 +147,11 @@ def _find_title_column(body: Sequence[Row], names: Sequence[str], when: int | No
 
 
 def _repeat_days(days: Sequence[date | None]) -> list[date | None]:
-    """Fill each missing day with the one from the row above, but only if the known days are sorted."""
+    """Return a table's column of dates with each gap filled in from the row above.
+
+    People often enter the date of a meeting only for its first decision. The gaps stay unless the dates are in
+    ascending or descending order.
+    """
     known = [day for day in days if day is not None]
     if known != sorted(known) and known != sorted(known, reverse=True):
         return list(days)

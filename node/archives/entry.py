@@ -53,7 +53,7 @@ class ArchiveEntry(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 def parse_page(data: str) -> ArchiveEntry:
-    """Return one page of an archive entry.
+    """Decode one page of an archived discussion or document, as `split_pages` encoded it.
 
     data: the page as JSON. A text in another format, by a newer program, is returned as a single post.
     """
@@ -74,13 +74,16 @@ def format_plain_text(data: str) -> str:
 
 
 def shorten_title(text: str) -> str:
-    """Return a text as a title: on one line, and not too long."""
+    """Return a text on one line, cut to at most `_MAX_TITLE` characters. If it was cut, it ends with `…`."""
     line = " ".join(text.split())
     return line if len(line) <= _MAX_TITLE else f"{line[: _MAX_TITLE - 1].rstrip()}…"
 
 
 def split_pages(entry: ArchiveEntry) -> list[str]:
-    """Return an entry as the texts of its pages, each up to `MAX_PAGE_BYTES` long."""
+    """Split an archived discussion or document into pages: JSON texts of up to `MAX_PAGE_BYTES` each.
+
+    Each page repeats the title and the source. A post that is too long for one page is divided.
+    """
     pages, posts, size = list[list[ArchivedPost]](), list[ArchivedPost](), 0
     room = MAX_PAGE_BYTES - _measure(entry.title) - _measure(entry.source) - 100
     for post in entry.posts:

@@ -114,7 +114,7 @@ def _tidy_text(text: str) -> str:
 
 
 class _TextParser(HTMLParser):
-    """Collects the text of a document in `parts`."""
+    """Converts HTML to plain text with line breaks, list bullets and link addresses. Join `parts` for the result."""
 
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)

@@ -80,7 +80,10 @@ def _read_records(data: bytes) -> tuple[Records, int]:
 
 
 def _decode_items(data: bytes) -> Iterator[Any]:
-    """Yield the objects of an export, None for each line that is damaged. Some editors save the lines as one list."""
+    """Yield the JSON value on each line of a Loomio export, or None for a line that is not valid JSON.
+
+    A file that is one JSON list is read too, since some editors save the lines that way.
+    """
     data = data.removeprefix(b"\xef\xbb\xbf")
     if data.lstrip()[:1] == b"[":
         try:
@@ -154,7 +157,7 @@ class _Threads:
         }
 
     def _is_deleted(self, key: _Key, record: Record) -> bool:
-        """Return whether a record was deleted in Loomio, and if so add its key to `_deleted`.
+        """Return whether a post, poll or discussion was deleted in Loomio, and if so add its key to `_deleted`.
 
         The export may still contain the text of such a record.
         """
@@ -280,7 +283,7 @@ class _Threads:
         self._source.left_out["lost"] = len(comments.keys() - reached - self._deleted)
 
     def _collect_places(self) -> dict[_Key, str]:
-        """Map the key of each item in the export's events to the id of the topic or discussion that contains it."""
+        """Map each record, such as `("Comment", "17")`, to the id of its Loomio topic or discussion."""
         found = {}
         for one in self._records.get("events", ()):
             if "discussion_id" in one:
@@ -303,7 +306,7 @@ class _Threads:
             self._answers.setdefault(parent, []).append(key)
 
     def _read_body(self, key: _Key, record: Record, field: str) -> str:
-        """Return the text in one field of a record without HTML, and the names of the files that were attached to it."""
+        """Return a field of a Loomio record as plain text, followed by a line `[name]` for each attached file."""
         text = _text(record, field)
         sort = _text(record, f"{field}_format") or ("html" if text.lstrip().startswith("<") else "md")
         plain = convert_html(text) if sort == "html" else convert_markdown(text)
@@ -345,8 +348,9 @@ class _Threads:
         return ArchiveEntry(shorten_title(title), source, posts)
 
     def _walk(self, root: _Key) -> Iterator[tuple[_Key, int]]:
-        """Yield the key of a discussion or poll, and of everything below it in reading order, each with its depth.
-        Deleted posts do not increase the depth.
+        """Yield `(key, depth)` for the discussion or poll `root` and for all replies below it, in reading order.
+
+        A key is a record's type and id, such as `("Comment", "17")`. Deleted posts do not increase the depth.
         """
         seen, left = {root}, [(root, 0)]
         while left:
@@ -374,8 +378,9 @@ def _id(record: Record) -> str:
 
 
 def _text(record: Record, field: str) -> str:
-    """Return one field of a record as text, since ids are numbers in some files and texts in others. Empty if it is
-    missing.
+    """Return a field of a row in a Loomio export as a string. Empty if it is missing, or is a list or an object.
+
+    Numbers are converted, since ids are numbers in some exports and strings in others.
     """
     value = record.get(field)
     return value if isinstance(value, str) else "" if value is None or isinstance(value, dict | list) else str(value)
@@ -419,7 +424,7 @@ def _hide_voter(stance: Record, poll: Record) -> Record:
 
 
 def _is_counted(stance: Record) -> bool:
-    """Return whether a vote is the last one of its voter, and was neither withdrawn nor removed."""
+    """Return whether a vote in a Loomio poll is its voter's latest, and was neither withdrawn nor removed."""
     return bool(stance.get("latest", True)) and not stance.get("revoked_at") and not stance.get("redacted_at")
 
 

@@ -12,9 +12,9 @@ _MAX_TEXT_BYTES: Final = 8 << 20
 
 
 def read_pdf(data: bytes) -> str | None:
-    """Return the text of a PDF. None if `pdftotext` is not installed, or needs too long.
+    """Return the text of a PDF. None if `pdftotext` cannot be run, or needs more than 30 seconds.
 
-    Empty if the PDF is damaged, or only has pictures. What exceeds the limit is left out.
+    Empty if the PDF is damaged, or only has pictures. Text beyond the first 8 MiB is left out.
     """
     program = shutil.which(_PROGRAM)
     if program is None:

@@ -32,7 +32,10 @@ _LIST_MARK: Final = re.compile(r"^\s*(?:[-*•–]|\d{1,3}[.)])\s+")
 
 
 def read_names(data: bytes) -> list[str]:
-    """Return the names in a file, each once, in its order. Raises `Malformed` if there are none."""
+    """Return the people's names in a member list, such as a spreadsheet or phone contacts, each once, in file order.
+
+    Raises `Malformed` if there are none.
+    """
     if data.startswith(b"PK"):
         found = [name for _, rows in read_sheets(data) for name in _pick_names(rows)]
     elif is_loomio_export(data):

@@ -1,4 +1,7 @@
-"""Read the files that a member chose: exports of Loomio, tables of decisions, documents, and ZIP files with these."""
+"""Read the files that a member wants to import into a council's archive of old discussions and decisions.
+
+They can be exports of Loomio, tables of decisions, documents, and ZIP files with these.
+"""
 
 import contextlib
 import gzip
@@ -38,9 +41,10 @@ File = tuple[str, bytes]
 
 
 def read_source(files: Sequence[File]) -> Source:
-    """Return everything that can be added to an archive from these files.
+    """Read the discussions, decisions and documents in these files, for importing them into a council's archive.
 
-    Raises `Malformed` if there is nothing, or too much.
+    The result also names the files that could not be read. Raises `Malformed` if none can be read, if they exceed
+    `MAX_SOURCE_BYTES` after unpacking, or if a compressed file is damaged or contains too many files.
     """
     found = Source()
     documents = SourceGroup("")
@@ -82,7 +86,7 @@ def _build_size_error() -> Malformed:
 
 
 def _choose_title(files: Sequence[File]) -> str:
-    """Return a name for an archive: the name of its file, or of the folder with all files."""
+    """Return a name for an archive: that of its only file without the extension, or empty for several files."""
     names = [PurePosixPath(name) for name, _ in files]
     if len(names) == 1:
         return " ".join(names[0].name.partition(".")[0].replace("_", " ").split())

@@ -20,7 +20,7 @@ class SourceGroup:
 
 @dataclass(slots=True)
 class Source:
-    """Everything that was read from one or several files.
+    """The discussions and documents that were read from files, such as a Loomio export, for import into an archive.
 
     title: a name for the archive.
     people: the names of the members in the files, if they list any.

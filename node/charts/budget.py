@@ -133,11 +133,11 @@ def draw_budget(counted: CountedElection) -> Drawing:
 def _draw_total(
     drawing: Drawing, lines: list[ProjectLine], budget: Fraction, spent: Fraction, left: float, room: float
 ) -> None:
-    """Draw all the money as one bar, with a part for each project and one for what is left.
+    """Draw the budget that was voted on as one bar, with a part for each funded project and one for what is left.
 
-    spent: the cost of all projects that are bought.
+    budget: the amount that was available.
+    spent: the cost of all funded projects.
     left, room: the left edge of the bar, and its width.
-    budget: all the money.
     """
     y, tall = 106.0, 34.0
     whole = float(max(budget, spent)) or 1.0
@@ -186,7 +186,7 @@ def _draw_row(
 
 
 def format_money(value: Weight) -> str:
-    """Format an amount of money: ``1 234`` or ``1 234.50``."""
+    """Format an amount in whole currency units for a chart, without a currency sign: ``1 234`` or ``1 234.50``."""
     return f"{float(value):,.2f}".replace(",", "\u202f").removesuffix(".00")
 
 

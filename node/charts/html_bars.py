@@ -51,9 +51,9 @@ def format_number(value: Any) -> str:
 def build_bar_rows(
     question: BallotQuestion, result: Mapping[str, Any] | None, number: Callable[[Fraction], str] = format_number
 ) -> list[BarRow]:
-    """Return the rows for a result, the best first.
+    """Return the rows of the bar chart of a ballot's result, each a bar with its labels, the best option first.
 
-    Returns nothing if there are no figures, or if there were too many to be signed with the result.
+    The list is empty if the result has no figures, or if there were too many to be signed with it.
 
     number: formats a number in the readers' language.
     """
@@ -113,7 +113,7 @@ def _compute_share(part: Fraction, whole: Fraction) -> Fraction:
 
 
 def _build_answer_rows(round: Mapping[str, Any]) -> list[BarRow]:
-    """Return one bar with yes and no, and a line at the required share.
+    """Return the chart rows for a yes/no ballot: one bar for the share of yes, with a line at the required share.
 
     If voters could also block the question, each answer has its own bar.
 
@@ -219,7 +219,10 @@ def _build_pair_rows(question: BallotQuestion, result: Mapping[str, Any]) -> lis
 
 
 def _build_final_round_rows(question: BallotQuestion, result: Mapping[str, Any]) -> list[BarRow]:
-    """Return the votes of each candidate in the last round. The line in the bars marks the quota, if there is one."""
+    """Return chart rows with each candidate's votes in the last counting round of a ranked ballot, winners first.
+
+    Losers without votes are left out. A line marks the quota (the votes needed to be elected), if there is one.
+    """
     last = result["rounds"][-1]
     unit = VOTE_UNIT if "quota" in last else 1
     votes = [Fraction(value) / unit for value in last["votes"]]

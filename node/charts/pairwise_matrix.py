@@ -21,7 +21,10 @@ _NAME_SIZE = 15.0
 
 
 def draw_matrix(counted: CountedElection) -> Drawing:
-    """Draw a Schulze count. Rows and columns are sorted by place, the best at the top and left.
+    """Draw an election that was counted by the Schulze method as a table of all pairs of candidates.
+
+    Each cell says how many ballots rank the row's candidate above the column's. Rows and columns are sorted by the
+    final ranking, the best at the top and left.
 
     counted: the election with its result.
     """

@@ -41,7 +41,10 @@ Anchor = Literal["start", "middle", "end"]
 
 
 class Drawing:
-    """Shapes in the order in which they are painted, with a title and a description for screen readers."""
+    """An SVG image to which shapes are added, each on top of the earlier ones. `str()` returns its source.
+
+    title, description: texts for screen readers.
+    """
 
     def __init__(self, width: float, height: float, *, title: str, description: str) -> None:
         self.width = width

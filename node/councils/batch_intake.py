@@ -1,4 +1,4 @@
-"""Insert many operations, and verify the signatures of the next ones at the same time."""
+"""Insert many operations into councils' logs, while other processes verify the signatures of the next ones."""
 
 from collections import deque
 from collections.abc import Awaitable, Callable, Container, Iterator, Sequence

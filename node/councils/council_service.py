@@ -199,8 +199,9 @@ class CouncilService(CouncilReader):
     def predict_outcome(self, envelope: bytes) -> Outcome | Refusal | None:
         """Return what would happen to an operation if a local user submitted it, without keeping it.
 
-        The result is that of `OperationValidator.predict_outcome`. Raises `Malformed` if `envelope` is not an
-        operation.
+        The result is an `Outcome` if it would not be inserted into the log, a `Refusal` if it would be inserted without
+        effect, and None if it would take effect. Raises `Malformed` if `envelope` is not an operation, and `Refused`
+        for operations that only tellers sign.
         """
         self.disk.check()
         return self._validator.predict_outcome(decode_envelope(envelope))
@@ -439,7 +440,7 @@ class CouncilService(CouncilReader):
         self._validator.waiting.drop_source(source)
 
     def _is_expected(self, operation: Operation) -> bool:
-        """Return whether to accept the operation that founds a council from a peer.
+        """Return whether to accept a new council's founding operation when a peer sends it.
 
         It is accepted if this node is trying to fetch that council, or if the operation contains this node's signed
         consent to be one of its tellers.
@@ -467,11 +468,11 @@ class CouncilService(CouncilReader):
         return self._feed.subscribe(council, subjects)
 
     def observe(self, observer: OperationObserver) -> None:
-        """Call the methods of `observer` for all operations and attachments that arrive from now on."""
+        """Register `observer` to be told about new operations, attachments and requests to join councils."""
         self._observers.append(observer)
 
     def close(self) -> None:
-        """End all subscriptions, because the node is stopping."""
+        """End all subscriptions to the councils' events (see `subscribe`), because the node is stopping."""
         self._feed.close()
 
     # Councils that are missing on this node
@@ -553,7 +554,7 @@ class CouncilService(CouncilReader):
     # Data of this home
 
     def set_petname(self, person: bytes, name: str | None) -> None:
-        """Set the local name of a person, or delete it if `name` is None."""
+        """Save a nickname, known only to this node, for the person with the key `person`. None deletes it."""
         self.disk.check()
         self._store.set_petname(person, name)
 

@@ -1,4 +1,4 @@
-"""Decode incoming operations."""
+"""Decode the bytes of operations that peers or local programs submit, before they are added to a council's log."""
 
 from collections.abc import Sequence
 

@@ -43,13 +43,13 @@ class ArrivalCounts:
         return sum(of == council.id and operation not in council for operation, of in self._waiting.items())
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
-        """Count new operations."""
+        """Count newly stored operations for monitoring, separately for those from this node and those from peers."""
         for arrival in arrivals:
             self.saved_from["here" if arrival.source is None else "peer"] += 1
             self._waiting.pop(arrival.id, None)
 
     def handle_missing(self, _council: bytes, _source: bytes | None) -> None:
-        """Count an arrival whose dependencies or attachments are missing."""
+        """Count, for monitoring, that operations arrived without their attachments or the operations they build on."""
         self.missing_count += 1
 
     def handle_attachment(self, _council: bytes, _operation: bytes, _source: bytes | None) -> None:

@@ -34,11 +34,11 @@ class JoinRequests:
         self._pending: dict[bytes, PendingJoin] = {}
 
     def load(self) -> None:
-        """Load the requests from the disk."""
+        """Load the saved requests to join a council, or to fetch its log, from the node's database."""
         self._pending = {pending.request: pending for pending in self._store.load_pending_joins()}
 
     def list_all(self) -> list[PendingJoin]:
-        """Return all requests with their state, sorted by id."""
+        """Return all requests to join a council or to fetch its log, even granted and refused ones, sorted by id."""
         return [self._pending[request] for request in sorted(self._pending)]
 
     def list_open(self) -> list[PendingJoin]:
@@ -90,9 +90,9 @@ class JoinRequests:
         return self._add(PendingJoin(operation.id, operation.council, request, tuple(nodes), "waiting", ""))
 
     def add_council_to_fetch(self, council: bytes, nodes: Sequence[tuple[bytes, tuple[str, ...]]]) -> PendingJoin:
-        """Save that a council is to be fetched without a request to join it.
+        """Save that this node should download a council's log from other nodes, without asking to join the council.
 
-        nodes: (key, addresses) of nodes to ask.
+        nodes: (key, addresses) of the nodes to ask.
         """
         return self._add(PendingJoin(council, council, b"", tuple(nodes), "waiting", ""))
 
@@ -156,7 +156,10 @@ class JoinRequests:
                     self.drop(pending.request)
 
     def drop(self, request: bytes) -> None:
-        """Delete a request, given its id."""
+        """Delete a request to join a council, or to fetch its log, from this node.
+
+        request: the request's id.
+        """
         self._store.delete_pending_join(request)
         self._pending.pop(request, None)
         self._changed()
@@ -168,7 +171,10 @@ class JoinRequests:
 
 
 def find_earlier_request(council: Council, request: Operation) -> OperationId | None:
-    """Return the id of a waiting request in the council's log by the same applicant with the same invitation, or None."""
+    """Return the id of an undecided request to join that has the same applicant and invitation as `request`.
+
+    None if the council's log has no such request.
+    """
     for id, (invitation, _, body) in sorted(council.pending().requests.items()):
         if (invitation,) == request.deps and _same_applicant(body.data(), request.body):
             return OperationId(id)

@@ -44,4 +44,8 @@ class OperationObserver(Protocol):
         """
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
-        """Handle a new request to join a council, or a new council to fetch."""
+        """React when this node starts trying to get a council's log from other nodes.
+
+        pending: a local user's request to join the council, or a council to fetch without such a request, because it is
+            public or already lists this node.
+        """

@@ -25,9 +25,11 @@ def limit_program(service: CouncilService, key: bytes, kinds: list[str]) -> list
 
 
 def find_program_limit(service: CouncilService, key: bytes) -> list[str] | None:
-    """Return the kinds of operations that this node accepts from a program's key, or None if there is no limit.
+    """Return the kinds of operations that this node lets a program, such as a script, sign on behalf of a member.
 
-    The program signs for a member with that key.
+    None if there is no limit.
+
+    key: the public key with which the program signs.
     """
     noted = service.load_fact(_FACT_PREFIX + key.hex())
     return None if noted is None else msgspec.json.decode(noted, type=list[str])

@@ -1,4 +1,6 @@
-"""Cache summaries of discussions in the log, so that a node does not read all of them at each start.
+"""Speed up a node's start with a cache of the comments and accounting entries in its councils' logs.
+
+Each run of such operations is saved as a summary: packed arrays from which they are restored without being decoded.
 
 The log is read in chunks. Each is identified by a hash of everything in one council up to its end, so a summary is only
 valid if nothing in or before the chunk has changed. If it is invalid or damaged, the chunk is read normally, and a new
@@ -31,7 +33,7 @@ _HASH_BYTES: Final = 32
 class CachedChunk:
     """The cache for one chunk of a council's log, which saves decoding its operations again when the node starts.
 
-    It has one summary for each run of consecutive comments and accounting entries.
+    Each run of consecutive comments and accounting entries has a summary: packed arrays from which it is restored.
 
     known: the summaries from an earlier start, or None.
     fresh: the list to which new summaries are added, or None to create none.
@@ -42,22 +44,26 @@ class CachedChunk:
         self._fresh = fresh
 
     def take_summary(self) -> ReplaySummary | None:
-        """Return the cached summary of the next run of comments and accounting entries in this chunk of the log.
+        """Return the next run of comments and accounting entries in this chunk of the log, as cached arrays.
 
-        Returns None if there is none, in which case the caller has to decode the operations.
+        A council restores these operations from the arrays (their summary) without decoding them. Returns None if there
+        is no summary, in which case the caller has to decode the operations.
         """
         return next(self._known, None)
 
     def add_summary(self, council: Council, count: int) -> None:
-        """Summarize the last `count` operations of a council for the cache, unless this chunk is not cached."""
+        """Cache the last `count` operations of a council's log as arrays, so that the next start need not decode them.
+
+        They must be comments and accounting operations. Does nothing unless this chunk's cache is being built.
+        """
         if self._fresh is not None:
             self._fresh.append(build_replay_summary(council, count))
 
 
 class ReplayCache:
-    """A cache that speeds up loading the councils' logs at startup, by summarizing comments and accounting entries.
+    """A stored cache from which a starting node restores comments and accounting entries without decoding them.
 
-    Use each instance for a single pass over the logs, from their beginning.
+    Use each instance for a single pass over the councils' logs, from their beginning.
     """
 
     def __init__(self, store: Store) -> None:
@@ -67,9 +73,10 @@ class ReplayCache:
         self._fresh: dict[str, tuple[bytes, list[ReplaySummary]]] = {}
 
     def open_chunk(self, council: bytes, some: Sequence[SavedOperation]) -> CachedChunk:
-        """Return the cached summaries for a chunk of a council's log.
+        """Return the cache from which the comments and accounting entries in a chunk of a council's log are restored.
 
-        They are only found if the chunk has the same operations at each start.
+        It is empty unless the log up to the end of the chunk is the same as when the cache was saved. Short chunks are
+        not cached.
 
         some: the operations in the chunk.
         """
@@ -92,7 +99,10 @@ class ReplayCache:
         return CachedChunk(fresh=self._fresh[name][1])
 
     def save(self) -> None:
-        """Write the summaries that were created while the logs were loaded to the database, for the next start."""
+        """Write the comments and accounting entries that were newly cached while loading the logs to the database.
+
+        The next start restores them from there, which is faster than decoding them. A failed write is only logged.
+        """
         if not self._fresh or self._store.read_only:
             return
         facts = {name: _encode_summaries(gists, past) for name, (past, gists) in self._fresh.items()}
@@ -109,9 +119,9 @@ def _encode_summaries(gists: Sequence[ReplaySummary], past: bytes) -> bytes:
 
 
 def _decode_summaries(saved: bytes | None, log_hash: bytes) -> list[ReplaySummary] | None:
-    """Decode the cached summaries of a chunk.
+    """Decode the cache for a chunk of a log: a `ReplaySummary` for each run of comments and accounting entries.
 
-    Return None if there are none, or they are damaged or belong to other operations.
+    Return None if nothing is cached, or if the data is damaged or belongs to other operations.
 
     saved: a hash followed by the encoded summaries.
     log_hash: the hash of all operations up to the end of the chunk.

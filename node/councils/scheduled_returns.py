@@ -35,7 +35,7 @@ class ScheduledReturn(NamedTuple):
 
     @property
     def operation(self) -> Operation:
-        """The decoded operation that ends the absence."""
+        """The `member.return` operation that a member signed in advance to end her absence, decoded from `envelope`."""
         return decode_envelope(self.envelope).operation
 
 

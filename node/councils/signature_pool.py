@@ -47,7 +47,7 @@ _VALID_ANSWERS: Final = frozenset({0, 1})
 
 
 def get_default_pool_size() -> int:
-    """Return the number of worker processes: one for each core except that of the main process, but at most four."""
+    """Return how many processes may be started to verify signatures: one less than there are cores, at most four."""
     return min(
         _MAX_PROCESSES,
         len(os.sched_getaffinity(0)) - 1 if hasattr(os, "sched_getaffinity") else (os.cpu_count() or 1) - 1,
@@ -69,7 +69,10 @@ class SignatureJob:
         self.signed: Sequence[bool] | None = None
 
     def settle(self, signed: Sequence[bool] | None) -> None:
-        """Store whether each signature is valid, and end the job. None means that a worker could not finish it."""
+        """Store whether each operation's signature is valid, and wake the tasks that wait for this result.
+
+        signed: one value for each operation, or None if the process that verified them could not finish.
+        """
         self.signed = signed
         self.done.set()
 
@@ -148,9 +151,9 @@ class SignaturePool:
             self._nursery.start_isolated(self._run_worker)
 
     async def wait_for_result(self, job: SignatureJob) -> Sequence[bool]:
-        """Return whether the signature of each operation in a job is valid.
+        """Return whether each signature is valid in a batch of operations (`job`) that was passed to `submit`.
 
-        Until the job is done, this process verifies the oldest jobs that no worker has started.
+        Until the job is done, this process verifies the oldest jobs that no worker process has started.
         """
         await trio.lowlevel.checkpoint()
         while not job.done.is_set():
@@ -163,10 +166,10 @@ class SignaturePool:
         return verify_signatures(job.operations) if job.signed is None else job.signed
 
     async def distribute_jobs(self, *, away: bool = False) -> None:
-        """Yield to the event loop so that the worker processes get the queued jobs before this process blocks.
+        """Yield to the event loop so that the workers get the queued signatures to verify before this process blocks.
 
         away: whether this process is about to do something other than verify signatures. If False, the workers leave
-            the last jobs to this process.
+            the last batches of signatures (jobs) to this process.
         """
         self._is_busy = away
         self._jobs_changed.unpark_all()
@@ -177,7 +180,7 @@ class SignaturePool:
         self._is_busy = False
 
     def drop(self, job: SignatureJob) -> None:
-        """Cancel a job whose result is no longer needed, unless it has been started."""
+        """Cancel the verification of a batch of signatures (`job`) that is no longer needed, unless it has begun."""
         if job in self.waiting_jobs:
             self.waiting_jobs.remove(job)
 
@@ -213,7 +216,10 @@ class SignaturePool:
             self.worker_pids.remove(process.pid)
 
     async def _feed(self, process: trio.Process, unanswered_jobs: deque[SignatureJob]) -> None:
-        """Send jobs to a worker until there have been none for a while."""
+        """Send queued batches of signatures (jobs) to a worker process for verification, until it is idle or has ended.
+
+        unanswered_jobs: the jobs whose results it has not returned yet. Each job that is sent is appended.
+        """
         assert process.stdin is not None
         while True:
             with trio.move_on_after(self._idle) as patience:
@@ -232,12 +238,16 @@ class SignaturePool:
                     return
 
     def _get_job_limit(self) -> int:
-        """Return how many unanswered jobs each worker may have at the moment."""
+        """Return how many batches of signatures (jobs) a worker process may have to verify at once.
+
+        The limit falls as the queue empties, so that the last jobs are left to this process unless it is busy.
+        """
         return _MAX_JOBS_EACH if self._is_busy and self.waiting_jobs else min(_MAX_JOBS_EACH, len(self.waiting_jobs))
 
     async def _read(self, process: trio.Process, unanswered_jobs: deque[SignatureJob], scope: trio.CancelScope) -> None:
-        """Read a worker's answers until they end or are invalid.
+        """Read from a worker process which signatures are valid, until it ends, stalls or sends invalid data.
 
+        unanswered_jobs: the batches of signatures that were sent to it, the oldest first. They receive the results.
         scope: cancelled at the end, which stops the worker.
         """
         assert process.stdout is not None
@@ -260,9 +270,12 @@ class SignaturePool:
             self._jobs_changed.unpark_all()
 
     def _settle(self, received: bytearray, unanswered_jobs: deque[SignatureJob]) -> bool:
-        """Store a worker's results in their jobs. Returns False if the worker sent something invalid.
+        """Store a worker process's results, one byte for each signature, in the batches (jobs) that it was to verify.
+
+        Return False if it sent a byte other than 0 (invalid) or 1 (valid), or too many bytes.
 
         received: the bytes from the worker; those that were stored are removed.
+        unanswered_jobs: the jobs that were sent to it, the oldest first; those that are complete are removed.
         """
         if not _VALID_ANSWERS.issuperset(received):
             return False
@@ -273,7 +286,7 @@ class SignaturePool:
 
 
 def _enlarge_pipe(pipe: object) -> None:
-    """Enlarge a pipe to hold several jobs.
+    """Enlarge a pipe between the node and a process that verifies signatures, so that it holds several batches of them.
 
     The default size holds less than two, so the two processes would take turns, which is slow.
     """

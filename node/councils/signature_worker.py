@@ -18,7 +18,7 @@ _LENGTH_BYTES: Final = 4
 
 
 def encode_job(domain: bytes, said: list[tuple[bytes, bytes, bytes]]) -> bytes:
-    """Encode a job for a worker.
+    """Encode a batch of signatures (a job) for the standard input of the process that verifies them.
 
     domain: a prefix of all signed messages.
     said: (public key, message, signature) for each signature to verify.
@@ -34,7 +34,7 @@ def _process_jobs(jobs: BinaryIO, answers: BinaryIO) -> None:
 
 
 def main() -> None:
-    """Verify jobs from the standard input until it ends."""
+    """Verify the signatures on standard input until it ends, and write one byte for each: 1 if valid, otherwise 0."""
     # Ctrl-C in the terminal is for the node, which closes our input when it has stopped.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     gc.disable()  # there are no reference cycles here

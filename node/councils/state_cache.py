@@ -71,7 +71,10 @@ class CachedState(NamedTuple):
 
 
 def load_states(store: Store) -> Iterator[tuple[int, CachedState]]:
-    """Yield the valid cached states, each with the council's number in the store."""
+    """Yield each council's state that an earlier start cached in a file, as `(council's number in the store, state)`.
+
+    Files that are damaged, from another version of this program, or made from another log are skipped.
+    """
     heads: dict[int, tuple[Path, int]] = {}
     for council, number in store.load_council_numbers().items():
         path = _get_state_path(store, number)
@@ -122,7 +125,10 @@ def _get_state_path(store: Store, number: int) -> Path:
 
 
 def _load_state(path: Path, past: bytes) -> tuple[Council, Sequence[int]] | None:
-    """Return the state in a file if it is complete and belongs to the log with the hash `past`, otherwise None."""
+    """Return a council and the database row numbers of its operations from the file in which they are cached.
+
+    None if the file is damaged, or was not made from the log with the hash `past`.
+    """
     data = memoryview(path.read_bytes())
     begin = 2 * _HASH_BYTES + _ROW_BYTES
     if sha256(data[_HASH_BYTES:]).digest() != data[:_HASH_BYTES]:

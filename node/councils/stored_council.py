@@ -320,7 +320,10 @@ class StoredCouncil:
         return None
 
     def _has_room(self, operation: bytes, size: int) -> bool:
-        """Return whether an operation's author may attach `size` more bytes, and count them if so."""
+        """Return whether `size` more bytes of attachments fit into the storage quota of an operation's author.
+
+        If they do, add them to what the author has used.
+        """
         row = self.council.dag.rows[operation]
         if size > self.quota.get_room(row):
             return False

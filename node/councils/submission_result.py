@@ -49,7 +49,10 @@ class WaitingForDependencies(msgspec.Struct, frozen=True, gc=False):
 
 
 class Rejected(msgspec.Struct, frozen=True, gc=False):
-    """The operation breaks a rule. `id` is None if the bytes are not an operation."""
+    """The outcome for a submitted operation that is invalid and not stored. `refusal` names the rule it breaks.
+
+    id: None if the submitted bytes cannot be decoded as an operation.
+    """
 
     id: OperationId | None
     refusal: Refusal

@@ -114,17 +114,22 @@ class OperationValidator:
         self.receipt_timer: ReceiptTimer | None = None
 
     def forget(self, council: bytes) -> None:
-        """Discard everything about a council, because it is being loaded from the disk again."""
+        """Clear the validator's caches because a council is being loaded from the disk again.
+
+        This drops the cached evidence that the council's history has split, and the operations of all councils that are
+        waiting for missing ones.
+        """
         self._evidence.pop(council, None)
         self.waiting = WaitingQueue()  # what the operations wait for may be here afterwards; a sync brings them
 
     def insert_operations(
         self, said: Sequence[IncomingOperation], source: bytes | None, change: UnsavedChange
     ) -> list[Outcome]:
-        """Insert the incoming operations in `said`, and return their outcomes.
+        """Validate the operations in `said`, and add the valid ones to their councils' logs in memory.
 
-        If `change` has a `time_limit`, there can be fewer outcomes than operations, but there is at least one unless
-        `change.work` is set.
+        Return an outcome for each, such as accepted or rejected. If `change` has a `time_limit`, this can stop early:
+        when the time is up, after at least one operation, or before an operation that needs a slow check of proofs.
+        That check is left in `change.work` for the caller to run.
 
         source: the peer that sent them, or None for a local user.
         change: collects what to save.
@@ -263,7 +268,9 @@ class OperationValidator:
     def _insert(
         self, stored: StoredCouncil, envelope: Envelope, data: bytes, source: bytes | None, change: UnsavedChange
     ) -> Outcome:
-        """Insert an operation whose signature is valid.
+        """Try to add an operation whose signature is valid to its council's log in memory, and return the outcome.
+
+        If operations on which it builds are missing, it is queued until they arrive.
 
         stored: its council with the operations on disk.
         data: the envelope's bytes.

@@ -50,7 +50,7 @@ class Commonwealth:
         self._federate()
 
     def hall(self, name: str) -> Home:
-        """Return the node that the members of the council `name` share, with its data folder."""
+        """Return the node (its data folder and process) that all members of the demonstration's council `name` use."""
         return self.village[name]
 
     def decide(self, name: str, *words: str) -> Any:

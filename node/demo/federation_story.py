@@ -125,7 +125,7 @@ class FerryStory:
         )
 
     def _has_open_question(self) -> bool:
-        """Return whether the parent council still has to answer a question from the review of its proposal."""
+        """Return whether a member council still waits for an answer to its question about the parent's text."""
         path = f"/v1/councils/{self.councils.ids[VALLEY]}/reviews"
         every = self.village["Mill"].client().get(path, list[ReviewAnswer])
         return any(question.state == "open" for review in every for question in review.questions)

@@ -1,4 +1,4 @@
-"""A phone whose owner uses the pages of a hosted council, as with a browser."""
+"""A simulated phone for the demonstrations, which uses the web pages of a council that a server hosts."""
 
 import http.client
 import json
@@ -28,8 +28,9 @@ _PAUSE: Final = 0.2  # seconds
 
 @dataclass(slots=True)
 class HostedPhone:
-    """The phone of a person who uses the pages at `address`, which has the form `https://LABEL.DOMAIN:PORT`.
+    """A simulated member's phone in a demonstration, which sends a browser's requests to a council's web pages.
 
+    address: the URL of the pages, of the form `https://LABEL.DOMAIN:PORT`.
     ip: the address of the server for hosted councils, which runs on this computer.
     """
 
@@ -45,7 +46,7 @@ class HostedPhone:
         return f"/c/{format_operation_id(self.council)}"
 
     def open_page(self, path: str) -> str:
-        """Return the HTML of a page, given its path."""
+        """Fetch the page at `path` from the council's web server, with this phone's cookies, and return its HTML."""
         return self._request("GET", path, None, "").decode()
 
     def send(self, path: str, data: Any) -> Any:
@@ -81,7 +82,7 @@ class HostedPhone:
         return data
 
     def sign_in(self) -> None:
-        """Sign in with the phone's key."""
+        """Sign in to the council's web pages: sign the server's challenge with the phone's key, and keep the cookie."""
         challenge = self.send("/challenge", {})["challenge"]
         signature = sign(self.who.phone, SESSION_DOMAIN, encode([self.address, bytes.fromhex(challenge)]))
         key = format_did_key(derive_public_key(self.who.phone))
@@ -164,9 +165,9 @@ class HostedPhone:
         return signed.operation.id
 
     def answer_questions(self, answered: set[str]) -> None:
-        """Answer each open quick question with one of its answers.
+        """Give a random answer to each open quick question (informal poll) of the council, as the phone's owner.
 
-        answered: the questions that were answered before, which are skipped.
+        answered: the ids of the questions to skip. The ids of all others are added to this set.
         """
         asked = set(re.findall(r'/quick/([a-z0-9]+)"', self.open_page(f"{self.path}/quick")))
         for ask in asked - answered:

@@ -1,4 +1,4 @@
-"""The help that the neighbours of Mill Street gave each other, as entries in the time bank."""
+"""Sample data for the demonstration council, Mill Street: hours of help between neighbours, for its time bank."""
 
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta

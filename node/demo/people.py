@@ -32,7 +32,7 @@ class Neighbour:
 
     @property
     def person(self) -> str:
-        """The public key of the person, as text."""
+        """The public key that identifies this person, as opposed to their phone, in the form `did:key:z6Mk...`."""
         return format_did_key(derive_public_key(self.seed))
 
     def grant(self, context: bytes, device: bytes) -> bytes:
@@ -107,7 +107,7 @@ def _build_text_content(text: str) -> Content:
 
 @dataclass(slots=True)
 class OperationBatch:
-    """Collects operations that neighbours sign one after the other, to send them to one node together."""
+    """Collects operations that the fictional people of a demonstration sign, to send them to one node together."""
 
     client: Client
     council: bytes
@@ -120,7 +120,7 @@ class OperationBatch:
 
     @property
     def path(self) -> str:
-        """The path of the council in the API."""
+        """The URL path under which the node's API serves this batch's council: `/v1/councils/ID`."""
         return f"/v1/councils/{format_operation_id(self.council)}"
 
     def load_draft(self, *needs: bytes) -> None:

@@ -112,7 +112,7 @@ class StreetStory:
         self.facts["proposal"] = proposal
 
     def _pull_the_plug(self, proposal: str) -> None:
-        """Kill Cleo's node as soon as it has accepted her comment, and check that it is still there after a restart."""
+        """Kill Cleo's node right after she comments on `proposal`, and check that the comment survives the restart."""
         cleo = self.village["Cleo"]
         said = cleo.moot("comment", proposal, "--text", "I can saw on Saturdays.")["comment"]
         cleo.kill()

@@ -1,4 +1,7 @@
-"""Compare sentences in files that an earlier version of this program wrote, although it used other words."""
+"""Check the readable summary in a certificate file, even if an earlier version of this program worded it differently.
+
+Old sentences, such as `The middle marks: ...`, are replaced with today's before the summary is compared with a new one.
+"""
 
 import re
 from typing import Any, Final

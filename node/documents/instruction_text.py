@@ -39,5 +39,5 @@ def _describe_choice(question: BallotQuestion, choice: Any) -> str:
 
 
 def quote_choice(choice: str) -> str:
-    """Return a choice for the middle of a sentence, in quotation marks if it has several words."""
+    """Return a voter's choice for use within a sentence, quoted if it has several words: `yes`, but `'new roof'`."""
     return f"'{choice}'" if " " in choice else choice

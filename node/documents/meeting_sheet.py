@@ -9,16 +9,16 @@ _WIDTH = 78
 
 
 class SheetEntry(NamedTuple):
-    """An entry below a heading: its title, and the lines about it."""
+    """One item in a section of a printable document, such as a topic on an agenda: its title and the lines below it."""
 
     title: str = ""
     words: tuple[str, ...] = ()
 
 
 class SheetPart(NamedTuple):
-    """A heading with its entries.
+    """A section of a printable document such as a meeting's agenda: a heading and the items (`entries`) below it.
 
-    numbered: whether people refer to the entries by number.
+    numbered: whether the items are printed with numbers, by which people can refer to them.
     """
 
     heading: str
@@ -51,7 +51,7 @@ class MeetingSheet:
 
 
 def format_sheet_text(sheet: MeetingSheet) -> str:
-    """Format the sheet as plain text, 78 columns wide."""
+    """Format a printable document, such as a meeting's agenda or minutes, as plain text, 78 columns wide."""
     out = [sheet.council.upper(), *([wrap_text(sheet.purpose, "", "")] if sheet.purpose else [])]
     out += ["", "=" * _WIDTH, wrap_text(sheet.title, "", "")]
     out += [*([wrap_text(sheet.headline, "", "")] if sheet.headline else []), "=" * _WIDTH, ""]
@@ -70,5 +70,5 @@ def format_sheet_text(sheet: MeetingSheet) -> str:
 
 
 def format_sheet_html(sheet: MeetingSheet) -> str:
-    """Format the sheet as an HTML page for A4 paper that loads nothing from elsewhere."""
+    """Format a document such as a meeting's agenda as an HTML page for A4 paper that loads nothing from elsewhere."""
     return render_sheet("meeting_sheet.html", sheet)

@@ -151,7 +151,7 @@ def _format_decimals(figures: str) -> str:
 
 
 def format_long_time(milliseconds: int) -> str:
-    """Format a time for people, in the local time zone."""
+    """Format a time (ms since 1970) in the local time zone, such as `24 December 2027, 20:00 UTC+01:00`."""
     return format_local_time(milliseconds, "%d %B %Y, %H:%M %Z")
 
 

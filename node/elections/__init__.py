@@ -96,9 +96,10 @@ def _read_text_format(suffix: str, lines: list[str]) -> ElectionFile:
 
 
 def _guess_suffix(lines: list[str]) -> str | None:
-    """Return the extension that a text should have, or None for a table.
+    """Guess the format of an election file from its lines, and return that format's extension, such as ``.blt``.
 
-    Some programs and authorities use ``.txt`` or ``.csv`` for any format.
+    Return None if no format is recognized: the file is then taken for a table. Some programs and authorities use
+    ``.txt`` or ``.csv`` for any format.
     """
     first = next((line.strip() for line in lines if line.strip()), "")
     if re.fullmatch(r"\d+ +\d+[,;\t ]*(#.*)?", first):

@@ -177,9 +177,10 @@ def _build_election_file(
 
 
 def _build_ranking(numbers: list[int], names: list[_RankedName]) -> Ranking:
-    """Return the ranking in one vote, from the separators (`>`, `=` or `,`) between its names.
+    """Return the ranking in one vote of an ABIF file, such as `iris>paul=vera`, as tiers of tied candidates.
 
-    If these are commas, the grades decide. Candidates without a grade are left out, which puts them last.
+    If the vote has commas, as in `iris/5,paul/2`, the grades after the slashes decide, the highest first. Candidates
+    without a grade are then left out, which puts them last.
 
     numbers: the candidate's number for each of ``names``.
     """

@@ -140,11 +140,13 @@ def _split_strings(number: int, line: str, notes: list[str]) -> list[str]:
 
 
 def _read_unquoted_name(number: int, line: str, notes: list[str]) -> str:
-    """Return a name without quotation marks.
+    """Read a candidate's name from a line of a BLT file on which it is not in straight quotation marks.
+
+    A trailing comment or comma is removed, and so are curly quotation marks.
 
     The # belongs to the name in ``Stall #2`` and ``Stall # 2``, but not in ``Ann # the chair``.
 
-    number: that of the line.
+    number: the line number.
     notes: the list to which a note for the user is added if a part of the line is taken for a comment.
     """
     remark = _REMARK.search(line)

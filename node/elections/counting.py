@@ -147,9 +147,9 @@ def _sort_ids(ids: list[int | str]) -> list[PlainData]:
 
 
 def find_rule(name: str) -> CountingRule:
-    """Return the rule with a name. The version can be omitted if there is only one.
+    """Return the counting rule called `name`. The version after the `/` can be omitted if there is only one.
 
-    Raises `Refused`, with the rules that were probably meant.
+    Raises `Refused` if the name is unknown or ambiguous, with the rules that were probably meant.
     """
     if rule := COUNTING_RULES.get(name):
         return rule
@@ -254,9 +254,12 @@ def _count_by_rule(rule: CountingRule, election: Election, all_ties: bool) -> Re
 def _count_by_stv(
     election: RankedElection, file: ElectionFile, rule: CountingRule, all_ties: bool, notes: list[str]
 ) -> tuple[RankedElection, Result[Any]]:
-    """Count an election by a rule for transferable votes. Return the election as the rule reads it, and the result.
+    """Count an election by single transferable vote (STV). Return the election as the rule reads it, and the result.
 
-    Adds a note for the user to ``notes`` if ballots are cut at a skipped place, or if weights are read as shares.
+    A ballot that skips a rank ends there: of ranks 1, 2 and 4, only 1 and 2 count. If all ballots weigh less than one
+    vote, the weights are scaled up for the count.
+
+    notes: the list to which a note for the user is added in each of these cases.
     """
     if file.until_gap is not None:
         pairs = zip(election.ballots, file.until_gap.ballots, strict=True)

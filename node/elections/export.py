@@ -35,9 +35,9 @@ def format_votes(form: str, title: str, question: BallotQuestion, choices: Seque
 
 
 def _group_choices(choices: Sequence[Any]) -> list[tuple[int, Any]]:
-    """Return each different choice, and how many people made it.
+    """Group identical votes, such as equal rankings, and return (number of voters, vote) for each group.
 
-    The most frequent come first, then they are sorted by their bytes.
+    The most frequent come first. Ties are sorted by the votes' encoded bytes.
     """
     by_bytes = {encode(choice): choice for choice in choices}
     counted = Counter(map(encode, choices))

@@ -155,7 +155,10 @@ def _read_sections(lines: list[str]) -> tuple[dict[str, tuple[int, str]], list[_
 
 
 def _parse_numbered_rows(lines: list[str]) -> Iterator[tuple[int, list[str]]]:
-    """Yield the rows, each with the number of its first line. A field in quotation marks can have several lines."""
+    """Split the lines of a Pabulib file into CSV rows, and yield each as `(number of its first line, fields)`.
+
+    A field in quotation marks can have several lines.
+    """
     taken = 0
 
     def handed_over() -> Iterator[str]:

@@ -16,18 +16,24 @@ PARTS_PER_VOTE = 1_000_000
 
 
 def has_only_fractions(election: RankedElection) -> bool:
-    """Return whether all weights are less than one vote."""
+    """Return whether every ranking cast in an election weighs less than one vote, and at least one weighs above 0."""
     heaviest = max((weight for weight, _ in election.ballots), default=1)
     return 0 < heaviest < 1
 
 
 def scale_weights(election: RankedElection) -> RankedElection:
-    """Return the election with all weights multiplied by `PARTS_PER_VOTE`."""
+    """Return a copy of an election in which each voter's weight is in millionths of a vote: 0.7 becomes 700000.
+
+    This lets a rule whose quota is a whole number count weights that are fractions of a vote.
+    """
     return replace(election, ballots=tuple((weight * PARTS_PER_VOTE, ranking) for weight, ranking in election.ballots))
 
 
 def to_votes(result: Result[Stage]) -> Result[Stage]:
-    """Convert the result of an election that `scale_weights` has scaled, so that it is in whole votes again."""
+    """Convert the tallies and quotas in an election's result from millionths of a vote back to votes.
+
+    This undoes `scale_weights` after the count.
+    """
     return replace(result, rounds=tuple(map(_scale_stage, result.rounds)))
 
 

@@ -228,7 +228,10 @@ def feature_files(pattern: str) -> list[Path]:
 
 @cache
 def feature_modules(part: str) -> tuple[ModuleType, ...]:
-    """Import the modules of all features for one part, such as `routes`."""
+    """Import and return every feature's modules with a certain file name.
+
+    part: the name without `.py`. For example, `pages` finds `pages.py`, and also `minutes_pages.py`.
+    """
     called = (file for file in feature_files("*.py") if file.stem == part or file.stem.endswith(f"_{part}"))
     return tuple(import_module(f"{__name__}.{file.parent.name}.{file.stem}") for file in called)
 

@@ -146,7 +146,7 @@ class EpochCarrier:
         return (counts or parent.id in self._synced) and self._find_keys(parent) is not None
 
     def _update_errands(self, changed: set[bytes]) -> None:
-        """Update the schedule of writes to parent councils' logs.
+        """Schedule the copying of member councils' new signed states (epochs) and decisions into their parents' logs.
 
         changed: the ids of the councils whose logs have changed.
         """

@@ -125,7 +125,11 @@ class SeatApplicationExchange:
         """(peer, parent, child) -> the latest epoch that was sent there, and when."""
 
     async def run(self) -> None:
-        """Send applications whenever they are due, until cancelled."""
+        """Send the applications of this node's councils to the parent councils that they want to join, until cancelled.
+
+        A council applies once it has decided to join and has chosen a delegate. Until it is admitted, the application
+        is sent again when the council's signed state changes, or after ten minutes.
+        """
         self._restore()
         with self._service.subscribe(subjects=_TRIGGERS) as feed:
             async with trio.open_nursery() as nursery:
@@ -138,7 +142,7 @@ class SeatApplicationExchange:
                 nursery.cancel_scope.cancel()
 
     def _restore(self) -> None:
-        """Load the applications that were saved before the last stop, and verify them again."""
+        """Reload and verify the saved applications by which other councils asked to join this node's councils."""
         saved = self._service.load_fact(_FACT_NAME)
         for parent, data, time in [] if saved is None else decode(saved, 2 * _MAX_SAVED_BYTES):
             if (council := self._service.councils.get(parent)) is not None:
@@ -147,7 +151,7 @@ class SeatApplicationExchange:
                     self._service.seat_applications.add(parent, one._replace(time=time))
 
     def _save(self) -> None:
-        """Save the latest applications that other councils have sent, so that they survive a restart.
+        """Save the latest applications to join that other councils have sent, so that they survive a restart.
 
         The process of a hosted council ends several times a day.
         """

@@ -1,6 +1,7 @@
-"""Write messages of tellers into the logs of their councils. An *errand* is a message that still has to be written.
+"""Schedule and write the operations that a council needs from just one of its tellers.
 
-Each teller waits for a different time, so that usually one writes the message, and the others find it in the log.
+Such an operation opens an endorsement ballot, or proves a parent council's decision. An *errand* is one that still has
+to be written. Each teller waits for a different time, so that usually one writes it, and the others find it in the log.
 """
 
 import math
@@ -23,7 +24,11 @@ _RETRY_DELAY: Final = 20.0
 
 
 class _Errand(Protocol):
-    """A message that a teller still has to write into the log of `council`. `subject` is the id of what it is about."""
+    """An operation that one of a council's tellers still has to write, such as the proof of a parent's decision.
+
+    council: the id of the council whose log lacks it.
+    subject: the id of what it is about, such as the parent council's ballot.
+    """
 
     @property
     def council(self) -> bytes: ...
@@ -71,9 +76,10 @@ class TellerErrands(ABC, Generic[E]):
         """Errands that are not to be repeated, or not soon, with the time of the last try."""
 
     async def run(self) -> None:
-        """Write this teller's messages into the councils' logs whenever they are due, until the node stops.
+        """Write the operations that councils need from one of their tellers, until the node stops.
 
-        Raises `StoreFailed` if the disk fails.
+        An example is the proof of a parent council's decision. Each is written after a delay, unless another teller has
+        written it by then. Raises `StoreFailed` if the disk fails.
         """
         with self._service.subscribe(subjects=self.triggers) as feed:
             self._update_errands()
@@ -84,17 +90,24 @@ class TellerErrands(ABC, Generic[E]):
 
     @abstractmethod
     def _list_errands(self, council: Council) -> Iterator[E]:
-        """Yield the messages that still have to be written into a council's log."""
+        """Yield an errand for each operation that this subclass writes and that a council's log still lacks.
+
+        An example is the proof of a decision that the parent council has just made.
+        """
 
     @abstractmethod
     async def _run_errand(self, council: Council, errand: E) -> None:
-        """Write the message that `errand` describes into the council's log, unless another teller has done so.
+        """Write the operation that `errand` describes into the council's log, unless another teller has done so.
 
-        If this fails, the message is due again after the next event.
+        It may open an endorsement ballot, for example. If this fails, it is scheduled again after the next event.
         """
 
     def _compute_due_time(self, council: Council, errand: E) -> float:
-        """Return when this teller should write a message, on trio's clock. Each teller waits for a different time."""
+        """Return when this teller should write an operation that any one teller could write, on trio's clock.
+
+        The delay follows from a hash of the teller's key and the errand's subject, so each teller waits for a different
+        time, and usually only one writes it. An only teller does not wait.
+        """
         chance = int.from_bytes(sha256(self._key + errand.subject).digest()[:4], "big") / (1 << 32)
         return trio.current_time() + chance * (len(council.head.tellers) - 1) * self._patience
 
@@ -105,7 +118,10 @@ class TellerErrands(ABC, Generic[E]):
         return any(teller.key == self._key for teller in council.head.tellers)
 
     def _update_errands(self) -> None:
-        """Update the schedule of the messages that this teller still has to write into its councils' logs."""
+        """Set a time for writing each operation that a council newly needs from one of its tellers (an errand).
+
+        Also drop the errands that are no longer needed, for example because another teller was quicker.
+        """
         for id, council in sorted(self._service.councils.items()):
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(id)}"):
                 found = dict.fromkeys(self._list_errands(council) if self._is_teller_of(council) else ())
@@ -114,7 +130,10 @@ class TellerErrands(ABC, Generic[E]):
                 self._due |= {one: self._compute_due_time(council, one) for one in found if one not in self._due}
 
     async def _run_due_errands(self) -> None:
-        """Write the messages that are due now into their councils' logs."""
+        """Write the scheduled operations (errands) whose delay is over into their councils' logs.
+
+        Postpone those for a council in which this teller must not sign yet after a restart.
+        """
         now = trio.current_time()
         for errand in [errand for errand, at in self._due.items() if at <= now]:
             del self._due[errand]

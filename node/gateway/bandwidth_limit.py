@@ -1,4 +1,7 @@
-"""Limit each group's traffic through a gateway, so that no group slows down the others."""
+"""Limit each group's traffic through a gateway, so that no group slows down the others.
+
+A gateway is a public server that relays the connections between members' phones and their group's web server.
+"""
 
 from collections.abc import Callable
 from typing import Final

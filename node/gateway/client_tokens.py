@@ -19,11 +19,11 @@ class ClientTokens:
         self.renew()
 
     def renew(self) -> None:
-        """Replace all client tokens, so that no one can link old ones to an IP address."""
+        """Give every IP address a new pseudonym (token), so that no one can link the old ones to an address."""
         self._key = token_bytes(16)
 
     def get_token(self, address: str) -> str:
-        """Return the token for an IP address.
+        """Return the pseudonym (token) that the gateway sends to a group's web server in place of a phone's IP address.
 
         All IPv6 addresses of a /64 network, which is one household, share a token.
         """

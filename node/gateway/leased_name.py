@@ -62,7 +62,7 @@ class LeasedName:
         return (self.folder / "certificate.pem").exists()
 
     def open_listener(self) -> PhoneListener:
-        """Return a listener for future connections of phones."""
+        """Return a listener for the connections of phones that the gateway forwards to this host name from now on."""
         return PhoneListener(self._phones.clone())
 
     async def accept_phone(self, phone: PhoneConnection) -> None:
@@ -207,7 +207,7 @@ class LeasedName:
         self._proving = proving
 
     def _update_renewal_time(self) -> None:
-        """Ask the authority, at most once a day, whether the certificate has to be renewed earlier than usual."""
+        """Ask the certificate authority, at most once a day, whether to renew the certificate earlier than usual."""
         from node.gateway.renewal_info import update_renewal_time
         from node.gateway.tls_certificate import is_certifiable
 

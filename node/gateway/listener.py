@@ -74,7 +74,10 @@ class PhoneAcceptor:
                 self._door.remove_handshake(phone)
 
     async def renew_tokens_daily(self) -> None:
-        """Replace the client tokens, which stand for phones' IP addresses, once a day."""
+        """Change daily the pseudonyms (client tokens) that groups' web servers see instead of phones' IP addresses.
+
+        Old tokens can then no longer be linked to an address. This runs until cancelled.
+        """
         while True:
             await trio.sleep(_DAY)
             self._marks.renew()

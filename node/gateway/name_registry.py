@@ -95,11 +95,12 @@ class NameRegistry:
     def __init__(
         self, path: Path, notes: NodeMetadata, now: Callable[[], float] = time.time, secret: bytes = b""
     ) -> None:
-        """Load the names from the file `path` or from the database.
+        """Load the host names that this gateway lends, from the file `path` or from the database.
 
         notes: the node's database.
         now: returns the time in s since 1970.
-        secret: the key for receipts, which stays the same as long as the gateway keeps its keys.
+        secret: the key for the receipts with which groups can prove that a name was lent to them. It stays the same as
+            long as the gateway keeps its keys.
         """
         self._path = path
         self._secret = blake2b(secret, person=b"gate receipts").digest()
@@ -197,11 +198,13 @@ class NameRegistry:
         return blake2b(encode([label, hall]), key=self._secret, digest_size=16).digest()
 
     def restore_name(self, label: str, hall: bytes, receipt: bytes) -> None:
-        """Register a host name again for the node with the key `hall`, which presents a valid receipt for it.
+        """Register a host name again for the node with the key `hall`, if that node proves that it had the name.
 
-        This is needed after the gateway was restored from a backup older than the lease.
+        This is needed after the gateway was restored from a backup older than the lease. Nothing happens if the name is
+        registered already.
 
         label: the name without the gateway's domain.
+        receipt: the proof, which this gateway issued to that node earlier with `create_receipt`.
         """
         if label not in self.by_label and not self.error and compare_digest(receipt, self.create_receipt(label, hall)):
             self._save_name(label, RegisteredName(hall, int(self._now())))

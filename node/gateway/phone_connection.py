@@ -72,7 +72,7 @@ class _PhoneSocket:
         self.shutdown = line.shutdown
 
     async def recv(self, size: int, flags: int) -> bytes:
-        """Return the first byte without consuming it, which the server inspects to recognise TLS."""
+        """Peek at the first byte that the phone sent, by which the web server recognises TLS. Nothing is consumed."""
         assert flags == socket.MSG_PEEK
         await trio.lowlevel.checkpoint()
         return self._first[:size]

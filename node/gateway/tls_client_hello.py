@@ -90,7 +90,7 @@ def _build_not_tls_error() -> Malformed:
 
 
 class _Truncated(Exception):
-    """Raised when a field is longer than the data that is left."""
+    """Raised when a field of a TLS ClientHello is longer than the bytes that are left to parse."""
 
 
 class _ByteReader:

@@ -233,7 +233,7 @@ class Keystore:
             return None
 
     def lock(self, name: str) -> bool:
-        """Require a person's passphrase again, undoing `keep_unlocked`. Returns False if it was not in effect."""
+        """Require a person's passphrase again, undoing `keep_unlocked`. Returns False if the keys were not unlocked."""
         return kernel_keyring.delete_secret(self._get_keyring_name(name))
 
     def _get_keyring_name(self, name: str) -> str:

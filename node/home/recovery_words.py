@@ -38,7 +38,10 @@ def seed_to_words(seed: bytes, language: str = "english") -> str:
 
 
 def seed_to_numbers(seed: bytes) -> list[int]:
-    """Return the positions of the 24 words in their list, from 1 to 2048. They are the same in every language."""
+    """Return the 24 recovery words that encode a key's seed as numbers: their positions in the word list, 1 to 2048.
+
+    The numbers are the same in every language.
+    """
     bits = int.from_bytes(seed + sha256(seed).digest()[:1])
     return [(bits >> 11 * place) % _LIST_LENGTH + 1 for place in reversed(range(WORD_COUNT))]
 
@@ -243,11 +246,12 @@ def _list_possible_slips(typed_words: Sequence[str], positions: list[int], word_
 
 
 def _rate_guess(typed: str, word: str, place: int) -> _Guess:
-    """Return how likely it is that `word` was meant, as a value that is lower for more likely words.
+    """Return a sort key for `word` as a correction of the mistyped word `typed`. More likely words sort first.
 
-    It begins with the number of typing errors that turn `word`, or its beginning, into what was typed.
+    Words are compared by the typing errors that turn the word or its beginning into `typed`, then by those for the
+    whole word, then by `place`.
 
-    place: the position of the word in the list.
+    place: the position of `word` in the list of recovery words.
     """
     whole = _count_typing_errors(typed, word)
     return _Guess(min(whole, _count_typing_errors(typed, word[: len(typed)])), whole, place)

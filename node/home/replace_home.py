@@ -32,7 +32,7 @@ _TEMPORARY_NAMES: Final = (_INCOMPLETE_FOLDER, _COMPLETE_FOLDER, _ASIDE_FOLDER, 
 
 
 def prepare_incoming_home(config: Config) -> Path:
-    """Return an empty folder in which to prepare the new data folder."""
+    """Create and return an empty folder for the files, such as a backup, that will replace the node's data folder."""
     place = config.home / _INCOMPLETE_FOLDER
     if place.exists():
         shutil.rmtree(place)  # left from an interrupted upload
@@ -41,18 +41,21 @@ def prepare_incoming_home(config: Config) -> Path:
 
 
 def confirm_incoming_home(config: Config) -> None:
-    """Mark the new data folder as complete, so that the next start uses it."""
+    """Mark the replacement for the node's data folder, such as a backup, as complete, so the next start uses it."""
     (config.home / _INCOMPLETE_FOLDER).rename(config.home / _COMPLETE_FOLDER)
     private_files.sync_folder(config.home)
 
 
 def has_incoming_home(config: Config) -> bool:
-    """Return whether a complete new data folder is waiting to be moved into place."""
+    """Return whether a complete replacement for the node's data folder, such as a backup, waits to be installed."""
     return any((config.home / name).exists() for name in (_COMPLETE_FOLDER, _ENTERING_FOLDER, _ASIDE_FOLDER))
 
 
 def install_incoming_home(config: Config) -> None:
-    """Move the new data folder into place, and the old files aside. The node must not be running."""
+    """Replace the files in the node's data folder with the prepared ones, such as a backup, if there are any.
+
+    The old files are kept in a subfolder `before-*`. The node must not be running.
+    """
     home = config.home
     arrived, aside, entering = home / _COMPLETE_FOLDER, home / _ASIDE_FOLDER, home / _ENTERING_FOLDER
     if arrived.exists():

@@ -204,10 +204,13 @@ def is_database_restored(config: Config, store: Store) -> bool:
 
 
 def record_start(config: Config, store: Store, node: bytes) -> None:
-    """Record that the node with the public key `node` starts.
+    """Count a start of the node, both in the database and in a file beside it.
 
-    After this call, `is_database_restored` no longer reports a restored database. So let the teller record that result
-    first.
+    Also save the node's public key (`node`) and the database's inode. Later starts use these to detect a database or
+    keys that were replaced.
+
+    After this call, `is_database_restored` no longer reports a restored database. So let the teller record first
+    whether the database was restored.
     """
     starts = max(_count_starts(config, store)) + 1
     # The store comes first: if this is interrupted, the database has the higher number, which means nothing.

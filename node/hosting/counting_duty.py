@@ -52,7 +52,11 @@ class CountingDuty:
         return all([await self._exchange.hand_over_group(group, teller) for group, teller in coming])
 
     async def serve(self, answer: Callable[[], Awaitable[None]], refuse: Callable[[], Awaitable[None]]) -> None:
-        """Run `answer` while this server counts the votes, and `refuse` while it does not, until cancelled."""
+        """Serve the hosted council's pages only while this server counts its votes. Run until cancelled.
+
+        answer: serves the pages to phones. It is cancelled when this server stops counting.
+        refuse: turns phones away. It runs instead while this server does not count.
+        """
         while True:
             self._serving = trio.CancelScope()
             with self._serving:

@@ -93,9 +93,9 @@ class RoomFound(Message, frozen=True):
 
 
 class AllFound(Message, frozen=True):
-    """Report that all hosted councils were listed.
+    """The end of the reply to `ListRooms`: a `RoomFound` has been sent for each usable hosted council.
 
-    problem: why they have no Unix users of their own; empty if they have.
+    problem: why the hosted councils do not each have a Unix user of their own; empty if they do.
     """
 
     problem: str

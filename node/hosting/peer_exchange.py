@@ -43,9 +43,10 @@ class PeerExchange:
         self._connections = node.peer_connections
 
     async def run(self) -> None:
-        """Tell each computer that connects that this process ends whenever it has nothing to do.
+        """Tell each peer that connects that this hosted council's process exits whenever it is idle.
 
-        Run until cancelled.
+        Since a connection restarts the process, the peer then only connects if there may be operations to exchange. Run
+        until cancelled.
         """
         for council in self._connections.resting.list_equal():
             self._node.carrier.handle_synced(council)  # this process has the latest operations already
@@ -107,7 +108,13 @@ class PeerExchange:
             return None
 
     async def _connect(self, node: bytes, addresses: Sequence[str]) -> bool:
-        """Connect to the group's own computer, directly or through the gateway. Return whether that worked."""
+        """Connect to a computer that takes over the hosted council from this server. Return whether that worked.
+
+        The connection is tried through this server's gateway first, and then directly.
+
+        node: the key of that computer's node.
+        addresses: its direct addresses, as multiaddrs without PeerId.
+        """
         host = self._node.host
         for address in (*self._connections.list_own_addresses(), *addresses):
             if node in host.list_connected_peers():

@@ -111,7 +111,10 @@ def _check(result: int) -> None:
 
 
 def is_room_user(user: int) -> bool:
-    """Return whether a user id is in a range for hosted councils."""
+    """Return whether a Unix user id is among those that a server reserves for the councils that it hosts.
+
+    These are the ids that follow each start in `_USER_RANGES`.
+    """
     return any(first < user < first + _MAX_USERS for first in _USER_RANGES)
 
 

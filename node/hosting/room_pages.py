@@ -1,4 +1,7 @@
-"""Serve the pages of a hosted council to phones whose connections the host hands over."""
+"""Serve the web pages of a hosted council, one that runs on a shared server because the group has no computer.
+
+Each such council has a process of its own. The server accepts the phones' connections and passes them to that process.
+"""
 
 import ssl
 import time
@@ -88,7 +91,12 @@ class RoomPages:
         *,
         task_status: "TaskStatus[int]" = trio.TASK_STATUS_IGNORED,
     ) -> None:
-        """Answer phones until cancelled. If `certificate` is None, they are disconnected without an answer."""
+        """Serve the council's web pages on the connections from `phones`, until cancelled.
+
+        Meanwhile, send the council's push and chat messages, and keep its caches filled.
+
+        certificate: the TLS certificate. If it is None, phones are disconnected without an answer.
+        """
         async with trio.open_nursery() as nursery:
             ward = IsolatedNursery(nursery, "hall", self._faults)
             ward.keep_running(self._fill_caches)
@@ -102,7 +110,10 @@ class RoomPages:
             )
 
     def load_sessions(self) -> None:
-        """Load the sessions that the last process saved, so that no one has to sign in again."""
+        """Restore the browsers' sign-in sessions from the file that this council's previous process saved.
+
+        This way, no one has to sign in again. The file is then deleted.
+        """
         with suppress(FileNotFoundError, msgspec.MsgspecError, Refused):
             self.hall.sessions.restore_sessions(
                 msgspec.json.decode(private_files.read(self._sessions_path), type=dict[str, SavedSession])
@@ -127,7 +138,10 @@ class RoomPages:
                 ward.start_isolated(send, {"type": "http.response.body", "body": body, "more_body": True})
 
     async def _answer(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Answer a request, and record that there was one."""
+        """Pass a request to the web application, and record the activity, so that the process ends only when idle.
+
+        Event streams are not recorded. Requests for `_BACKGROUND_PATHS` count only while they are being answered.
+        """
         if scope["type"] != "http":
             return await self._app(scope, receive, send)
         if scope["path"].endswith("/events"):
@@ -148,7 +162,10 @@ class RoomPages:
         return None
 
     async def _answer_listener(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Answer a request for an event stream, and keep track of the stream while it is open."""
+        """Serve the event stream through which an open page learns of changes.
+
+        While the stream is open, it is kept in `_streams`, so that `postpone_listening` can write to it.
+        """
 
         async def begin(message: Any) -> None:
             await send(message)

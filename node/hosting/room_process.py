@@ -1,6 +1,7 @@
-"""The process of one hosted council.
+"""The process that runs one council on a hosting server.
 
-It is an ordinary node, but the host hands over the connections of its phones, and it ends while no one needs it.
+The process is an ordinary node, except that it opens no port: the server's main process (the host) accepts the
+connections of members' phones and hands them over. The process exits when idle, and the host starts it again as needed.
 """
 
 import logging
@@ -96,7 +97,11 @@ class PhoneLine(trio.abc.Listener[PhoneConnection]):
         """True if the host wants to delete this council unless it has several members."""
 
     async def accept(self) -> PhoneConnection:
-        """Wait for the next phone and return its connection."""
+        """Wait until the server's main process hands over a connection from a member's browser, and return it.
+
+        Meanwhile, record that process's requests, such as to free memory, and pass connections from other nodes to
+        `accept_node`.
+        """
         while True:
             await trio.lowlevel.wait_readable(self._line.fileno())
             try:
@@ -120,7 +125,7 @@ class PhoneLine(trio.abc.Listener[PhoneConnection]):
                 return PhoneConnection(phone, data[:TOKEN_LENGTH].decode(), data[TOKEN_LENGTH:])
 
     def end(self) -> None:
-        """Let this process end, even if it still has something to do."""
+        """Tell this hosted council's process to exit, even if it still has work to do."""
         self.is_ended = True
         self._notify()
 
@@ -129,7 +134,10 @@ class PhoneLine(trio.abc.Listener[PhoneConnection]):
         self.asked = trio.Event()
 
     async def report(self, report: RoomReport) -> None:
-        """Send a report or a request to the host."""
+        """Send the hosted council's state, or its request to exit or be deleted, to the server's main process.
+
+        If that process is gone, tell this one to exit.
+        """
         await trio.lowlevel.wait_writable(self._line.fileno())
         try:
             self._line.send(msgspec.json.encode(report))
@@ -137,7 +145,7 @@ class PhoneLine(trio.abc.Listener[PhoneConnection]):
             self.end()
 
     async def aclose(self) -> None:
-        """Stop accepting phones."""
+        """Do nothing: Trio's `Listener` requires this method, but the socket to the host has to stay open."""
         await trio.lowlevel.checkpoint()
 
 
@@ -167,13 +175,13 @@ class WakeObserver:
             self._saved = count
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
-        """Do nothing, because only saved operations can change when a vote ends."""
+        """Ignore a report of missing operations or attachments, since only saved operations change a vote's end."""
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Do nothing, because only saved operations can change when a vote ends."""
+        """Ignore an attachment that arrives after its operation, since only saved operations change a vote's end."""
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
-        """Do nothing, because only saved operations can change when a vote ends."""
+        """Ignore a new request to join or fetch a council, since only saved operations change a vote's end."""
 
 
 def load_room_config(home: Path, room: HostedRoom) -> Config:
@@ -283,7 +291,10 @@ async def _refuse_connection(host: str, port: int) -> trio.SocketStream:
 
 
 async def _refuse_phones(phones: PhoneLine) -> None:
-    """Disconnect phones without an answer. Their pages keep any unsent input, and retry."""
+    """Close every browser connection without an answer, while this server no longer counts the council's votes.
+
+    The pages keep any unsent input, and retry.
+    """
     while True:
         await trio.aclose_forcefully(await phones.accept())
 

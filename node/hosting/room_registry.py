@@ -108,10 +108,10 @@ class RoomRegistry:
             self._save_room(label, new)
 
     def close_room(self, label: str, reason: str, until: int) -> None:
-        """Close a council. Its members can still read the reason, and download everything.
+        """Mark a hosted council as closed, so that its members can only read `reason` and download their data.
 
         label: the council's subdomain.
-        until: when that ends (s since 1970).
+        until: when the council will be deleted (s since 1970).
         """
         self._save_room(label, msgspec.structs.replace(self._get_room(label), closed=reason, closed_until=until))
 
@@ -131,10 +131,10 @@ class RoomRegistry:
         self._save_room(label, msgspec.structs.replace(self._get_room(label), closed="", closed_until=0, blocked=""))
 
     def allow_move(self, label: str, invitation: str) -> None:
-        """Let a council move to a computer of the group's own.
+        """Record that a hosted council may move from this server to a computer that its members run themselves.
 
         label: the council's subdomain.
-        invitation: lets that computer use this server's gateway.
+        invitation: lets that computer use this server's gateway, which gives the council's pages a public address.
         """
         self._save_room(label, msgspec.structs.replace(self._get_room(label), move=invitation))
 

@@ -106,7 +106,7 @@ class AwakeRoom:
                 await trio.lowlevel.wait_writable(self.line.fileno())
 
     def end(self) -> None:
-        """Ask the process to end, and hand it no more connections."""
+        """Ask the hosted council's process to exit, and hand it no more connections from phones."""
         self.is_ending = True
         with contextlib.suppress(OSError):  # it has just ended
             self.line.shutdown(socket.SHUT_WR)
@@ -368,7 +368,10 @@ class Rooms:
         return bool(self._awake) and measure_free_memory() < _ROOM_BYTES * (1 + starting)
 
     async def _wake_in_time(self) -> None:
-        """Start each hosted council when its next task is due, even if no one opens its pages."""
+        """Keep starting hosted councils when they have work to do, even if no one opens their pages.
+
+        Examples are counting a vote that ends, and sending a notification.
+        """
         while True:
             changed = self._changed
             for label in [] if self.paused else self._schedule.list_due(self._now()):
@@ -379,7 +382,9 @@ class Rooms:
                 await changed.wait()
 
     async def _wake_for_task(self, label: str) -> None:
-        """Start a hosted council because a task is due, and wait until it answers, so that only a few start at a time.
+        """Start a hosted council's process for work that is due, such as counting a vote that ends.
+
+        Wait until the process answers, so that only a few start at a time.
 
         label: the council's subdomain.
         """

@@ -31,7 +31,7 @@ class StartLink:
         return f"/start/{self._secret}"
 
     def matches(self, text: str) -> bool:
-        """Return whether a text is the secret part of the link."""
+        """Return whether `text` is the secret in the link for starting a council on this server, `/start/<secret>`."""
         return compare_digest(text.encode(), self._secret.encode())
 
     def replace(self) -> str:

@@ -25,10 +25,16 @@ class Administration(HostInterface, Protocol):
     """
 
     def is_clock_right(self) -> bool:
-        """Return whether this computer's clock is certainly right."""
+        """Return whether this computer's clock can be trusted: there is no unconfirmed jump back or ahead.
+
+        Hosted councils are deleted after a time without use, and a wrong clock must not cause that.
+        """
 
     async def run(self) -> None:
-        """Do the regular tasks of the server's administration until cancelled."""
+        """Regularly save the current time and delete hosted councils that have expired, until cancelled.
+
+        The saved time reveals a clock that is set back.
+        """
 
 
 class StartPage:
@@ -58,7 +64,10 @@ class StartPage:
         await self._come.send(PhoneConnection(trio.SocketStream(trio.socket.from_stdlib_socket(own)), mark, said))
 
     async def serve(self) -> None:
-        """Answer phones until cancelled, as soon as there is a certificate."""
+        """Serve the page on which people start a council to the connections from `accept_phone`, until cancelled.
+
+        This first waits until the server has a TLS certificate, and then keeps that up to date.
+        """
         await self._certificate.wait_until_present()
         assert self._certificate.context is not None
         async with trio.open_nursery() as nursery:

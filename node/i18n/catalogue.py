@@ -1,6 +1,6 @@
-"""The compiled catalogue of one language.
+"""Load the translations of the program's texts into one language from a gettext catalogue (a `.po` file).
 
-It is compiled once and kept in `__pycache__`, as Python does with modules.
+The catalogue is compiled once and kept in `__pycache__`, as Python does with modules.
 """
 
 import sys
@@ -45,7 +45,10 @@ def _compile_catalogue(source: bytes, code: str) -> bytes:
 
 
 def _save_compiled(path: Path, data: bytes) -> None:
-    """Save a compiled catalogue for the next start. Do nothing if `path` is not writable."""
+    """Cache a language's compiled translations (`data`) in the file `path`, for the next start.
+
+    Do nothing if `path` is not writable, or if Python is set not to write bytecode.
+    """
     if not sys.dont_write_bytecode:
         part = path.with_suffix(f".{getpid()}")
         with suppress(OSError):

@@ -1,4 +1,7 @@
-"""The archive of a backup: its entries are written and read in pieces, and each one is checked."""
+"""Write and unpack the tar file of a node's backup, without loading large files into memory.
+
+Each unpacked file is checked against its SHA-256 in the archive's manifest, `backup.json`.
+"""
 
 import io
 import os

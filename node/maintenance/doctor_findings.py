@@ -4,26 +4,26 @@ from node.api.schemas.maintenance import Finding
 
 
 def build_ok_finding(check: str, message: str) -> Finding:
-    """Build a finding which says that all is well.
+    """Build the result of a `moot doctor` check that found nothing wrong.
 
-    check: the name of the check.
+    check: the name of the check, such as `database`.
     """
     return Finding(check=check, state="ok", message=message, advice=None)
 
 
 def build_note_finding(check: str, message: str, advice: str | None = None) -> Finding:
-    """Build a finding about something worth knowing.
+    """Build the result of a `moot doctor` check that found something worth knowing, but no problem.
 
-    check: the name of the check.
+    check: the name of the check, such as `database`.
     advice: what to do, if anything.
     """
     return Finding(check=check, state="note", message=message, advice=advice)
 
 
 def build_problem_finding(check: str, message: str, advice: str | None = None) -> Finding:
-    """Build a finding about a problem.
+    """Build the result of a `moot doctor` check that found a problem to fix.
 
-    check: the name of the check.
+    check: the name of the check, such as `database`.
     advice: how to fix the problem, unless the message says so.
     """
     return Finding(check=check, state="bad", message=message, advice=advice)

@@ -1,7 +1,7 @@
 """Renew a TLS certificate with systemd: a timer runs the program `lego`, and the node may listen on port 443.
 
-`lego` proves the name through DNS (ACME's DNS-01), so no port has to be open. Only root can read the file with its
-token.
+`lego` proves the name through DNS (ACME's DNS-01), so no port has to be open. Only root can read the file with the
+access token for the DNS service.
 """
 
 import re

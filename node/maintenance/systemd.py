@@ -92,7 +92,7 @@ class Unit:
         return Path(base) / "systemd" / "user" / UNIT_NAME
 
     def text(self) -> str:
-        """Return the contents of the unit's file."""
+        """Return the text of the systemd unit file that starts the node, and restarts it after a failure."""
         system = self.user is not None
         lines = [
             "[Unit]",
@@ -175,9 +175,9 @@ class Unit:
         ]
 
     def check_runnable(self) -> Refused | None:
-        """Return why the unit's user cannot run the command, or None if that is possible.
+        """Return an error if the system user who is to run the node cannot start Folkmoot's program, otherwise None.
 
-        A program in one user's home directory is closed to others.
+        That happens if the program is installed in another user's home directory, which is closed to others.
         """
         if self.user is None:
             return None
@@ -221,7 +221,10 @@ def _environment(home: Path) -> str:
 
 
 def _quote_word(word: str) -> str:
-    """Quote a word for systemd."""
+    """Escape a path or an argument so that systemd reads it as one word in a unit file.
+
+    For example, `/my disk/50%` becomes `"/my disk/50%%"`.
+    """
     escaped = word.replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%")
     return f'"{escaped}"' if set(word) & set(" \"'\\\t;") else escaped
 
@@ -241,7 +244,10 @@ def find_unit(home: Path) -> Unit | None:
 
 
 def find_packaged_unit(home: Path) -> Path | None:
-    """Return the path of the unit of Debian's package if it runs the node with the data folder `home`, or None."""
+    """Return the path of the systemd unit file from Folkmoot's Debian package, if that unit runs this node.
+
+    Return None if the file is missing, is overridden by another system unit, or names a data folder other than `home`.
+    """
     path = PACKAGED / UNIT_NAME
     if (_SYSTEM / UNIT_NAME).exists() or not path.exists() or _environment(home) not in path.read_text().splitlines():
         return None
@@ -289,7 +295,7 @@ def is_systemd_running() -> bool:
 
 
 def install_unit(unit: Unit) -> Path:
-    """Write the unit's file, and return its path. Raise `Refused` if it cannot be written."""
+    """Write the systemd unit file that starts the node, and return its path. Raise `Refused` if that fails."""
     path = unit.path
     try:
         write_unit_file(path, unit.text())
@@ -323,7 +329,10 @@ def write_unit_file(path: Path, text: str) -> None:
 
 
 def remove_unit(unit: Unit) -> bool:
-    """Delete the unit's file. Return False if there was none."""
+    """Delete the systemd unit file that starts the node. Return False if there was none.
+
+    Raise `Refused` if it cannot be deleted.
+    """
     try:
         unit.path.unlink()
     except FileNotFoundError:

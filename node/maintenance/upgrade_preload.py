@@ -13,9 +13,9 @@ from node.storage.store import Store
 
 
 def preload_logs(config: Config) -> int:
-    """Check the councils' logs with this program and store the result, and return the number of operations.
+    """Replay all councils' logs and cache their states, so that this version of the program starts quickly.
 
-    The node may be running with an older program.
+    Return the number of operations in the logs. The node may be running with an older version meanwhile.
     """
     if not config.database_path.exists():
         return 0

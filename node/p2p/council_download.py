@@ -191,7 +191,12 @@ class CouncilDownloads:
             self._asking.discard((pending.request, peer))
 
     async def _ask_for(self, pending: PendingJoin, peer: bytes) -> None:
-        """Ask a node that the invitation names for the council, unless the request to join is already settled."""
+        """Try to download the log of the council that `pending` wants to join from `peer`, by syncing with it.
+
+        Do nothing if the request to join was granted or has failed for good.
+
+        peer: one of the nodes that the invitation names.
+        """
         if self._find_open(pending.request) is not None:
             report = await self._sync(peer, pending.council)
             closed = report is not None and report.refused == CLOSED_REFUSAL

@@ -38,7 +38,7 @@ class PeerRoute:
     """Whether the delays between attempts start again from the shortest, because a change makes a connection likely."""
 
     def dial_now(self, *, resets_delay: bool = True) -> None:
-        """Request an attempt to connect now.
+        """Wake the task that connects to this peer, so that it tries now instead of waiting for its next attempt.
 
         resets_delay: whether the delays between attempts start again from the shortest.
         """
@@ -47,7 +47,10 @@ class PeerRoute:
         self.changed = trio.Event()
 
     def list_addresses(self) -> tuple[str, ...]:
-        """Return all addresses, the most trusted first."""
+        """Return up to `MOST_ADDRESSES` distinct addresses of the peer, in the order of `ADDRESS_SOURCES`.
+
+        Those from the most trusted source, this node's own settings, come first.
+        """
         found = dict.fromkeys(address for source in ADDRESS_SOURCES for address in self.addresses.get(source, ()))
         return tuple(found)[:MOST_ADDRESSES]
 

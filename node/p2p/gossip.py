@@ -117,7 +117,7 @@ class Gossip:
     # Events of the council service
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
-        """Queue new operations for every connected node of their council, and for the council's topic."""
+        """Queue new operations for their council's connected nodes and, if it is public, for its GossipSub topic."""
         for council, some in groupby(arrivals, attrgetter("council")):
             self._queue_all(council, list(some))
 
@@ -426,9 +426,9 @@ async def _cancel_at_end(stream: Stream, sending: trio.CancelScope) -> None:
 
 
 def _batches(arrivals: Sequence[StoredOperation], most: int, *, whole: bool = False) -> list[tuple[bytes, ...]]:
-    """Group envelopes into batches of about `most` bytes.
+    """Group encoded operations into batches of about `most` bytes, each to be sent to peers as one message.
 
-    whole: never exceed that size, and leave out larger envelopes, which the next sync delivers.
+    whole: never exceed that size, and leave out larger operations, which the next sync delivers.
     """
     out: list[tuple[bytes, ...]] = []
     batch: list[bytes] = []

@@ -36,7 +36,7 @@ _KINDS: Final = (*REQUEST_KINDS, "council.found")
 
 
 async def send_join_request(host: Host, peer: bytes, envelope: bytes) -> RefusalFrame | None:
-    """Send a request to join, or a founding operation, to a connected peer.
+    """Send a connected peer a request to join a council, or the operation that founds a new council.
 
     Return the peer's refusal, or None if it has stored the operation. Raise what `Host.open` and `Stream` raise, and
     `Malformed` for an invalid answer.
@@ -58,7 +58,7 @@ async def send_join_request(host: Host, peer: bytes, envelope: bytes) -> Refusal
 async def answer_join_request(
     service: CouncilService, stream: Stream, turned_away: Callable[[bytes, Operation], None] = lambda _, __: None
 ) -> None:
-    """Receive one request to join, or one founding operation, from a stranger, and answer.
+    """Receive from a stranger one request to join a council, or the operation that founds a new one, and answer.
 
     Raise `Malformed` if the peer breaks the protocol, after sending it the reason.
 
@@ -85,7 +85,7 @@ async def answer_join_request(
 
 
 async def process_join_request(service: CouncilService, envelope: bytes, peer: bytes) -> Acknowledgement | RefusalFrame:
-    """Check and store a request to join, or a founding operation, and return the answer to it.
+    """Check and store a request to join a council, or the operation that founds a new one, and return the answer.
 
     Raise `Malformed` if the envelope contains another kind of operation.
 

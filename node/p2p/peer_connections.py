@@ -205,7 +205,7 @@ class PeerConnections:
         return self.resting.has_copy(council, peer)
 
     def had_copy(self, council: bytes, peer: bytes) -> bool:
-        """Return whether a peer and this node have ever had the same operations of a council."""
+        """Return whether a peer's log of a council was ever found equal to this node's, even if they differ now."""
         return self.resting.had_copy(council, peer)
 
     def is_resting(self, peer: bytes) -> bool:
@@ -386,10 +386,10 @@ class PeerConnections:
                 route.dial_now(resets_delay=False)
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
-        """Do nothing, because a sync fetches missing operations from a connected peer."""
+        """Ignore a report of missing operations or attachments, since they are fetched from connected peers."""
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Do nothing, because attachments do not change to which peers this node connects."""
+        """Ignore an attachment that arrives after its operation, since it does not change which peers to connect to."""
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
         """Dial the nodes that a ticket (an invitation as text or QR code) names.

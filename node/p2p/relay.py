@@ -97,7 +97,10 @@ class Relay:
         )
 
     def forget_peer(self, peer: bytes) -> None:
-        """Forget to which peers a disconnected node can relay, since it may return with another program version."""
+        """Forget whether, and to which nodes, `peer` can relay connections, after it has disconnected.
+
+        It may return with another program version.
+        """
         self._reachable_through.pop(peer, None)
 
     async def fetch_reachable_peers(self, relay: bytes) -> frozenset[bytes]:
@@ -155,7 +158,10 @@ class Relay:
         return any(together <= council.head.entitled() for council in self._service.councils.values())
 
     def _list_reachable(self, peer: bytes) -> list[bytes]:
-        """Return the nodes to which this node can relay a connection for a peer."""
+        """Return the keys of the nodes that `peer` can reach by using this node as a relay, at most `_MAX_NODES`.
+
+        These are the directly connected nodes that share a council with both. Empty if this node does not relay.
+        """
         there = self._host.list_direct_peers() - {peer} if self._serves else set()
         return sorted(other for other in there if self._is_on_shared_roll(peer, other))[:_MAX_NODES]
 
@@ -232,7 +238,7 @@ def _create_pipe() -> tuple[trio.SocketStream, trio.SocketStream]:
 
 
 async def _relay_streams(one: Stream, other: Stream) -> None:
-    """Copy data in both directions until one of the streams ends."""
+    """Pass data in both directions between the streams of two peers for which this node relays, until either ends."""
     async with trio.open_nursery() as nursery:
 
         async def way(source: Stream, target: Stream) -> None:
@@ -248,10 +254,11 @@ async def _relay_streams(one: Stream, other: Stream) -> None:
 
 
 async def _relay_socket(stream: Stream, near: trio.SocketStream) -> None:
-    """Copy data between a relay's stream and this node's own end of the connection, until one of them ends.
+    """Copy a relayed connection's data in both directions between the relay and a local socket, until either ends.
 
-    stream: leads to the relay.
-    near: the socket within this process.
+    stream: leads to the relay, the node that passes the data on to the peer.
+    near: one end of a socket pair within this process. This node uses the other end like a direct connection to the
+        peer.
     """
 
     async def inward() -> None:

@@ -348,7 +348,7 @@ class Syncer:
     # Conversations
 
     async def _sync_with_peer(self, peer: bytes, peer_state: _Peer) -> None:
-        """Run the syncs that are due with one peer, one after the other, while it is connected."""
+        """Sync councils with one connected peer, one at a time, each at the time scheduled in `peer_state.due`."""
         while not peer_state.unsupported:
             peer_state.changed = trio.Event()
             due = sorted((at, council) for council, at in peer_state.due.items())

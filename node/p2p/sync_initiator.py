@@ -150,7 +150,7 @@ class SyncInitiator(SyncSession):
         await self._send_between(after, len(council.branch.links) - 1)
 
     async def _send_question(self, frame: Frame) -> Frame:
-        """Send a question, and return the answer.
+        """Send one request of the sync to the peer, such as for an attachment, and return the first frame of its reply.
 
         Return `CLOSED_REFUSAL` if the two nodes may no longer exchange data about the council.
         """
@@ -218,7 +218,7 @@ class SyncInitiator(SyncSession):
             raise Malformed("sync-answer", "the peer did not answer with operations.")
 
     async def _send_operations(self, operations: Iterator[bytes]) -> None:
-        """Send operations in batches. At most `_WINDOW` of them wait for the other side's confirmation at a time."""
+        """Send operations to the peer in batches, with at most `_WINDOW` batches unacknowledged at a time."""
         ahead = 0
         for batch in self._batches(operations):
             if not self._is_allowed():

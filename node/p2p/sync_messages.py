@@ -131,7 +131,7 @@ class Operations:
 
 @dataclass(frozen=True, slots=True)
 class NewOperations:
-    """Envelopes of one council that are pushed to a peer because they have just arrived at the sender."""
+    """A message that pushes encoded operations (envelopes) of one council to a peer as soon as the sender has them."""
 
     council: bytes
     envelopes: tuple[bytes, ...]
@@ -139,7 +139,10 @@ class NewOperations:
 
 @dataclass(frozen=True, slots=True)
 class Acknowledgement:
-    """The number of received operations that the sender has stored on disk since its last acknowledgement."""
+    """The reply to `Operations`, sent once they are stored on disk. `count` is the number of operations in that batch.
+
+    With a count of 1, it also accepts a request to join, an application for a seat, or a request to a relay.
+    """
 
     count: int
 
@@ -160,7 +163,11 @@ class AttachmentRequest:
 
 @dataclass(frozen=True, slots=True)
 class AttachmentHeader:
-    """The salt and the size of an attachment. Its bytes follow in `AttachmentChunk` frames."""
+    """The first reply to an `AttachmentRequest`. The attachment's bytes follow in `AttachmentChunk` frames.
+
+    salt: the random bytes that were hashed together with the attachment, which the receiver needs to verify it.
+    size: the size of the whole attachment, in bytes.
+    """
 
     salt: bytes
     size: int
@@ -175,7 +182,10 @@ class AttachmentChunk:
 
 @dataclass(frozen=True, slots=True)
 class JoinFrame:
-    """A request to join, or the founding operation of a council of which the receiver is a teller."""
+    """A message that gives a node one signed operation (`envelope`) from a sender that cannot sync with it yet.
+
+    The operation is a person's request to join a council, or founds a council with the receiver as a teller.
+    """
 
     envelope: bytes
     version: int = PROTOCOL_VERSION
@@ -222,7 +232,7 @@ Frame = (
 
 
 def encode_frame(frame: Frame) -> bytes:
-    """Return a frame as canonical CBOR."""
+    """Serialize a message for another node as a canonical CBOR list `[type, ...]`, such as `["taken", 3]`."""
     match frame:
         case Hello(council, operations, first, epochs, version, clock, rest, rules):
             fields = {"version": version, "council": council, "operations": operations}
@@ -267,7 +277,10 @@ def encode_frame(frame: Frame) -> bytes:
 
 
 def decode_frame(data: bytes) -> Frame:
-    """Return the frame in `data`. Raise `Malformed` for anything else."""
+    """Parse the CBOR bytes of one message from another node, such as a `Hello`.
+
+    Raise `Malformed` if the message is too large, is of an unknown type or has invalid fields.
+    """
     value = decode(data, MAX_FRAME)
     if type(value) is not list or not value or type(value[0]) is not str or value[0] not in _READERS:
         raise Malformed("frame", "the peer sent a message of an unknown kind.")

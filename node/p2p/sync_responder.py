@@ -109,7 +109,10 @@ class SyncResponder(SyncSession):
         raise Malformed("sync-questions", f"the peer asked more than {_MAX_QUESTIONS} times.")
 
     async def _exchange_greetings(self) -> bool:
-        """Receive the other side's greeting, and answer it. Return False after a refusal."""
+        """Receive the peer's `Hello`, which names the council to sync, and reply. Return whether the sync can go on.
+
+        False if the peer closed the stream, or if this node refused, for example because the peer may not read the log.
+        """
         brought = False
         while True:
             frame = await self._receive()
@@ -161,8 +164,11 @@ class SyncResponder(SyncSession):
     def _find_last_shared_epoch(self, council: Council, peer_hello: Hello) -> int | None:
         """Return the number of the last signed state (epoch) that a restored node shares with a peer that is ahead.
 
-        Return None if the peer has no later epochs. Also return None unless this node was restored from a copy and its
-        user has confirmed that no newer copy exists, which the peer's later epochs disprove.
+        This is for a node that was restored from a backup, and whose user confirmed that no other computer has newer
+        data. A peer with later epochs shows that this was wrong.
+
+        Return None without that confirmation, if the peer has no later epochs, or if operations of a conflicting
+        history have arrived on which the user has not decided yet.
         """
         if self._service.load_fact(NO_NEWER_COPY + council.id.hex()) is None or self._service.count_new_rivals(
             council.id

@@ -225,8 +225,10 @@ class SyncSession:
         return last if same else 0
 
     def _compare_greetings(self, peer_hello: Hello) -> None:
-        """Record in the report what the other side's greeting shows, such as a conflicting history or a different
-        clock.
+        """Compare the peer's `Hello` with this node's state, and record the differences.
+
+        The clock offset, the peer's protocol rules and the last signed state (epoch) that both have go into
+        `self.report`. If the peer has a conflicting history of the council, record where it forks.
         """
         if peer_hello.clock is not None:
             # It read its clock after the stream was opened, and before its greeting arrived.

@@ -117,7 +117,10 @@ def _parse_option_values(question: BallotQuestion, text: str, default: int | Non
 
 
 def _find_option(question: BallotQuestion, text: str) -> int:
-    """Return the index of the option that `text` names."""
+    """Return the index of the ballot option that a voter typed: its name, its beginning, or its number (`2`, `#2`).
+
+    Typed numbers start at 1, the index at 0. Raise `Refused` if no option matches, or several do.
+    """
     wanted = normalized_name(text)
     names = [normalized_name(option) for option in question.options]
     digits = wanted.removeprefix("#")

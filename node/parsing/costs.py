@@ -31,7 +31,7 @@ class UnclearCost(NamedTuple):
 
 
 def _is_amount(text: str) -> bool:
-    """Return whether a text is an amount of money, including one that can be read in two ways."""
+    """Return whether a text is an amount of money, even an ambiguous one such as `1.250` (1250 or 1.25)."""
     return parse_money(text) is not None or suggest_money_format(text, "") != ""
 
 

@@ -37,10 +37,10 @@ def parse_duration(text: str) -> int:
 def parse_deadline(within: str | None, until: str | None, now: int, *, hour: tuple[int, int] = (23, 59)) -> int:
     """Return a deadline in ms since 1970, from a duration or a local time as people type it.
 
-    now: ms.
+    within: the duration, such as `3d`, or None to use `until`.
+    until: the local time, such as `Sunday 8pm`.
+    now: the current time, in ms since 1970.
     hour: the hour and minute to use if only a day is given.
-    within: the duration, such as `3d`.
-    until: the time, such as `Sunday 8pm`. One of them is None.
     """
     deadline = now + parse_duration(within) * 1000 if within is not None else _parse_end(until or "", now, hour)
     if deadline > LAST_CALENDAR_TIME:

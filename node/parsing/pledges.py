@@ -164,12 +164,14 @@ def _compute_mark_value(needed: int, people: int) -> int:
 def _build_question(
     needs: Sequence[tuple[str, int, int]], best: int, shares: int | None, days: tuple[date, date] | None
 ) -> BallotQuestion:
-    """Build the question of a ballot that asks members what they can give.
+    """Build the question of a ballot that asks members how much money or time they can give.
 
-    needs: for each thing that is needed, its name, the amount, and the value of a mark of 1.
-    best: the highest mark.
-    shares: the number of shares, if some members take two.
-    days: the first and the last day, if it asks for hours.
+    A pledge is stored as a score vote, with three scores (marks) for each thing that is needed.
+
+    needs: for each such thing, its name, the amount needed, and the amount that one point of a score stands for.
+    best: the highest score allowed.
+    shares: the number of shares into which the amount is divided, if some members pay two shares and others one.
+    days: the first and the last day on which to work, if it asks for hours.
     """
     options = [
         f"{name}{': ' if name else ''}{amount}{'' if worth == 1 else f' (1 = {worth})'}"
@@ -234,7 +236,10 @@ def _parse_pledge_settings(question: QuestionLike) -> PledgeQuestion | None:
 
 
 def _parse_days(setting: Any) -> tuple[date, date] | None:
-    """Parse a first and a last day from one of a ballot's settings. Returns None for anything else."""
+    """Parse the period in which pledged hours are to be worked, such as `["2027-03-01", "2027-03-07"]`.
+
+    Return its first and last day, or None unless `setting` is a list of two valid dates in order.
+    """
     if not isinstance(setting, list) or len(setting) != 2 or not all(isinstance(day, str) for day in setting):
         return None
     if not all(map(is_valid_date, setting)) or setting[0] > setting[1]:
@@ -271,9 +276,11 @@ def restore_question(asked: QuestionLike) -> BallotQuestion:
 
 
 def sum_pledges(question: QuestionLike, result: Mapping[str, Any] | None) -> list[PledgeTotal]:
-    """Return the pledges for each need, from the result that the tellers signed.
+    """Return how much members have pledged in total for each thing that a ballot asks for, such as money or hours.
 
-    Empty for other questions, and if nothing was counted.
+    Empty if the ballot does not ask for pledges, or if nothing was counted.
+
+    result: the ballot's result, as the tellers signed it.
     """
     asked, rounds = read_pledge_question(question), (result or {}).get("rounds")
     if asked is None or not rounds or "sums" not in rounds[0]:

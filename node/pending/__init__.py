@@ -1,4 +1,5 @@
 """The pending items of a council: the votes, questions and tasks that members are asked about.
 
-Each module here, and `pending.py` of each feature, declares one subject.
+Most modules here, and the `pending.py` of each feature, list the items of one topic, such as proposals. They export a
+`FEATURE`, through which `registry.py` collects them.
 """

@@ -65,7 +65,10 @@ class UnconfirmedEntry(NamedTuple):
         return request._replace(says=says, words=words, fresh=True)
 
     def list_confirmers(self, snapshot: CouncilSnapshot, among: MemberSet) -> MemberSet:
-        """Return the members in `among` who may confirm this entry for the whole council, and have not disputed it."""
+        """Return the members in `among` who may confirm this accounting entry on behalf of the whole council.
+
+        Those who have disputed it are left out.
+        """
         return self._list_possible_confirmers(snapshot, among) - self.denied_by
 
     def _list_possible_confirmers(self, snapshot: CouncilSnapshot, among: MemberSet) -> MemberSet:
@@ -119,8 +122,10 @@ def list_unconfirmed_entries(snapshot: CouncilSnapshot) -> Iterator[UnconfirmedE
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    """List the members who recorded an accounting entry that does not count yet, and those who still have to confirm
-    it.
+    """Yield what members still have to settle about unconfirmed accounting entries, for example before they leave.
+
+    Each entry gives one item for its author, one for each member who has yet to confirm it, and one for each current
+    member who disputed it.
     """
     language = snapshot.names.language
     for one in list_unconfirmed_entries(snapshot):

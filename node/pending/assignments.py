@@ -1,4 +1,7 @@
-"""Reminders for members: tasks that they took on, decisions due for review, and appeals to show hidden comments."""
+"""Reminders for members about tasks that they took on, and about decisions that are due for review.
+
+Members are also asked to respond when the author of a hidden comment wants it to be shown again.
+"""
 
 from collections.abc import Iterator
 from datetime import date, timedelta
@@ -20,10 +23,10 @@ _NOBODY_ASSIGNED: Final = gettext_noop("What we decided is due, and no one is do
 
 
 def _list_assignments(snapshot: CouncilSnapshot) -> Iterator[tuple[bytes, Undertake, frozenset[bytes]]]:
-    """Yield the decisions that have a date, or someone who carries them out.
+    """Yield the decisions in force for which members have recorded who carries them out, a deadline or a review date.
 
-    Each is a tuple of the decision's id, the body of the latest operation about its assignment, and the current members
-    who carry it out.
+    Each is a tuple of the decision's id, the body of the latest operation that records this (`talk.deed`), and the
+    current members who carry it out.
     """
     for decision in list_assigned_decisions(snapshot.council):
         found = get_assignment(snapshot.council, decision)

@@ -68,7 +68,8 @@ def _get_remaining_assents(count: MotionCount) -> tuple[int, int]:
 def _list_possible_supporters(snapshot: CouncilSnapshot, motion: Motion, count: MotionCount) -> MemberSet:
     """Return the members who are asked to support a motion: normally all of them.
 
-    If the motion has lost all support, only those whose assent stopped counting because of a later decision or vote.
+    If no signature under the motion counts any more, return only the members whose signature was cancelled by a later
+    decision or vote. All members are still asked if the motion admits a council, or a supporter just lost their phone.
     """
     # the council that asked for a seat is still waiting, even if no one supports it now
     if count.yes or isinstance(motion.effect, SeatChild):
@@ -122,9 +123,9 @@ def _build_item(
 
 
 def _find_subject_member(motion: Motion) -> bytes | None:
-    """Return the membership of the person or member council that a motion is about, whose own consent does not count.
+    """Return the membership of the person or member council that a motion is about, such as the one to be removed.
 
-    None if there is none.
+    That member's own consent does not count. None for other motions, such as one to adopt a text.
     """
     match motion.effect:
         case Remove(membership=whom) | Rekey(membership=whom):
@@ -135,7 +136,7 @@ def _find_subject_member(motion: Motion) -> bytes | None:
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    """List the members who hold an office or sit on a committee."""
+    """Yield a duty for each office and committee seat that a member holds, for others to deal with if she leaves."""
     for office, holders in snapshot.council.head.offices.items():
         page, words = f"tasks?task={quote(office)}", format_task(office, snapshot.names.language)
         for member in holders:

@@ -218,7 +218,7 @@ def _list_objectors(snapshot: CouncilSnapshot, latest: Sequence[Version]) -> Mem
 
 
 def _list_ballot_voters(council: Council, latest: Sequence[Version]) -> MemberSet:
-    """Return the members who have voted on one of these versions, whatever their vote was."""
+    """Return the members who voted, in any way, in a ballot on adopting one of a proposal's `latest` versions."""
     ballots = (council.box.ballots[id] for one in latest for id in council.box.adopting.get(one.id, ()))
     return frozenset(cast.voter for ballot in ballots for cast in ballot.casts.values())
 

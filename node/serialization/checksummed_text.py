@@ -18,11 +18,11 @@ def encode_checksummed(head: str, data: bytes) -> str:
 
 
 def decode_checksummed(head: str, text: str, mistyped: Malformed) -> bytes:
-    """Return the bytes in a text from `encode_checksummed`. It must not contain spaces.
+    """Verify the checksum of a text from `encode_checksummed`, and return the bytes that the text encodes.
 
-    Raises the error `mistyped` if a letter is wrong or missing.
-
-    head: the word with which it begins.
+    head: the word with which `text` begins, such as `mootslip1`.
+    text: the whole text, without spaces.
+    mistyped: the error to raise if the checksum does not match, because a letter is wrong or missing.
     """
     whole = b58decode(text[len(head) :])
     data, check = whole[:-_CHECKSUM_BYTES], whole[-_CHECKSUM_BYTES:]

@@ -217,7 +217,7 @@ class DevicePass:
 
 @dataclass(frozen=True, slots=True)
 class CouncilAddress:
-    """Tells the members of a council's member councils at which nodes they can reach it.
+    """The address of a parent council: the nodes at which people in its member councils can reach it.
 
     council, name: the id and the name of the parent council.
     nodes: `(node key, addresses)` of its nodes.
@@ -228,14 +228,14 @@ class CouncilAddress:
     nodes: tuple[tuple[bytes, tuple[str, ...]], ...]
 
     def text(self) -> str:
-        """Return the council's address as a text, `mootway1...`."""
+        """Encode the council's id, its name and the addresses of its nodes as a text to copy, `mootway1...`."""
         return _encode_text(
             WAY_PREFIX, [self.council, self.name, [[key, list(addresses)] for key, addresses in self.nodes]]
         )
 
     @classmethod
     def parse(cls, text: str) -> "CouncilAddress":
-        """Return the council's address in a text like `mootway1...`.
+        """Decode a council's id, its name and the addresses of its nodes from a text like `mootway1...`.
 
         Raises `Malformed` if it is something else, or was mistyped.
         """

@@ -193,7 +193,7 @@ def check_log(file: Readable) -> LogCheck:
 
 
 class _CheckedLog:
-    """The operations of a file that were checked so far, and the council that results from them."""
+    """Verifies an exported log one operation at a time, by rebuilding the council. Errors go to a `LogCheck`."""
 
     def __init__(self, found: LogCheck) -> None:
         self._found = found

@@ -275,7 +275,10 @@ def suggest_money_format(text: str, example: str) -> str:
 
 
 def _strip_currency(text: str) -> str:
-    """Return an amount without its currency and thousands separators, unless these are ambiguous."""
+    """Remove the currency and the thousands separators from an amount: `€1,250.50` becomes `1250.50`.
+
+    A single point or comma, as in `1,250`, is kept, since it could be the decimal separator.
+    """
     text = " ".join(normalize_digits(text).split())
     match = _MONEY.fullmatch(text)
     if match is None or not (_is_currency(match[1]) and _is_currency(match[3])):

@@ -75,7 +75,10 @@ def _is_drawn(lines: list[str]) -> bool:
 
 
 def _parse_drawn_rows(lines: list[str]) -> Iterator[Row]:
-    """Yield the rows of a drawn table, without the text above and below it."""
+    """Yield (line number, cells) for each row of a text table that is drawn with lines, such as `| Ann | 12 |`.
+
+    Horizontal lines, and the text above and below the table, are left out.
+    """
     rows = [
         (number, _VERTICAL_LINE.split(line))
         for number, line in enumerate(lines, 1)
@@ -88,10 +91,11 @@ def _parse_drawn_rows(lines: list[str]) -> Iterator[Row]:
 
 
 def _is_one_column(rows: list[Row]) -> bool:
-    """Return whether a table is only a heading above lists of names: ``Who?``, then ``Ann;Bo`` and ``Bo;Cy``.
+    """Return whether rows that were split into cells are really one column of lists of names, under one heading.
 
-    In lists, the same name occurs in different positions. Otherwise the first row is a title above a table, and the
-    second has its headings, which do not occur again in other columns.
+    An example is ``Who?``, then ``Ann;Bo`` and ``Bo;Cy``. The test is that the first row has a single cell, and that a
+    word of the second row occurs again in a different column. In a real table under a title, the second row has the
+    headings, which do not recur in other columns.
     """
     if len(rows) < 3 or len(rows[0][1]) > 1 or len(rows[1][1]) < 2:
         return False
@@ -149,7 +153,11 @@ def clean_cell(cell: str) -> str:
 
 
 def _find_separator(lines: list[str]) -> str:
-    """Return the separator that gives most rows the same number of cells, including the heading."""
+    """Guess whether commas, semicolons or tabs separate the cells of a CSV text, and return that character.
+
+    It is the one that splits the most rows into the same number of cells, including the heading. Tabs win if they split
+    every row that is examined.
+    """
     best = (False, 0.0, 0)
     found = _SEPARATORS[0]
     for sign in _SEPARATORS:

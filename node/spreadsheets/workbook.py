@@ -60,7 +60,7 @@ def _list_rows(sheet: Any) -> Iterator[Row]:
 
 
 def _format_cell(cell: object) -> str:
-    """Return a cell approximately as people see it: 1 and not 1.0."""
+    """Convert the value of a spreadsheet cell to text, such as `1` for 1.0, `TRUE` for True, or an ISO date."""
     if isinstance(cell, bool):
         return "TRUE" if cell else "FALSE"
     if isinstance(cell, float):

@@ -72,9 +72,10 @@ class NodeMetadata(Database):
         ]
 
     def remember_peer(self, node: bytes, addresses: Sequence[str], source: str) -> None:
-        """Save the addresses of a node, and replace earlier ones.
+        """Save the network addresses of the peer with the key `node`, and replace earlier ones.
 
-        source: where they come from.
+        source: where they come from: `person` if a user gave them, or `met` if they were learned from a connection to
+            the peer.
         """
         self._execute(
             "insert into peers (node, addresses, source) values (?, ?, ?)"
@@ -136,7 +137,7 @@ class NodeMetadata(Database):
         }
 
     def set_petname(self, person: bytes, name: str | None) -> None:
-        """Set the local name of a person, or delete it if `name` is None."""
+        """Save a nickname, known only to this node, for the person with the key `person`. None deletes it."""
         if name is None:
             self._execute("delete from petnames where person = ?", (person,))
         else:
@@ -178,7 +179,10 @@ class NodeMetadata(Database):
         return as_bytes(found[0][0]) if found else None
 
     def save_fact(self, name: str, value: bytes | None) -> None:
-        """Save a value under a name, or delete it if `value` is None."""
+        """Save a value in the node's key-value table, or delete it if `value` is None.
+
+        The table holds state that belongs to no council's log, such as the port on which the node listens.
+        """
         if value is None:
             self._execute("delete from facts where name = ?", (name,))
         else:

@@ -67,12 +67,15 @@ class AttachmentPlace(msgspec.Struct, frozen=True, gc=False):
 
     @property
     def key(self) -> int:
-        """The attachment's key in the database tables."""
+        """The attachment's primary key in the database: one integer that combines `row` and `index`."""
         return self.row * KEYS_PER_OPERATION + self.index
 
 
 class SavedAttachment(NamedTuple):
-    """An attachment, and the row and index that identify it."""
+    """A text or file that is attached to an operation, with its place in the database.
+
+    place: the operation's row number, and the attachment's position among that operation's attachments.
+    """
 
     place: AttachmentPlace
     content: Content
@@ -114,7 +117,10 @@ class StoreBatch:
         )
 
     def get_attachment_sizes(self, row: int) -> dict[int, int]:
-        """Return the sizes of an operation's attachments in this batch: index -> bytes."""
+        """Return the sizes of the attachments that are about to be saved with a new operation: index -> bytes.
+
+        row: the operation's row number in the database.
+        """
         if not self.operations or row < self.operations[0][0]:
             return {}
         return {place.index: len(content.data) for place, content in self.contents if place.row == row}
@@ -149,11 +155,11 @@ class Store(NodeMetadata):
         return as_int(self._fetch_all("select number from councils where id = ?", (council,))[0][0])
 
     def save_council_number(self, council: bytes, number: int) -> None:
-        """Assign a number to a council, unless the number or the council is already in use."""
+        """Store the short number that stands for a council's id in the tables, unless either is already in use."""
         self._execute("insert into councils (number, id) values (?, ?) on conflict do nothing", (number, council))
 
     def reserve_rows(self, count: int) -> range:
-        """Return `count` unused row numbers. The caller need not use all of them."""
+        """Reserve `count` row numbers in the table of operations, for new ones. The caller need not use them all."""
         first = self._next_row
         self._next_row = first + count
         return range(first, first + count)
@@ -230,7 +236,10 @@ class Store(NodeMetadata):
             self._db.execute("delete from wanted where key between ? and ?", span)
 
     def _update_caches(self, batch: StoreBatch) -> None:
-        """Update the caches in memory after saving a batch."""
+        """Remove the attachments that a saved `batch` deleted from the caches of short texts and of prefix searches.
+
+        Its new attachments are added to the cached results of `list_rows_by_prefix` if they match.
+        """
         dropped = set(batch.dropped)
         gone = {place.key for place in batch.erased}
         if dropped:
@@ -274,14 +283,17 @@ class Store(NodeMetadata):
         return {council: hashed.digest() for council, hashed in found.items()}
 
     def load_raw(self, row: int) -> bytes:
-        """Return the encoded envelope in a row, without attachments. Raises `StoreFailed` if the row does not exist."""
+        """Return the encoded signed operation (envelope) with this row number, without its attachments.
+
+        Raises `StoreFailed` if the row does not exist.
+        """
         found = self._fetch_all("select raw from operations where row = ?", (row,))
         if not found:
             raise self._build_loss_error()
         return as_bytes(found[0][0])
 
     def load_raws(self, rows: Sequence[int]) -> list[bytes]:
-        """Return the encoded envelopes in these rows, without attachments, in the given order."""
+        """Return the encoded signed operations (envelopes) with these row numbers, in order, without attachments."""
         found: dict[int, bytes] = {}
         for first, last in _list_spans(rows):
             for row, raw in self._fetch_all("select row, raw from operations where row between ? and ?", (first, last)):
@@ -313,7 +325,10 @@ class Store(NodeMetadata):
         return content
 
     def list_texts(self, first: int, last: int) -> list[tuple[AttachmentPlace, bytes]]:
-        """Return the small attachments of the operations in the rows from `first` to `last`, from all councils."""
+        """Return the attachments of up to 16 KiB, such as comments, of a range of operations from all councils.
+
+        first, last: the row numbers of the first and the last operation.
+        """
         query = "select key, data from contents where key between ? and ? and length(data) <= ?"
         found = self._fetch_all(
             query, (first * KEYS_PER_OPERATION, last * KEYS_PER_OPERATION + KEYS_PER_OPERATION - 1, _MAX_TEXT_BYTES)
@@ -321,7 +336,10 @@ class Store(NodeMetadata):
         return [(AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)), as_bytes(data)) for key, data in found]
 
     def list_rows_by_prefix(self, mark: str) -> set[int]:
-        """Return the rows that have a small attachment whose text begins with `mark`, ignoring leading spaces."""
+        """Return the row numbers of the operations with an attached text that begins with `mark`.
+
+        Leading spaces are ignored, and so are attachments of more than 16 KiB.
+        """
         keys = self._keys_by_prefix.get(mark)
         if keys is None:
             query = "select key, data from contents where length(data) <= ? and instr(data, ?)"
@@ -344,7 +362,7 @@ class Store(NodeMetadata):
         )
 
     def load_small_attachments(self, rows: Sequence[int]) -> dict[int, dict[int, Content]]:
-        """Return the attachments that are small enough to be sent inside an envelope, as row -> index -> attachment.
+        """Return the attachments of up to 64 KiB, which can be sent with their operation: row -> index -> attachment.
 
         rows: the row numbers of the operations. The result can include other rows too.
         """
@@ -393,7 +411,10 @@ class Store(NodeMetadata):
         return [(as_bytes(id), as_bytes(raw)) for id, raw in found]
 
     def replace_rival(self, council: int, id: bytes, raw: bytes) -> None:
-        """Store `raw` as the new envelope of an operation from a conflicting history (branch) of a council."""
+        """Overwrite the stored bytes of an operation from a conflicting history (branch) of a council.
+
+        raw: the same operation encoded again, for example without attachments that are too large to send with it.
+        """
         self._execute("update rivals set raw = ? where council = ? and id = ?", (raw, council, id))
 
     # Signatures of this node's teller
@@ -437,7 +458,7 @@ def _has_prefix(data: bytes, mark: str) -> bool:
 
 
 def _split_groups(rows: Sequence[_Row]) -> Iterator[Sequence[_Row]]:
-    """Yield groups of `_ROWS_PER_STATEMENT` rows."""
+    """Split database rows into groups of `_ROWS_PER_STATEMENT`, so that one SQL statement can insert each group."""
     return (rows[begin : begin + _ROWS_PER_STATEMENT] for begin in range(0, len(rows), _ROWS_PER_STATEMENT))
 
 
@@ -446,7 +467,7 @@ def _split_groups(rows: Sequence[_Row]) -> Iterator[Sequence[_Row]]:
 
 
 def _flatten_operations(rows: Sequence[tuple[int, int, bytes, bytes]]) -> list[object]:
-    """Return the values of several rows as one flat list, for a statement that inserts them all."""
+    """Return the row number, council, id and bytes of several operations as one flat list, for one SQL `insert`."""
     return [value for row, council, id, raw in rows for value in (row, council, bytearray(id), bytearray(raw))]
 
 

@@ -53,10 +53,10 @@ class BallotKeyFile:
             ) from fault
 
     def keep(self, key: bytes, secret: int) -> None:
-        """Store a new ballot key.
+        """Save a new key pair with which this node's teller can decrypt the votes of secret ballots.
 
-        key: the public part.
-        secret: the secret part.
+        key: the public key.
+        secret: the secret key.
         """
         self._kept.keys[key.hex()] = f"{secret:x}"
         self._save()
@@ -66,7 +66,7 @@ class BallotKeyFile:
         return not self._kept.keys
 
     def secret(self, key: bytes) -> int | None:
-        """Return the secret that belongs to a public key, or None if the file does not contain it."""
+        """Return this teller's secret key for decrypting votes, given its public `key`. None if it is not stored."""
         found = self._kept.keys.get(key.hex())
         return None if found is None else int(found, 16)
 

@@ -129,7 +129,10 @@ class TellerRecovery:
         return len(known.head.members) > 1 or any(one.used < one.uses and not one.withdrawn for one in invitations)
 
     def is_waiting(self, council: bytes) -> bool:
-        """Return whether the teller signs nothing yet, because it waits for other nodes' answers."""
+        """Return whether this node's teller may not sign yet, because it waits for peers to send what it signed last.
+
+        Its own database may lack those operations if it was restored from a copy.
+        """
         return self._steady() < self._deadlines.get(council, 0.0) or self._store.load_fact(_fact(council)) == _RESTORED
 
     def describe_wait(self, council: bytes, named: Callable[[bytes], str]) -> str | None:
@@ -174,8 +177,9 @@ class TellerRecovery:
         return left.teller_nodes or left.nodes or frozenset(head.entitled() - {self._service.node} - heard)
 
     def is_waiting_briefly(self, council: bytes) -> bool:
-        """Return whether the teller is waiting for other nodes with a timeout, after which it signs even if none has
-        answered.
+        """Return whether this node's teller waits, with a timeout, for peers to send it what it signed last.
+
+        After the timeout it signs again, even if no peer has answered.
         """
         return self.is_waiting(council) and self._store.load_fact(_fact(council)) != _RESTORED
 
@@ -199,7 +203,7 @@ class TellerRecovery:
         return True
 
     def finish(self, council: bytes) -> None:
-        """Stop waiting for other nodes, and let the teller sign again."""
+        """Let this node's teller sign in a council again, without waiting for peers to send it what it signed last."""
         self._store.save_fact(_fact(council), None)
         self._deadlines.pop(council, None)
         self._incoming.pop(council, None)

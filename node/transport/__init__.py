@@ -1,4 +1,7 @@
-"""Connections and streams between nodes. Only this package imports libp2p, and only when a host opens."""
+"""Connections and streams between nodes. Only this package imports libp2p.
+
+Importing the package does not load libp2p yet. `open_host` does that when it starts the node's network endpoint.
+"""
 
 from .errors import (
     FrameRejected,

@@ -68,7 +68,7 @@ class Connections:
         return set(self._connections)
 
     def events(self) -> EventStream:
-        """Return an iterator over all future events.
+        """Return an iterator over future events about peers: `Connected`, `Disconnected` and `Discovered`.
 
         It begins with a `Connected` for each peer that is connected now.
         """
@@ -176,13 +176,13 @@ class Connections:
             await link.closed.wait()
 
     def block(self, peer: PeerKey, seconds: float) -> None:
-        """Disconnect a peer, and block it for this number of seconds. 0 lifts a block."""
+        """Disconnect a peer, and refuse connections to and from it for this number of seconds. 0 lifts a block."""
         self._admission.block(peer, seconds)
         if self.is_blocked(peer):
             self._nursery.start_isolated(self._disconnect_blocked, peer)
 
     def is_blocked(self, peer: PeerKey) -> bool:
-        """Return whether `peer` is blocked now."""
+        """Return whether connections to and from `peer` are refused now, because of a call to `block`."""
         return self._admission.is_blocked(peer)
 
     async def _disconnect_blocked(self, peer: PeerKey) -> None:

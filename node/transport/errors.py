@@ -82,7 +82,7 @@ class MessageTooLarge(HostError, ValueError):
 
 
 class StreamError(HostError):
-    """A stream failed, in both directions."""
+    """A stream (a two-way channel within a connection to a peer) failed, and can no longer be read or written."""
 
 
 class StreamReset(StreamError):
@@ -94,4 +94,4 @@ class StreamStalled(StreamError):
 
 
 class FrameRejected(StreamError):
-    """The other side sent a frame that exceeds the limit, or ended the stream within a frame."""
+    """A peer sent a frame (a length-prefixed message) that is too long, or ended the stream in the middle of one."""

@@ -1,6 +1,6 @@
 """Events about connected and discovered peers.
 
-The queues are bounded, and the latest event of each peer is never lost.
+Each subscriber reads them from a bounded queue of its own, in which the latest event of each peer replaces older ones.
 """
 
 from collections import OrderedDict
@@ -91,9 +91,9 @@ class EventStream:
 
 
 class EventBoard:
-    """Sends events to all subscribers, and remembers the latest discoveries for new ones.
+    """Tells all subscribers when a peer connects, disconnects, or is discovered on the local network.
 
-    It only has weak references to the subscribers.
+    It remembers the latest discovered peers for new subscribers, and only has weak references to the subscribers.
     """
 
     def __init__(self) -> None:

@@ -115,7 +115,11 @@ class TopicGossip:
         await self._pubsub.publish(topic, data)
 
     async def subscribe(self, topic: str, validator: Validator) -> Subscription:
-        """Subscribe to a topic. A second call for the same topic replaces the validator."""
+        """Subscribe to a GossipSub topic, and return an async iterator over its messages.
+
+        validator: takes the publisher's key and the data of each message. If it returns False, the message is neither
+            delivered nor passed on. A second call for the same topic only replaces the validator.
+        """
         known = self._topics.get(topic)
         if known is not None:
             known.validator = validator
@@ -224,7 +228,7 @@ class _Pubsub(Pubsub):
                 self._forget_all_subscriptions(peer)
 
     async def handle_dead_peer_queue(self) -> None:
-        """Clean up after each closed connection.
+        """Whenever a connection closes, drop the outgoing stream and message queue for its peer if that stream is dead.
 
         Unlike libp2p's version, this also replaces a dead stream to a peer that still has another connection.
         """
@@ -338,9 +342,10 @@ class _Router(GossipSub):
         super()._add_back_off(peer, topic, is_unsubscribe, min(backoff_duration, _BACK_OFF))
 
     async def handle_prune(self, prune_msg: rpc_pb2.ControlPrune, sender_peer_id: ID) -> None:
-        """Handle a prune message, unless this node is not subscribed to its topic.
+        """Remove a peer from a topic's mesh (the peers to which messages are forwarded), as its PRUNE message asks.
 
-        Otherwise peers could fill the memory with invented topics.
+        Topics to which this node is not subscribed are ignored. libp2p would store data for them too, so peers could
+        fill the memory with invented topics.
         """
         if prune_msg.topicID in self.mesh:
             await super().handle_prune(prune_msg, sender_peer_id)
@@ -350,7 +355,10 @@ class _Router(GossipSub):
             await super().handle_ihave(ihave_msg, sender_peer_id)
 
     def _periodic_security_cleanup(self) -> None:
-        """Clean up as libp2p does, and also delete data that only its adaptive mode needs, which is off."""
+        """Free memory: delete libp2p's outdated rate limit data, and expired back-offs for topics that we have left.
+
+        Also clear its records of recent deliveries and connections. Only its adaptive mode needs them, which is off.
+        """
         super()._periodic_security_cleanup()
         self.recent_message_deliveries.clear()
         self.recent_peer_connections.clear()

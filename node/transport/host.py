@@ -31,10 +31,12 @@ if TYPE_CHECKING:
 
 @asynccontextmanager
 async def open_host(settings: HostSettings, faults: FaultCounter | None = None) -> AsyncIterator["Host"]:
-    """Run a host while the context is open. At its end, every socket, task and thread of the host is closed.
+    """Run a node's peer-to-peer network interface (`Host`) while the context is open.
+
+    On exit, all its sockets, tasks and threads are closed. Errors that only end one task are recorded in `faults`.
 
     Raise `ListenFailed` if neither the normal nor the fallback addresses can be used, and `Malformed` if one of them is
-    not an address. Isolated errors are recorded in `faults`.
+    not an address.
     """
     import_libp2p()
     from .connections import Connections

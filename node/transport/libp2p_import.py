@@ -102,4 +102,4 @@ class _Finder(MetaPathFinder, Loader):
         return _EmptyModule(spec.name)
 
     def exec_module(self, module: ModuleType) -> None:
-        """Do nothing, since there is no code to run for the empty module."""
+        """Do nothing, since the stub module that replaces one of the `UNUSED_LIBRARIES` has no code to run."""

@@ -36,7 +36,7 @@ class Channel(Protocol):
         """Signal that no more bytes follow."""
 
     async def reset(self) -> None:
-        """Reset both directions. Never raises, and does not wait for the peer."""
+        """Abort both sending and receiving, without a clean end. Never raises, and does not wait for the peer."""
 
 
 class Stream:
@@ -123,7 +123,7 @@ class Stream:
                 await self._channel.finish()
 
     async def reset(self) -> None:
-        """Reset the stream in both directions. Never raises, and does not wait for the peer."""
+        """Abort the stream, so that nothing more is sent or received. Never raises, and does not wait for the peer."""
         if not self._broken:
             self._broken = True
             await self._channel.reset()

@@ -171,7 +171,10 @@ class Libp2pNetwork:
         self.peer: PeerKey = decode_peer_id(me)
 
     async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
-        """Run the swarm until cancelled."""
+        """Run libp2p's service for peer connections (the swarm) and its background tasks, until cancelled.
+
+        task_status: notified once the service has started.
+        """
         manager = GuardedManager(self.swarm)
         self.swarm._manager = manager
         async with trio.open_nursery() as nursery:

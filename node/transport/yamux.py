@@ -1,4 +1,7 @@
-"""Yamux with fixes for cancelled writes, dead peers, and windows that are not respected."""
+"""Fixes for libp2p's Yamux, which carries many streams over one connection.
+
+They handle cancelled writes, dead peers, and peers that send more than a stream's flow-control window allows.
+"""
 
 import logging
 import struct
@@ -201,7 +204,11 @@ class MuxedStream(YamuxStream):
             await self._turn.wait()
 
     async def write(self, data: bytes) -> None:
-        """Send data directly if the peer has space for it. Otherwise write it as libp2p does."""
+        """Send data to the peer, at once if it fits into one frame and the peer's flow-control window.
+
+        Otherwise libp2p's own `write` splits it into frames. That raises `MuxedStreamError` if the stream is closed, or
+        if the window stays full for 5 s.
+        """
         if self.send_closed or self.closed or not 0 < len(data) <= min(self.send_window, _LONGEST):
             await super().write(data)
             return
@@ -210,9 +217,10 @@ class MuxedStream(YamuxStream):
         await self.conn._write_frame(head + data)
 
     async def read(self, n: int | None = -1) -> bytes:
-        """Return at most `n` bytes, and wait for data if there is none.
+        """Return at most `n` bytes from the stream, and wait for data if there is none.
 
-        At the end of the stream, and without `n`, behave like libp2p.
+        If `n` is -1 or None, return all that has arrived. At the end of the stream, libp2p's own `read` takes over. It
+        raises `MuxedStreamEOF` once no data is left, or `MuxedStreamReset` if the peer has reset the stream.
         """
         buffers, events, me = self.conn.stream_buffers, self.conn.stream_events, self.stream_id
         while not (self.recv_closed or self.closed or buffers.get(me)) and me in events:

@@ -1,4 +1,7 @@
-"""Read the Yamux frames that arrive on a connection."""
+"""Read the frames of Yamux, the protocol with which libp2p carries many streams over one connection.
+
+Ordinary data goes directly to its stream, which is faster than libp2p's own read loop.
+"""
 
 import struct
 from typing import Any, Protocol

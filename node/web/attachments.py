@@ -69,7 +69,10 @@ async def upload_attachment(
 
 @get(_PATH, sync_to_thread=False)
 def serve_attachment(visit: VisitDependency, operation: FromPath[str], index: FromPath[int]) -> Stream:
-    """Serve a picture to be shown, or a file to be saved."""
+    """Send the browser attachment number `index` of an operation: inline if it is a picture, otherwise as a download.
+
+    Raises `Refused` if it was deleted or has not reached this node yet.
+    """
     found = visit.service.open_attachment(visit.council.id, parse_operation_id(operation), index)
     if found is None:
         raise Refused("unknown-content", "That attachment is not here. It was deleted, or has not been fetched yet.")

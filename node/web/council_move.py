@@ -63,7 +63,12 @@ def format_move_text(data: object) -> str:
 
 
 def parse_move_text(text: str, kind: type[T]) -> T:
-    """Return the object of type `kind` in a text from `format_move_text`. Raise `Refused` if the text is damaged."""
+    """Decode the data that a URL carries while a hosted council moves to the group's own computer.
+
+    This reverses `format_move_text`. Raise `Refused` if the text is damaged.
+
+    kind: `MovingCouncil` or `HomeComputer`.
+    """
     try:
         return msgspec.json.decode(base64.urlsafe_b64decode(text), type=kind)
     except ValueError as error:  # includes msgspec.ValidationError

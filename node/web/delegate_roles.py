@@ -35,10 +35,10 @@ def list_group_visits(visit: Visit) -> Iterator[Visit]:
 
 
 def is_group_visit(visit: Visit, place: Visit) -> bool:
-    """Return whether the councils of two visits by one reader share a list of pending items because one is a subgroup.
+    """Return whether the councils of `visit` and `place` show each other's pending items because one is a subgroup.
 
-    That is the case if at least one of the two is a subgroup, and the reader is a member in person (not a delegate) in
-    both.
+    Both are visits by the same reader. True if at least one of the councils is a subgroup, and the reader is a member
+    in person (not a delegate) in both.
     """
     seats = (one.council.head.members[one.me].seat for one in (visit, place))
     return (visit.council.charter.chooses or place.council.charter.chooses) and all(seat is None for seat in seats)

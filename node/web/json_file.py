@@ -12,7 +12,10 @@ T = TypeVar("T")
 
 
 class JsonFile(Generic[T]):
-    """A mapping from names to items that is stored in a JSON file. Each change is on disk when the call returns."""
+    """A dictionary that the web server keeps in a JSON file, such as its invitation codes or push subscriptions.
+
+    The keys are strings, and all values have one type. Each change is on disk when the call returns.
+    """
 
     def __init__(self, path: Path, kind: type[T]) -> None:
         """Load the items from the JSON file at `path`, if it exists. Raises `Refused` if the file is damaged.
@@ -33,19 +36,19 @@ class JsonFile(Generic[T]):
         return self._kept[name]
 
     def get(self, name: str) -> T | None:
-        """Return the item with this name, or None."""
+        """Return the value that this JSON file stores under the key `name`, or None if there is none."""
         return self._kept.get(name)
 
     def items(self) -> list[tuple[str, T]]:
-        """Return all items with their names, the oldest first."""
+        """Return all `(key, value)` pairs of this JSON file, in the order in which the keys were added."""
         return list(self._kept.items())
 
     def put(self, name: str, thing: T) -> None:
-        """Store an item under a name."""
+        """Store the value `thing` under the key `name`, replacing any earlier one, and rewrite the JSON file."""
         self._save({**self._kept, name: thing})
 
     def drop(self, *names: str) -> None:
-        """Delete the items with these names, if there are any."""
+        """Delete these keys and their values from the JSON file. Keys that it does not have are ignored."""
         if any(name in self._kept for name in names):
             self._save({name: thing for name, thing in self._kept.items() if name not in names})
 

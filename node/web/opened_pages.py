@@ -22,7 +22,10 @@ def get_page_key(path: str) -> str:
 
 
 def parse_opened_pages(cookie: str) -> dict[str, int]:
-    """Return the name of each page in a cookie, with the time at which it was last opened (ms)."""
+    """Parse the cookie that lists a browser's recently opened pages.
+
+    Return a dict that maps the hash of each page's path (`get_page_key`) to when it was last opened (ms).
+    """
     found = dict[str, int]()
     for one in cookie.split("."):
         key, minute = one[:_KEY_LENGTH], one[_KEY_LENGTH:]
@@ -35,9 +38,11 @@ def parse_opened_pages(cookie: str) -> dict[str, int]:
 
 
 def format_opened_pages(opened: Mapping[str, int]) -> str:
-    """Return the cookie for these pages and the times at which they were opened (ms).
+    """Return the value of the cookie in which a browser remembers the pages that it opened recently.
 
-    If there are too many, it keeps the latest.
+    If there are too many pages, the latest are kept.
+
+    opened: the hash of each page's path (`get_page_key`) -> when it was last opened (ms).
     """
     latest = sorted(opened.items(), key=lambda one: one[1])[-_MAX_PAGES:]
     return ".".join(f"{key}{_to_base_36(time // _MINUTE_MS)}" for key, time in latest)

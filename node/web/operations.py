@@ -1,6 +1,7 @@
-"""Routes with which a member's browser signs and submits operations.
+"""Routes with which a member's browser prepares and submits operations, which it signs itself.
 
-It requests an operation's place in the log, submits the signed operation, and follows changes.
+The browser asks which earlier operations a new one has to build on, submits the signed operation, and listens for
+changes in the council.
 """
 
 import contextlib
@@ -91,7 +92,12 @@ class SubmissionResult(Outcome, frozen=True):
 
 @post(f"{_COUNCIL_PATH}/draft", status_code=200, sync_to_thread=False)
 def get_log_position(visit: VisitDependency, data: JSONBody[DraftAsked]) -> LogPosition:
-    """Return the fields that a new operation needs for its place in the log."""
+    """Return the header fields, such as `deps` and `depth`, that put a new operation at the end of the council's log.
+
+    The browser copies them into the operation before signing it.
+
+    data: the ids of earlier operations that the new one has to build on.
+    """
     heads = visit.service.get_heads(visit.council.id, [parse_operation_id(need) for need in data.needs])
     return LogPosition(
         deps=[format_operation_id(dep) for dep in heads.deps],
@@ -187,9 +193,12 @@ async def submit_operation(hall: HallDependency, request: BrowserRequest, body: 
 
 @post(f"{_COUNCIL_PATH}/operations", status_code=200, request_max_body_size=1 << 20)
 async def submit_operations(visit: VisitDependency, body: RawBody) -> Accepted:
-    """Submit a list of signed operations of this council, which its teller receives together.
+    """Submit several signed operations for this council at once.
 
-    Raises `Refused` if one of them is refused.
+    If this node is a teller, it sees them together, and so does not act on the first one without the others. Raises
+    `Refused` if one of them is refused.
+
+    body: a CBOR list of envelopes (operations with their attachments).
     """
     signed = decode(body, 1 << 20)
     if not isinstance(signed, list) or not all(isinstance(one, bytes) for one in signed):
@@ -260,9 +269,11 @@ def _find_equal_motion(council: Council, operation: Operation, renewal: Rekey | 
 
 
 def _drop_recorded_keys(hall: Hall, operation: Operation) -> None:
-    """Delete new phones and new keys that the web server stored, after a member has added them to the log.
+    """Remove a member's new phone or new keys from the web server's waiting lists, now that the log has them.
 
     They stay if the operation has no effect or its proofs are invalid, so that no member can delete those of another.
+
+    operation: one that was just accepted. Only a `device.enrol`, or a motion for new keys, removes anything.
     """
     council = hall.service.councils[operation.council]
     if operation.id in council.without_effect:
@@ -299,7 +310,7 @@ def _can_submit(hall: Hall, request: BrowserRequest, operation: Operation) -> bo
 
 @get(f"{_COUNCIL_PATH}/events", sync_to_thread=False, media_type="text/event-stream")
 def serve_events(visit: VisitDependency) -> ServerSentEvent:
-    """Send an event for each change in the council, as long as the device belongs to a member."""
+    """Send the browser a server-sent event for each change in the council, as long as it belongs to a member."""
     told = stream_changes(visit.service, visit.service.subscribe(visit.council.id))
     answer = ServerSentEvent(_stream_while_member(visit, told))
     answer.background = BackgroundTask(close_events, answer.iterator, told)

@@ -69,7 +69,7 @@ def get_reader(visit: Visit) -> Reader:
 class _CouncilLink(NamedTuple):
     """An entry in the list at the top of the page with which readers switch between their councils.
 
-    since: when the council was founded (ms), to tell it from another with the same name. Otherwise None.
+    since: when the council was founded (ms), to tell it from another with the same name. None if its name is unique.
     """
 
     path: str
@@ -254,7 +254,7 @@ def _render(hall: Hall, browser: BrowserRequest, template: str, status: int, wha
 def _render_text(
     context: jinja2.runtime.Context, text: str | None, at: str | None = None, most: int = MAX_TEXT_LENGTH
 ) -> Markup:
-    """Render a member's text.
+    """Convert a text that a member wrote, such as a comment, to safe HTML for a template.
 
     If it is longer than `most` characters, show the beginning, and how many characters follow.
 

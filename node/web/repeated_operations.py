@@ -119,9 +119,9 @@ def _decode_own(visit: Visit, data: bytes) -> Envelope:
 
 
 def _is_repeatable(visit: Visit, envelope: Envelope) -> bool:
-    """Return whether an operation can be submitted again.
+    """Return whether an operation that was lost in a restore from backup may be submitted again.
 
-    Its kind has to allow that, the time that it names as its end must not be over, and no attachment may be missing.
+    Its kind has to allow that, its deadline (`until`), if any, must not have passed, and no attachment may be missing.
     """
     operation = envelope.operation
     until = operation.body.get("until")

@@ -37,5 +37,5 @@ class SearchEngineConsents:
         self._file.put(council.hex(), SearchEngineConsent(member, time))
 
     def withdraw(self, council: bytes) -> None:
-        """Ask search engines to remove a council's pages from their lists."""
+        """Delete a council's consent to search engines, so that its public pages are served with `noindex` again."""
         self._file.drop(council.hex())

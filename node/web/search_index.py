@@ -171,11 +171,14 @@ class _CouncilTexts:
         return merge(new, *(block.find_hits(words) for block in self._blocks))
 
     def remove_text(self, place: _TextKey) -> None:
-        """Remove a text that was erased."""
+        """Remove one text from the council's search index, after it was erased.
+
+        place: `(operation id, attachment index)` of the text.
+        """
         self._remove_texts({place[0]}, place[1])
 
     def _remove_texts(self, gone: Container[bytes], index: int | None = None) -> None:
-        """Remove the texts of the operations whose ids are in `gone`.
+        """Remove the texts of the operations whose ids are in `gone` from the council's search index.
 
         index: remove only the attachment with this index.
         """
@@ -200,7 +203,10 @@ class _Block:
         self.text = "".join([f"{said}\n" for _, said in texts])
 
     def find_hits(self, words: Sequence[str]) -> Iterator[_Hit]:
-        """Yield the texts that contain all these words, the newest first."""
+        """Yield the texts in this block of the search index that contain all `words`, the newest first.
+
+        Each is given as `(negated time in ms, (operation id, attachment index))`.
+        """
         hits, text, begins = self._hits, self.text, self._begins
         likely = sorted(words, key=len)[-_COUNTED_WORDS:]
         rarest = likely[0] if len(likely) == 1 else min(likely, key=text.count)
@@ -213,7 +219,10 @@ class _Block:
             at = text.find(rarest, end)
 
     def keep_only(self, stays: Callable[[_TextKey], bool]) -> None:
-        """Remove all texts except those for which `stays` returns true."""
+        """Blank out the texts in this block of the search index for which `stays` returns False.
+
+        stays: is called with `(operation id, attachment index)` of each text.
+        """
         for at, (_, place) in enumerate(self._hits):
             if not stays(place):
                 begin, end = self._begins[at : at + 2]
@@ -232,7 +241,11 @@ def _find_step_end(council: Council, begin: int) -> int:
 
 
 def _load_text(service: CouncilService, council: Council, id: bytes, index: int) -> str | None:
-    """Return a text as people read it, or None if it was erased."""
+    """Return the attachment number `index` of the operation `id` as text, for the excerpt in a search result.
+
+    Texts from an imported archive are converted to plain text. None if this node lacks the attachment, for example
+    because it was erased.
+    """
     written = attachment_text(service, council, id, index)
     return format_plain_text(written) if written is not None and id in council.archives.said else written
 

@@ -23,7 +23,7 @@ _MEDIA_TYPES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class StaticFile:
-    """One file as it is sent, compressed with gzip."""
+    """A script, style sheet, image or word list for the web pages, compressed with gzip for sending to browsers."""
 
     media_type: str
     gzipped: bytes
@@ -50,9 +50,9 @@ def _load_files() -> dict[str, bytes]:
 
 @cache
 def get_static_path() -> str:
-    """Return the path of the static files.
+    """Return the URL prefix under which scripts, style sheets and images are served: `/static/HASH`.
 
-    It changes with their content, so that browsers load an update at once and completely.
+    The hash changes with their content, so that browsers load an update at once and completely.
     """
     return f"/static/{sha256(b''.join(sha256(data).digest() for data in _load_files().values())).hexdigest()[:12]}"
 

@@ -1,4 +1,4 @@
-"""Limit the uploads of each member."""
+"""Allow each member only one file upload at a time, since the node holds the whole file in memory."""
 
 import contextlib
 from collections.abc import Iterator
@@ -15,7 +15,7 @@ class UploadSlots:
 
     @contextlib.contextmanager
     def reserve(self, me: Membership) -> Iterator[None]:
-        """Reserve the member's upload slot within this context.
+        """Mark the member `me` as uploading a file during the `with` block, so that they cannot start a second upload.
 
         Raises `Refused` if another upload of theirs is running.
         """

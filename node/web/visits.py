@@ -254,11 +254,11 @@ class Hall:
         return any(getattr(one, "device", None) == device for one in asked)
 
     def get_visit(self, browser: BrowserRequest, council: str) -> "Visit":
-        """Return a request to the pages of a council as a `Visit`, which knows who sent it.
+        """Identify the member who sent a request to a council's pages, and return both as a `Visit`.
 
-        Raises `AccessDenied` unless it was a member.
+        Raises `AccessDenied` if the council is unknown, or the browser is not signed in as one of its members.
 
-        council: the id in the page's address.
+        council: the council's id, as in the page's address.
         """
         try:
             found = self.service.councils.get(parse_operation_id(council))
@@ -301,11 +301,17 @@ class Hall:
         return before, last
 
     def get_opened_pages(self, browser: BrowserRequest) -> dict[str, int]:
-        """Return the pages that a browser has opened lately, by their keys, each with the time (ms)."""
+        """Return which pages a browser opened lately, from its cookie: hash of the path -> when it was last opened.
+
+        The hashes are those of `get_page_key`, and the times are in ms since 1970.
+        """
         return parse_opened_pages(self._read_cookie(browser, self._opened))
 
     def build_opened_cookie(self, browser: BrowserRequest, path: str) -> Cookie:
-        """Return the cookie that stores that a browser has opened a page now."""
+        """Return the browser's cookie of recently opened pages, with the page at `path` added as opened now.
+
+        With it, the home page can tell which items the reader has already seen.
+        """
         opened = {**self.get_opened_pages(browser), get_page_key(path): self.local.clock()}
         return self._build_cookie(self._opened, format_opened_pages(opened), _YEAR_SECONDS)
 
@@ -353,7 +359,10 @@ class Hall:
         return self.find_invitation(browser.cookies.get(self._letter, ""))
 
     def find_invitation(self, digits: str) -> InvitationCode | None:
-        """Return the invitation with these digits, or None if it has expired or was withdrawn."""
+        """Look up the numeric code that someone typed to join a council, and return the invitation that it stands for.
+
+        None if the code is unknown or has expired, or if the invitation was withdrawn.
+        """
         letter = self.invitation_codes.find(digits)
         council = None if letter is None else self.service.councils.get(letter.council)
         if letter is None or council is None:
@@ -416,9 +425,9 @@ class Hall:
         return self._build_cookie(self._letter, digits, seconds)
 
     def _read_cookie(self, browser: BrowserRequest, name: str) -> str:
-        """Return a long-lived cookie.
+        """Return the value of the request's cookie `name`, or an empty string if there is none.
 
-        Older versions gave it the prefix `__Host-` at localhost, which is accepted too.
+        Older versions set long-lived cookies with the prefix `__Host-` at localhost, so that name is accepted too.
         """
         return str(browser.cookies.get(name, browser.cookies.get(f"__Host-{name}", "")))
 
@@ -457,7 +466,7 @@ class Visit:
 
     @cached_property
     def names(self) -> PeopleNames:
-        """The names of the council's people."""
+        """The lookup from membership ids to the names that this council's pages display, cached for this request."""
         return PeopleNames(self.service, self.council)
 
     @cached_property
@@ -487,9 +496,9 @@ class Visit:
 
     @cached_property
     def is_newcomer(self) -> bool:
-        """Whether the reader joined or founded the council within the last hours.
+        """Whether the reader joined or founded the council within the last 12 hours.
 
-        On the first evening, nobody is asked to write down recovery words or to change the home screen.
+        On the first evening, no one is asked to write down recovery words or to change the home screen.
         """
         since = self.council.branch.links[self.council.head.members[self.me].since].operation
         return self.hall.local.clock() - self.council.time_of(since) < _FIRST_EVENING_MS

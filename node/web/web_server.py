@@ -1,6 +1,7 @@
 """Serve the web pages for members, in the process of the running node.
 
-This includes its ports, its certificate, and its application, which is built at the first request.
+This module opens the web server's ports, loads its TLS certificate, and builds the web application at the first
+request.
 """
 
 import logging
@@ -76,7 +77,7 @@ class GatewayAccess(Protocol):
 
     @property
     def changed(self) -> trio.Event:
-        """An event that is set at the next change of a host name or its certificate."""
+        """An event that is set when the host names that gateways lend, or their TLS certificates, next change."""
 
     def open_listener(self, name: str) -> trio.abc.Listener[Any]:
         """Return a listener for the phones that connect to the host name `name` from now on.
@@ -101,7 +102,7 @@ async def _reload_renewed_certificate(secured: "ssl.SSLContext", folder: Path) -
 def _find_usable_certificate(folder: Path) -> "ssl.SSLContext | None":
     """Return a TLS context with the certificate in `folder`, or None if the certificate is missing or invalid.
 
-    If the certificate is for a host name from a gateway, the node replaces it automatically.
+    An invalid one is only logged: for a host name from a gateway, the node requests a new certificate automatically.
     """
     try:
         return load_certificate(folder)
@@ -286,7 +287,10 @@ async def serve_hall_pages(
             await nursery.start(partial(serve, plain, unprotected=sent_on))
 
     async def indoors(name: str) -> None:
-        """Answer phones in the local network, whose router may direct the host name of the pages to this computer."""
+        """Listen for phones in the local network that connect directly, bypassing the gateway (a public relay server).
+
+        They do so if the router resolves the host name `name` to this computer. Retry until the port can be opened.
+        """
         setting, entry = local.config.settings.hall_indoors, None
         port = int(name.partition(":")[2] or _HTTPS) if setting is UNSET else setting
         while entry is None:
@@ -313,7 +317,10 @@ async def serve_hall_pages(
             links.origin, links.outside = own.origin, links.outside or own.origin
 
         async def notify_phones() -> None:
-            """Send push messages to subscribed phones. If none ever subscribed, wait for the first visitor."""
+            """Keep sending push messages that tell members on their phones when they are asked to answer something.
+
+            If no phone ever subscribed, start only at the first page request, to avoid loading the pages' modules.
+            """
             if not (local.config.hall_path / push_subscriptions.FILE_NAME).exists():
                 await visited.wait()
             from node.web.notifications.push_messages import keep_sending_push_messages
@@ -321,7 +328,10 @@ async def serve_hall_pages(
             await keep_sending_push_messages(hall(own))
 
         async def post_to_chats() -> None:
-            """Post to the councils' group chats. If none was ever connected, wait for the first visitor."""
+            """Keep announcing open votes and results in the councils' group chats.
+
+            If no chat was ever connected, start only at the first page request, to avoid loading the pages' modules.
+            """
             if not (local.config.hall_path / chat_rooms.FILE_NAME).exists():
                 await visited.wait()
             from node.web.notifications.chat_messages import keep_posting, list_unreachable_chats
@@ -330,7 +340,7 @@ async def serve_hall_pages(
             await keep_posting(hall(own))
 
         async def warm_caches() -> None:
-            """Keep the caches warm.
+            """Keep computing the data that pages cache, such as the search index, before a request needs it.
 
             This starts at once if the pages were used before, and otherwise with the first visitor.
             """

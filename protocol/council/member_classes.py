@@ -50,7 +50,10 @@ Division = Mapping[str, frozenset[Membership]]
 
 
 def check_classes(classes: Classes) -> None:
-    """Raise `Malformed` (`charter-classes`) if these classes break a rule, such as that no one is in two of them."""
+    """Raise `Malformed` (`charter-classes`) if a division of the members into voting classes is invalid.
+
+    For example, a member is in two classes, or the classes' shares of the votes do not add up to 1.
+    """
     names = [one.name for one in classes.of]
     if names != sorted(set(names)) or any(not name.strip() for name in names):
         raise Malformed("charter-classes", "classes need different names, in alphabetical order.")

@@ -114,9 +114,10 @@ def _get_effect(motion: GoverningOperation) -> Effect:
 def _convert_accounting_operation(
     written: SignedEntry[AccountingBody] | None,
 ) -> tuple[int, int, Membership, Body] | None:
-    """Return an accounting operation as `(depth, time, author, body)`, or None if `written` is None.
+    """Return an accounting operation as `(depth in the log, time, author, body)`, or None if `written` is None.
 
-    `Discussion.take` returns other operations in the same form.
+    `Discussion.take` returns other operations in this form, so `OperationFold._unapply` can treat both alike when it
+    takes an operation out of the council's state.
     """
     return None if written is None else (written.depth, written.time, written.author, written.body)
 
@@ -217,7 +218,7 @@ class OperationFold:
         return self._assents[motion]
 
     def __getstate__(self) -> dict[str, object]:
-        """Return the state without values that can be computed again."""
+        """Return the attributes to pickle, without the two cached previews of the council's next state."""
         return {**self.__dict__, "_pending": None, "_outlook": None}
 
     def pending(self) -> EpochState:
@@ -232,11 +233,13 @@ class OperationFold:
         return self._pending
 
     def outlook(self) -> _PendingState:
-        """Return the council's latest signed state (epoch) plus all later operations and the decisions they imply.
+        """Return a preview of the council's next signed state (epoch), from the latest one and all operations since.
 
-        Only for version `folkmoot/3` of the rules and later. The result is cached until any operation arrives at a
-        depth of at most `result.settled`, since even a comment can change the order in which members learned of other
-        operations.
+        The result has the latest state together with these operations, and the decisions that they imply. Only for
+        version `folkmoot/3` of the rules and later.
+
+        It is cached until an operation arrives that can change the council, or any other whose depth in the log is at
+        most `result.settled`, since even a comment can change the order in which members learned of other operations.
         """
         known, dag = self._outlook, self._dag
         if known is None or any(depth <= known.settled for depth in dag.depth[known.rows :]):
@@ -294,9 +297,11 @@ class OperationFold:
         return max((fact.time for fact in facts if fact is not None), default=0)
 
     def entered(self, rows: Iterable[int]) -> None:
-        """Update the state after a new epoch (a numbered, signed state of the council) became the latest.
+        """Stop treating operations as pending, because a new epoch (a numbered, signed state of the council) has them.
 
-        rows: the operations that it includes, by their numbers in the log.
+        This also clears the cached previews of the next epoch, and lets the sign-up lists check for new tellers.
+
+        rows: the operations that the new epoch includes, by their numbers in the log.
         """
         for row in rows:
             self._fresh.pop(row, None)
@@ -305,8 +310,9 @@ class OperationFold:
         self.signups.note_epoch()
 
     def membership_of(self, operation: bytes) -> Membership | None:
-        """Return the member who wrote an operation, as of the operations on which it builds, or None for tellers and
-        applicants.
+        """Return the membership that the author of an operation had when signing it. None for a teller's operation.
+
+        For a request to join, this is the request's own id, which becomes the membership if the applicant is admitted.
         """
         row = self._dag.rows.get(operation)
         if row is None:
@@ -408,9 +414,10 @@ class OperationFold:
         return refusal
 
     def _find_recall_supporter(self, operation: bytes) -> tuple[Effect, Membership] | None:
-        """Return `(proposed change, supporter)` for a motion, or for a signature in favour of recalling a delegate.
+        """Return `(proposed change, author)` for an operation that may support the recall of a delegate.
 
-        The supporter is the author of the operation. Returns None for any other operation.
+        That is any motion, whatever it proposes, or a signature under a motion to recall a delegate. Return None for
+        any other operation, and if the author is not a member.
         """
         motion, member = self.motions.get(self._petitions.get(operation, operation)), self.membership_of(operation)
         return None if motion is None or member is None else (_get_effect(motion), member)
@@ -419,8 +426,9 @@ class OperationFold:
         return self._standings.all[self._dag.standing[self._dag.rows[operation]]].role == "invitation"
 
     def _apply(self, row: int, held: _LimboOperation) -> Refusal | None:
-        """Apply an operation that the log keeps to the state. If it has no effect, record and return the reason,
-        otherwise return None.
+        """Validate an operation, and add it to the part of the council's state that it concerns, such as the ballots.
+
+        If it has no effect, record and return the reason, otherwise return None. The log must be keeping the operation.
 
         row: its number in the log.
         held: the operation.
@@ -554,7 +562,11 @@ class OperationFold:
             self._limbo[row] = _LimboOperation(fact, dag.depth[row], None)
 
     def settle(self) -> None:
-        """Update the state after the log has stopped keeping some operations (they went to limbo), or keeps them again."""
+        """Undo the effects of operations that the log has stopped keeping, and apply those that it keeps again.
+
+        The log keeps an operation as long as someone with the right to write signed it or refers to it. The others are
+        set aside (in limbo).
+        """
         dag = self._dag
         if not dag.changed:
             return

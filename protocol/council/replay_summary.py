@@ -57,7 +57,7 @@ class ReplaySummary(msgspec.Struct, frozen=True, array_like=True):
     """The accounting operations themselves: `[kind, rows, times, bodies]` for each kind."""
 
     def __len__(self) -> int:
-        """Return the number of operations in the summary."""
+        """Return how many operations of a council's log can be restored from this cache."""
         return len(self.places[0]) // _ROW_SIZE
 
 
@@ -93,11 +93,12 @@ def _build_accounting_columns(
 
 
 def restore_discussion(council: Council, ids: Sequence[OperationId], kept: ReplaySummary) -> None:
-    """Restore comments and accounting operations from their summary. The result is the same as from
-    `insert_simple_operations`.
+    """Add comments and accounting operations to a council from a cache, without parsing them again.
+
+    The result is the same as from `insert_simple_operations`.
 
     ids: the ids of the operations, in order.
-    kept: their summary.
+    kept: the cache that `build_replay_summary` returned for them.
     """
     dag = council.dag
     dag.put_back(ids, kept.places)
@@ -119,9 +120,10 @@ def restore_discussion(council: Council, ids: Sequence[OperationId], kept: Repla
 
 
 def _decode_accounting_operations(council: Council, book: bytes) -> Iterator[SignedEntry[AccountingBody]]:
-    """Yield the accounting operations in a summary.
+    """Decode the accounting operations that a `ReplaySummary` (a cache for loading a log faster) stores.
 
-    book: their encoded form.
+    council: its log supplies each operation's id, depth and author.
+    book: the summary's field `book`, in MessagePack.
     """
     dag, members = council.dag, list(map(_get_membership, council.standings.all))
     for kind, rows, times, said in msgspec.msgpack.decode(book, type=_Columns):

@@ -49,8 +49,8 @@ def summarize_state(
 def _summarize_assemblies(head: EpochState, box: BallotBox) -> dict[str, Any]:
     """Return `{"assemblies": rows}` for the summary of the council's state, or `{}` if it has no assemblies.
 
-    A row has the id of the call, its confirmations by tellers, the proxy appointments, and `[position, version]` of
-    each agenda item that an epoch has recorded as decided.
+    A row has the id of the operation that convened an assembly, the tellers' confirmations of it, the proxy
+    appointments, and `[position, version]` of each agenda item that an epoch has recorded as decided.
     """
     told = [
         [

@@ -66,8 +66,10 @@ class Purchase:
 
 @dataclass(frozen=True, slots=True)
 class Shortfall:
-    """A project that was not bought. Its supporters, whose weight is ``supporters``, only had ``funds`` left in the
-    end.
+    """A project that the Method of Equal Shares did not fund, and how much money its supporters had left for it.
+
+    ``supporters``: the total voting weight of those who support it.
+    ``funds``: what remained of their shares of the budget at the end of the count.
     """
 
     project: int
@@ -82,28 +84,30 @@ not bought, in the order of the list.
 
 
 def value_by_cost(election: BudgetElection) -> VoterBudgets:
-    """Return the voters and their utilities, where a project's utility to each of its supporters is its cost."""
+    """Prepare the voters for the Method of Equal Shares, with each project worth its cost to each of its supporters."""
     costs = [project.cost for project in election.projects]
     return VoterBudgets(election, lambda project, points: costs[project] if points > 0 else 0)
 
 
 def value_by_number(election: BudgetElection) -> VoterBudgets:
-    """Return the voters and their utilities, where every project has a utility of 1 to each of its supporters."""
+    """Prepare the voters for the Method of Equal Shares, with each project worth 1 to each of its supporters."""
     return VoterBudgets(election, lambda _, points: 1 if points > 0 else 0)
 
 
 def value_by_points(election: BudgetElection) -> VoterBudgets:
-    """Return the voters and their utilities, where a project's utility to a voter is the points that she gave it."""
+    """Prepare the voters for the Method of Equal Shares, with each project worth to a voter the points she gave it."""
     return VoterBudgets(election, lambda _, points: points)
 
 
 def equal_shares_cost(
     election: BudgetElection, *, decider: Decider = LISTED_ORDER, all_ties: bool = False
 ) -> Result[EqualSharesRound]:
-    """Count by ``equal-shares-cost/1``: a voter's benefit is the money spent on projects that she supports.
+    """Choose the projects to fund from a budget by the Method of Equal Shares (rule ``equal-shares-cost/1``).
 
-    ``decider`` decides the ties that the rule leaves open. ``all_ties``: whether to list every other result to which
-    these ties could have led.
+    A voter's benefit is the money spent on projects that she supports.
+
+    decider: breaks the ties that the rule leaves open.
+    all_ties: whether to list every other result to which these ties could have led.
     """
     return _count_rule("equal-shares-cost/1", value_by_cost(election), decider, all_ties)
 
@@ -111,7 +115,9 @@ def equal_shares_cost(
 def equal_shares_cardinality(
     election: BudgetElection, *, decider: Decider = LISTED_ORDER, all_ties: bool = False
 ) -> Result[EqualSharesRound]:
-    """Count by ``equal-shares-cardinality/1``: a voter's benefit is how many of the funded projects she supports.
+    """Choose the projects to fund from a budget by the Method of Equal Shares (rule ``equal-shares-cardinality/1``).
+
+    A voter's benefit is how many of the funded projects she supports.
 
     decider: breaks the ties that the rule leaves open.
     all_ties: whether to list every other result to which these ties could have led.
@@ -122,10 +128,12 @@ def equal_shares_cardinality(
 def equal_shares_points(
     election: BudgetElection, *, decider: Decider = LISTED_ORDER, all_ties: bool = False
 ) -> Result[EqualSharesRound]:
-    """Count by ``equal-shares-points/1``: a voter's benefit is the points that she gave to the projects bought.
+    """Choose the projects to fund from a budget by the Method of Equal Shares (rule ``equal-shares-points/1``).
 
-    ``decider`` decides the ties that the rule leaves open. ``all_ties``: whether to list every other result to which
-    these ties could have led.
+    A voter's benefit is the points that she gave to the funded projects.
+
+    decider: breaks the ties that the rule leaves open.
+    all_ties: whether to list every other result to which these ties could have led.
     """
     return _count_rule("equal-shares-points/1", value_by_points(election), decider, all_ties)
 
@@ -141,7 +149,10 @@ def convert_to_budget(election: ApprovalElection) -> BudgetElection:
 
 
 def buy_projects(spending: BudgetSpending, draws: Draws) -> list[Purchase]:
-    """Buy everything that can be bought with the voters' money, and return the purchases in order.
+    """Fund projects by the Method of Equal Shares until no more are affordable, and return the purchases in order.
+
+    Supporters pay for a project from their shares of the budget. Each round buys the project with the lowest price for
+    one unit of what it is worth to them.
 
     spending: the voters' money, which is changed.
     draws: decides ties.
@@ -171,10 +182,10 @@ def buy_projects(spending: BudgetSpending, draws: Draws) -> list[Purchase]:
 
 
 def list_shortfalls(purses: VoterBudgets, spending: BudgetSpending, elected: tuple[int, ...]) -> tuple[Shortfall, ...]:
-    """Return, for each project that was not funded, the weight of its supporters and the money that they have left.
+    """Return, for each unfunded project, its supporters' total voting weight and their unspent share of the budget.
 
     purses: the voters, and which projects they support.
-    spending: the money that each voter has left.
+    spending: the money that each voter has left after a count by the Method of Equal Shares.
     elected: the projects that were funded.
     """
     return tuple(

@@ -134,15 +134,19 @@ class BudgetSpending:
         self._bought: set[int] = set()
 
     def state(self) -> tuple[int, ...]:
-        """Return all numbers on which the rest of the count depends, in lowest terms.
+        """Return the numbers that determine how the Method of Equal Shares goes on, for comparing two partial counts.
 
-        These are the amount by which shares were raised, and the money in each purse.
+        These are the extra money that each voter got at the start, a common denominator, and the numerator of the money
+        left to a voter in each group, in lowest terms.
         """
         common = gcd(self.unit, *self.money)
         return (self.raised, self.unit // common, *(m // common for m in self.money))
 
     def left(self, groups: Iterable[int] | None = None) -> Fraction:
-        """Return the money that the voters in ``groups``, or all voters, have left."""
+        """Return how much of their shares of the budget the voters in ``groups`` have not spent yet, in total.
+
+        ``groups``: the indexes of groups of voters who value all projects alike, or None for all voters.
+        """
         weights, money = self.purses.weights, self.money
         chosen = range(len(money)) if groups is None else groups
         return Fraction(sum(weights[g] * money[g] for g in chosen), self.unit * self.purses.scale)
@@ -225,7 +229,10 @@ class BudgetSpending:
         return paying, drained
 
     def offer(self, project: int) -> ProjectOffer | None:
-        """Return what a project costs its supporters now, or None if they have too little."""
+        """Return the price at which a project's supporters can buy it with what is left of their shares of the budget.
+
+        None if they have less money together than the project costs.
+        """
         purses, money, weights = self.purses, self.money, self.purses.weights
         spread = purses.spread[project]
         # Combine purses with the same money for the same worth, and start with the poorest: (money, worth, weight).

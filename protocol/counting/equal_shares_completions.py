@@ -45,7 +45,10 @@ _MOST_COUNTS: Final = 1_000  # each of them may consist of a hundred, one for ea
 
 @dataclass(frozen=True, slots=True)
 class RaisedShares:
-    """A step of a result which states that every voter's share was raised by ``by`` before anything was bought."""
+    """A step in the result of the Method of Equal Shares: each voter got more than her equal share of the budget.
+
+    ``by``: the extra money for a voter of weight 1, added before anything was bought so that less is left unspent.
+    """
 
     by: int
 
@@ -103,10 +106,10 @@ def _build_rule(
 
 
 class _Draws(Draws):
-    """Decides ties by asking a decider, and remembers the answers.
+    """Breaks ties between projects with a `Decider`, for example by lot, and remembers each choice.
 
-    The projects are counted again with larger and larger shares. A tie that occurs in several of these counts is
-    decided only once.
+    The Method of Equal Shares is run repeatedly, with more money for each voter every time. A tie that occurs in
+    several of these runs is decided only once.
     """
 
     __slots__ = ("_answers",)
@@ -141,8 +144,9 @@ class _Draws(Draws):
 
 @dataclass(frozen=True, slots=True)
 class _Level:
-    """The result of the count if everyone's share is raised by ``raised``: the projects that are bought, and the money
-    that is left.
+    """The result of one run of the Method of Equal Shares: the projects bought, and the money that voters have left.
+
+    ``raised``: the money that each voter of weight 1 got in addition to her share of the budget.
     """
 
     raised: int

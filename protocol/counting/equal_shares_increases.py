@@ -92,19 +92,23 @@ class TrackedSpending(BudgetSpending):
         return _PriceLine(offer.need, gain, offer.parts)
 
     def _keep_positive(self, value: int, slope: int) -> None:
-        """Cap the extra money per voter, ``t``, so that ``value + slope * t`` stays above 0."""
+        """Lower `_steady`, if necessary, so that ``value + slope * t`` stays above 0 for every ``t`` up to it.
+
+        `_steady` is how much each voter's share of the budget could be raised without changing which projects are
+        bought, and ``t`` is such a raise. If ``value`` is 0, no raise is allowed.
+        """
         if value == 0:
             self._steady = 0
         elif value + slope * self._steady <= 0:
             self._steady = (value - 1) // -slope
 
     def _keep_spending_all(self, offer: ProjectOffer, price: _PriceLine) -> None:
-        """Cap the extra money per voter, so that voters who spend all they have on this purchase would still do so.
+        """Limit the raise of voters' budget shares so that those who spend everything on a project would still do so.
 
-        Voters who keep some money need no cap: extra money only leaves them more.
+        The limit is kept in `_steady`. Voters who keep some money need no limit: a raise only leaves them more.
 
         offer: the project that is bought.
-        price: its price, as a function of the extra money.
+        price: its price, as a function of the raise.
         """
         purses, project = self.purses, offer.project
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
@@ -113,9 +117,11 @@ class TrackedSpending(BudgetSpending):
                 self._keep_positive(-kept, price.gain * worth - self._rises[group] * offer.many)
 
     def _keep_more_expensive(self, project: int, bought: _PriceLine) -> None:
-        """Cap the extra money per voter, so that ``project`` would not become cheaper than the one just bought.
+        """Limit the raise of voters' budget shares so that ``project`` would not be cheaper than the one just bought.
 
-        bought: the price of the project just bought, as a function of the extra money.
+        The limit is kept in `_steady`. A greater raise could change the order in which projects are bought.
+
+        bought: the price of the project just bought, as a function of the raise.
         """
         now, rise = _compare_prices(self._lines[project], bought)
         if now > 0 and now + rise * self._steady > 0:
@@ -134,7 +140,10 @@ class TrackedSpending(BudgetSpending):
             self._keep_spending_all(offer, line)
 
     def _keep_unaffordable(self, project: int) -> None:
-        """Cap the extra money per voter, so that a project's supporters would still be unable to afford it."""
+        """Limit the raise of voters' budget shares so that a project's supporters would still be unable to afford it.
+
+        The limit is kept in `_steady`. A greater raise could change which projects are bought.
+        """
         purses, groups = self.purses, self.purses.supporters[project]
         has = sum(purses.weights[group] * self.money[group] for group in groups)
         rise = sum(purses.weights[group] * self._rises[group] for group in groups)

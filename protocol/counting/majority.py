@@ -82,7 +82,10 @@ def qualified_majority(
 
 
 def tally_answers(election: QuestionElection, answers: tuple[Answer, ...]) -> dict[Answer, Weight]:
-    """Return the weight of each answer, in the order of ``answers``. Raises `Malformed` for any other answer."""
+    """Add up the votes for each answer, such as yes or no, counting each vote with its weight.
+
+    The result is in the order of ``answers``. Raises `Malformed` if a vote has any other answer.
+    """
     sums: dict[Answer, Weight] = dict.fromkeys(answers, 0)
     for weight, answer in election.ballots:
         if answer not in sums:

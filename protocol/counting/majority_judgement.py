@@ -2,7 +2,7 @@
 
 ``majority-judgement/1``. The majority grade is the median, the lower of the middle two.
 If candidates have the same one, one median grade is removed from each until they differ. Only
-candidates with exactly the same grades stay equal. No grade counts as the worst.
+candidates with exactly the same grades stay equal. A missing grade counts as the worst grade.
 
 Removing medians one by one walks outwards from the middle of the sorted grades, below
 before above. These walks are compared in runs and not in single votes, so fractional and very
@@ -29,10 +29,11 @@ MAX_BEST: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class JudgementRound:
-    """The only round of a majority judgement.
+    """The tally of a majority judgement, in which voters grade each candidate and the best median grade wins.
 
-    ``grades[candidate][grade]`` is the weight of the ballots that give this grade. ``medians`` has each candidate's
-    majority grade, or None if no ballot has any weight.
+    grades: ``grades[candidate][grade]`` is the weight of the ballots that give this grade.
+    medians: each candidate's median grade (the lower of the middle two), or None if no ballot has any weight.
+    cast: the weight of all ballots.
     """
 
     grades: tuple[tuple[Weight, ...], ...]

@@ -165,10 +165,13 @@ class _Count:
         return Result("stv-scottish/1", tuple(self._elected), ranking, tuple(self._stages), self._draws.ties)
 
     def _hand_out(self, papers: Iterable[int], released: Weight) -> tuple[tuple[int, int], ...]:
-        """Give each paper to its next available preference, and return ``(candidate, votes received)`` pairs.
+        """Give each ballot paper to its highest-ranked candidate who is neither elected nor excluded.
 
-        ``papers``: indices in the list of papers. ``released``: the votes of the former holder that are transferred.
-        All of them are credited to candidates, exhausted or lost.
+        Return ``(candidate, votes received)`` pairs.
+
+        papers: indices in the list of ballot papers.
+        released: the votes of the former holder that are transferred. All of them are credited to candidates, exhausted
+            (the paper ranks no such candidate) or lost by rounding.
         """
         credits: dict[int, Weight] = {}
         exhausted: Weight = 0
@@ -209,7 +212,10 @@ class _Count:
         )
 
     def _pass_on_surplus(self) -> None:
-        """Transfer the largest surplus (rules 48 and 49)."""
+        """Transfer an elected candidate's votes above the quota (the surplus) to the voters' next preferences.
+
+        The largest surplus goes first (rules 48 and 49 of the Scottish Local Government Elections Order 2007).
+        """
         largest = max(self._votes[c] for c in self._surpluses)
         equal = [c for c in self._surpluses if self._votes[c] == largest]
         candidate = self._choose_candidate(equal, "surplus", highest=True)

@@ -92,9 +92,10 @@ class EpochLink:
         return replace(self, people=None, nodes=(), counted=None)
 
     def counting(self, roll: RollSummary) -> "EpochLink":
-        """Return a copy of this epoch summary with `people` and `nodes` filled in from a list of members (`roll`).
+        """Return a copy with the number of the council's people and the keys of its nodes taken from `roll`.
 
-        Return the summary unchanged if the list's digest differs from the one that the epoch records.
+        roll: the council's list of members. If its digest differs from the one recorded in this epoch (signed state of
+            the council), the link is returned unchanged.
         """
         if roll.digest != self.roll:
             return self

@@ -38,7 +38,10 @@ class EpochRecord(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     @property
     def by_members(self) -> bool:
-        """True if this epoch only replaces the tellers, and two thirds of the members sign it in their place."""
+        """True if this epoch (signed state of a council) has to be signed by two thirds of the members, not by tellers.
+
+        Its only change is then to replace the tellers, the nodes that normally sign epochs.
+        """
         first = self.effects[0] if len(self.effects) == 1 else {}
         return (first.get("kind"), first.get("by")) == ("tellers", "members")
 
@@ -63,8 +66,9 @@ class TellerShown(msgspec.Struct, frozen=True):
 
 
 class TellerChange(msgspec.Struct, frozen=True):
-    """The change of a council's tellers, as an epoch's record describes it. An epoch is a numbered, signed state of a
-    council.
+    """A council's new tellers (nodes that count votes), as listed in the epoch (signed state) that appoints them.
+
+    profile: the name of the setting for how many tellers there are, and how many of them have to sign.
     """
 
     profile: str

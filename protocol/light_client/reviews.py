@@ -52,9 +52,12 @@ class TextReview:
 
 
 def compute_question_id(subject: bytes, question: str) -> Digest:
-    """Return the id of a question about a text.
+    """Return the hash that identifies a question which a reviewing council asked about another council's text.
 
-    subject: the text's id.
+    The answer refers to the question by this id.
+
+    subject: the id of the text's version, or a charter's digest.
+    question: the wording of the question.
     """
     return digest(encode([subject, question]))
 

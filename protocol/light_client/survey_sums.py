@@ -23,9 +23,10 @@ _BEST: Final = 2
 
 
 class SurveyStatements(NamedTuple):
-    """A survey: its title and its statements.
+    """What a council asks the people in its member councils in a survey: a title, and statements to agree with or not.
 
-    id: that of its operation `survey.ask`.
+    id: the id of the `survey.ask` operation that started the survey.
+    statements: sentences such as "Bicycles ride free".
     """
 
     id: bytes

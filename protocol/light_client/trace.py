@@ -178,8 +178,9 @@ def verify_leg(above: TraceStep | None, leg: TraceLeg) -> TraceStep | Refusal:
 
 
 def _read_instruction(parent_step: TraceStep, council: TracedCouncil) -> SeatAnswer | Refusal:
-    """Return how `council` decided to vote in its parent's ballot (its instruction), or a refusal if the trace does not
-    prove this.
+    """Return how `council` decided to vote in its parent's ballot (its instruction), according to a trace.
+
+    A trace is a file that proves how a decision follows from votes. Return a refusal if it does not prove this vote.
 
     parent_step: the verified decision of the parent council.
     """
@@ -237,9 +238,9 @@ def _read_delegate_vote(parent_step: TraceStep | None, council: TracedCouncil, e
 
 
 def _read_counted_vote(envelope: bytes, step: TraceStep) -> Operation | Refusal:
-    """Decode a member's vote or signature under a motion.
+    """Decode the signed operation with which a member voted in a ballot or supported a motion.
 
-    Return a refusal if it did not count in the verified decision `step`.
+    Return a refusal if it is invalid, or did not count in the verified decision `step`.
     """
     try:
         said = decode_envelope(envelope).operation

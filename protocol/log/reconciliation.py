@@ -85,14 +85,22 @@ class Reconciliation:
         self._begun = False
 
     def initiate(self) -> bytes:
-        """Return the first message. Raises `Misuse` if we are not the initiator, or if it is called again."""
+        """Return the message that starts a comparison of our set of items with the other side's.
+
+        It summarizes all our items, as ids or as fingerprints (hashes) of ranges. Raises `Misuse` if we are not the
+        initiator, or if it is called again.
+        """
         if not self._initiator or self._begun:
             raise Misuse("only the initiator speaks first, and once")
         self._begun = True
         return bytes((_VERSION,)) + self._describe_range(0, len(self._items), _END, _Writer())
 
     def receive(self, message: bytes) -> RoundResult:
-        """Answer a message. Raises `Malformed` if it breaks the protocol, which ends the exchange."""
+        """Compare the other side's message, which summarizes ranges of its items, with our own items.
+
+        Return the reply to send and, for the initiator, the ids that only one side has. Raises `Malformed` if the
+        message breaks the Negentropy protocol, which ends the exchange.
+        """
         if len(message) > self._message_limit:
             raise Malformed("negentropy-size", f"A sync message may have {self._message_limit} bytes at most.")
         if message[:1] != bytes((_VERSION,)):
@@ -169,11 +177,12 @@ class Reconciliation:
         return RoundResult(bytes((_VERSION,)), [], [])
 
     def _describe_range(self, lo: int, hi: int, upper: bytes, writer: "_Writer") -> bytes:
-        """Write our items from position `lo` to `hi` as ids if they are few, otherwise as fingerprints of smaller
-        ranges. Return the bytes.
+        """Encode a summary of our sorted items from position `lo` up to `hi`, for the other side to compare.
 
-        upper: the bound at which the range ends.
-        writer: the message to which the range is added.
+        It has their ids if there are fewer than 32, otherwise a fingerprint (hash) for each of 16 smaller ranges.
+
+        upper: the sort key, or a prefix of one, at which the range ends.
+        writer: the encoder of the message for which the bytes are meant.
         """
         count = hi - lo
         if count < 2 * _BUCKETS:
@@ -185,7 +194,10 @@ class Reconciliation:
 
 
 class _Reader:
-    """Reads the ranges of a received message. Raises `Malformed` for anything that no honest side sends."""
+    """Decodes one Negentropy message, in which the other side summarizes consecutive ranges of its sorted items.
+
+    Raises `Malformed` for anything that no honest side sends.
+    """
 
     __slots__ = ("_at", "_ends", "_last", "_message", "_timestamp")
 
@@ -197,15 +209,16 @@ class _Reader:
         self._ends = 0
 
     def ranges(self) -> Iterator[tuple[bytes, bytes]]:
-        """Yield each range's upper bound, and the byte that tells the type of its payload.
+        """Yield (upper bound, payload type) for each range of sorted items in the received Negentropy message.
 
-        The caller must read the payload before it requests the next range.
+        The type is one byte: `_SKIP`, `_FINGERPRINT` or `_IDS`. The caller must read the payload before it requests the
+        next range.
         """
         while self._at < len(self._message):
             yield self._read_bound(), self.take(1)
 
     def take(self, count: int) -> bytes:
-        """Read and return the next `count` bytes of the message."""
+        """Consume and return the next `count` bytes of the received sync message. Raises `Malformed` if too few."""
         begin, self._at = self._at, self._at + count
         if self._at > len(self._message):
             raise Malformed("negentropy-short", "A sync message ends in the middle of a range.")
@@ -277,25 +290,32 @@ class _Writer:
         self._skipped: bytes | None = None
 
     def skip(self, bound: bytes) -> None:
-        """Mark all items up to `bound` as needing no answer.
+        """Note that the other side need not compare the sorted items from the previous range's end up to `bound`.
 
-        The skip is only written to the message if another range follows.
+        The skip is only written to the sync message if another range follows.
         """
         self._skipped = bound
 
     def ids(self, bound: bytes, ids: list[bytes]) -> bytes:
-        """Return a range of the message that ends at `bound`, with the ids of all our items in it."""
+        """Encode the part of a sync message that lists the `ids` of our items in one range of the sort order.
+
+        bound: where the range ends. It begins where the previous one ended.
+        """
         return self.range(bound, _IDS + encode_varint(len(ids)) + b"".join(ids))
 
     def fingerprint(self, bound: bytes, fingerprint: bytes) -> bytes:
-        """Return an encoded range of the message that ends at `bound`, with the fingerprint of all our items in it."""
+        """Encode the part of a sync message that has the `fingerprint` (hash) of our items in one range.
+
+        bound: where the range ends in the items' sort order. It begins where the previous one ended.
+        """
         return self.range(bound, _FINGERPRINT + fingerprint)
 
     def range(self, bound: bytes, payload: bytes) -> bytes:
-        """Return the encoded range that ends at `bound`, preceded by another one for the items that `skip` left out, if
-        there are any.
+        """Encode the part of a sync message about our sorted items from the previous range's end up to `bound`.
 
-        payload: the content of the range, such as a fingerprint.
+        If `skip` was called just before, the bytes begin with a range that marks those items as skipped.
+
+        payload: the type byte and the content of the range, such as a fingerprint.
         """
         before = b""
         if self._skipped is not None:

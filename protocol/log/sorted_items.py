@@ -311,7 +311,11 @@ class SortedItems:
         return self._totals[at + 1] - _sum_ids(block[part:])
 
     def _update_sums(self) -> None:
-        """Complete the sums of ids that are stored for fingerprints, after items were added or removed."""
+        """Recompute the running totals of each block of items, from the first block that has changed.
+
+        The totals are the number of items before the block, and the sum of their ids. They make it fast to find a
+        position and to compute the fingerprint of a range.
+        """
         known = len(self._starts) - 1
         if known == len(self._blocks):
             return
@@ -323,11 +327,11 @@ class SortedItems:
         self._totals[known:] = accumulate(self._sums[known:], initial=self._totals[known])
 
     def _apply_keys(self, changed_keys: Iterable[bytes], apply: Callable[[bytes, Sequence[bytes]], bytes]) -> int:
-        """Add or remove keys in the blocks to which they belong, from the last block to the first.
+        """Add items to the set or remove them, and return the change in the number of items.
 
-        Return the change in the number of items.
+        Items are stored as 40-byte keys, concatenated into blocks. The blocks are changed from the last to the first.
 
-        apply: returns a block after this change, like `_merge_keys` and `_remove_keys`.
+        apply: `_merge_keys` to add or `_remove_keys` to remove. It takes a block and keys, and returns the new block.
         """
         before = self._count
         keys = sorted(set(changed_keys))

@@ -113,7 +113,10 @@ def read_points(data: bytes) -> list[bytes]:
 
 
 def read_scalars(data: bytes) -> list[int]:
-    """Return the scalars in bytes that someone else sent, 32 for each. Raises `Malformed` unless they are reduced."""
+    """Split untrusted bytes into scalars (integers by which curve points are multiplied), 32 bytes each, little-endian.
+
+    Raises `Malformed` if bytes are left over, or if a scalar is not below `GROUP_ORDER`.
+    """
     scalars = [int.from_bytes(data[at : at + 32], "little") for at in range(0, len(data), 32)]
     if len(data) % 32 or not all(scalar < GROUP_ORDER for scalar in scalars):
         raise Malformed("secret-scalar", "a scalar is not reduced")

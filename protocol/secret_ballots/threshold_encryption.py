@@ -54,9 +54,9 @@ MIN_VOTES: Final = 3
 
 
 def create_ballot_key(context: bytes, chance: RandomBelow) -> tuple[int, bytes]:
-    """Return a new secret for a teller, and what she publishes: her key, and the proof that she knows the secret.
+    """Create a teller's key pair for encrypting the votes of secret ballots. Return `(secret, bytes to publish)`.
 
-    The published part has 96 bytes.
+    The 96 bytes to publish are the public key, and a proof that the teller knows the secret.
 
     context: the council and the teller. The proof is not valid for any others.
     chance: the source of random numbers.
@@ -68,11 +68,12 @@ def create_ballot_key(context: bytes, chance: RandomBelow) -> tuple[int, bytes]:
 
 
 def verify_ballot_key(published: bytes, context: bytes) -> bytes:
-    """Return the key in what a teller has published, after verifying the proof that she knows its secret.
+    """Return a teller's public key for encrypting secret votes, after verifying that the teller knows its secret.
 
-    Raises `Malformed` if the proof is not valid. Without it, the last teller could choose a key for which the sum of
-    all keys is hers alone.
+    Raises `Malformed` if the proof of that is not valid. Without the proof, the last teller could choose a key with
+    which she alone can decrypt votes that are encrypted under the sum of all keys.
 
+    published: the key and the proof, from `create_ballot_key`.
     context: the council and the teller, to which the proof is bound.
     """
     if len(published) != 96:
@@ -152,7 +153,7 @@ def seal_points(columns: list[list[bytes]], sums: list[bytes], context: bytes, c
 
 
 def verify_sealed_vote(sealed: bytes, sums: list[bytes], width: int, context: bytes) -> list[CiphertextRow]:
-    """Return the rows of ciphertexts of a sealed vote, one for each quorum.
+    """Verify an encrypted vote, and return a row of ciphertexts for each quorum (group of tellers that can open it).
 
     Raises `Malformed` unless the vote proves that its author knows the content, and that this is the same for all
     quorums.
@@ -210,9 +211,10 @@ class Turn:
     proof_of_layers: bytes
 
     def parts(self) -> tuple[bytes, bytes]:
-        """Serialize this teller's decryption step as `(shuffled votes + her layers of encryption, proofs)`.
+        """Serialize this teller's decryption step as the two byte strings that a `teller.unseal` operation carries.
 
-        A `teller.unseal` operation carries these two byte strings.
+        The first has the shuffled votes, and the values to subtract from them to remove the teller's encryption. The
+        second has the proofs that both are correct.
         """
         proof = self.proof
         return self.rows + self.layers, proof.places + proof.chain + proof.scalars + self.proof_of_layers

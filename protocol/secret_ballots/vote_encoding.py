@@ -54,13 +54,15 @@ def encode_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, choi
 
 
 def decode_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, best: int, vote: bytes | None) -> Any:
-    """Return the choice in an opened vote, or an empty choice if `encode_choice` never returns these bytes.
+    """Decode the bytes of a decrypted secret vote into the voter's choice.
+
+    Return an empty choice (an abstention) if `encode_choice` never returns these bytes.
 
     sort: the type of the choice, such as `rankings`.
     answers: the possible answers to a question.
     options: the number of options.
     best: the best grade.
-    vote: the opened vote, or None if it could not be decoded.
+    vote: the decrypted bytes, or None if they could not be recovered.
     """
     places = list((vote or b"")[: max(1, options)])
     choice: Any = None

@@ -1,1 +1,4 @@
-"""The agreement between tellers, and the steps from the votes of a ballot to its result."""
+"""How tellers (the nodes that count a council's votes) reach agreement, for example on which votes arrived on time.
+
+This package also has the steps from the votes of a ballot to its result.
+"""

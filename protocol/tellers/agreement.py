@@ -109,8 +109,9 @@ class Agreement:
         return self.outlook.tellers[(self.outlook.first + round) % len(self.outlook.tellers)]
 
     def judge(self, message: AgreementMessage) -> Refusal | None:
-        """Return why a message has no effect, or None if it counts. This only depends on the messages on which it
-        builds.
+        """Return why a teller's consensus message (a proposal, prevote or precommit) is invalid, or else None.
+
+        An example is a proposal out of turn. The answer only depends on the messages on which this one builds.
         """
         outlook = self.outlook
         if message.author not in outlook.tellers:
@@ -191,9 +192,9 @@ class Agreement:
         return rest
 
     def tellers_in(self, table: dict[int, Votes], round: int) -> set[bytes]:
-        """Return all tellers that voted in a round, for any value.
+        """Return the keys of the tellers that voted in one round of their consensus, for any value or for none.
 
-        table: `prevotes` or `precommits`.
+        table: the votes of one type, `prevotes` or `precommits`.
         """
         return {teller for voters in table.get(round, {}).values() for teller in voters}
 
@@ -206,11 +207,14 @@ class Agreement:
         return max([r for r, who in self._spoken.items() if r > above and len(who) > f], default=above)
 
     def silent(self, round: int) -> bool:
-        """Return whether no teller has sent a message in this round."""
+        """Return whether no teller has sent a valid proposal or vote in this round of the tellers' consensus."""
         return round not in self._spoken
 
     def equivocators(self) -> dict[bytes, tuple[bytes, bytes]]:
-        """Return the tellers that sent two messages where one is allowed: teller -> two message ids, as the proof."""
+        """Return the tellers that proposed, prevoted or precommitted two different values in one consensus round.
+
+        Each teller's key maps to the ids of two such messages, as the proof.
+        """
         out: dict[bytes, tuple[bytes, bytes]] = {}
         for table in (self.proposals, self.prevotes, self.precommits):
             for _, votes in sorted(table.items()):
@@ -224,7 +228,9 @@ class Agreement:
         return out
 
     def quorum(self, table: dict[int, Votes], round: int, value: bytes | None = None) -> tuple[bytes, ...]:
-        """Return the ids of one vote each from a quorum of tellers in a round, so that a message can build on them.
+        """Return the ids of votes in one consensus round from as many tellers as have to agree, one vote for each.
+
+        A later message builds on them to prove that it is justified. There are fewer if too few tellers have voted.
 
         table: `prevotes` or `precommits`.
         value: the one for which they voted, or None for any.
@@ -247,12 +253,15 @@ class Agreement:
         return any(sum(1 for ids in voters if not set(ids).isdisjoint(deps)) >= self.outlook.q for voters in named)
 
     def quorum_for(self, value: bytes) -> tuple[bytes, ...]:
-        """Return the ids of the precommits by which a quorum of tellers first agreed on a value."""
+        """Return the ids of the final votes (precommits) that prove that the tellers' consensus decided on `value`.
+
+        They are from the first round in which enough tellers precommitted it. There must be such a round.
+        """
         rounds = [round for round, votes in self.precommits.items() if len(votes.get(value, {})) >= self.outlook.q]
         return self.quorum(self.precommits, min(rounds), value)
 
     def signatures(self, round: int, value: bytes) -> list[tuple[bytes, bytes]]:
-        """Return (teller, signature) for the precommits of one round for one value, sorted by teller."""
+        """Return `(teller, signature)` for each final vote (precommit) for `value` in a consensus round, sorted."""
         voters = self.precommits.get(round, {}).get(value, {})
         return [(teller, self.valid[min(ids)].signature) for teller, ids in sorted(voters.items())]
 

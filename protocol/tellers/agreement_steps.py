@@ -43,7 +43,11 @@ class Timeouts:
     cap: int = 86_400_000
 
     def of(self, step: int, round: int) -> int:
-        """Return how long a teller waits in this step of this round, in ms."""
+        """Return how long a teller waits for the others' messages in one step of a consensus round, in ms.
+
+        step: `PROPOSE`, `PREVOTE` or `PRECOMMIT`.
+        round: counted from 0. The wait doubles with each round, up to `cap`.
+        """
         base = (self.propose, self.prevote, self.precommit)[step - 1]
         return min(self.cap, base << min(round, 32))
 
@@ -93,8 +97,9 @@ class AgreementProgress:
     """The number of the teller's own messages that `recall` has read."""
 
     def recall(self) -> None:
-        """Restore the round, the step and the value to which the teller is bound (`lock`) from its own messages in the
-        log.
+        """Update this teller's consensus round, step and `lock` from its own messages in the log, as after a restart.
+
+        The lock is the round and the value of its latest final vote (precommit) for a value.
         """
         mine = self.agreement.said.get(self.key, [])
         for message in mine[self._read :]:
@@ -150,9 +155,12 @@ class AgreementProgress:
         self.round, self.step = round, PROPOSE
 
     def _is_timed_out(self, step: int, now: int) -> bool:
-        """Return whether the timeout of a step is over. The first call starts the timer.
+        """Return whether this teller has waited long enough for the others in a step of the current consensus round.
 
-        now: ms.
+        The first call starts the timer. If the time is not up, `wake` is set to its end at the latest.
+
+        step: `PROPOSE`, `PREVOTE` or `PRECOMMIT`.
+        now: the teller's clock, ms.
         """
         begun = self._begun.setdefault((step, self.round), now)
         if step == PROPOSE:

@@ -297,5 +297,5 @@ def check_choice(question: BallotQuestion, choice: Any) -> Refusal | None:
 
 
 def is_result_adopted(result: dict[str, PlainData]) -> bool:
-    """Return whether a ballot's result elects anyone or anything or, for a question, adopts it."""
+    """Return whether a ballot's result has a winner: an option was elected, or a yes-or-no question passed."""
     return bool(result["elected"])

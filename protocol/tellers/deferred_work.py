@@ -9,7 +9,7 @@ __all__ = ["DeferredWork"]
 
 @dataclass(frozen=True, slots=True)
 class DeferredWork:
-    """A computation to run, possibly in another thread.
+    """A slow computation, such as verifying the proofs of secret votes, that the caller can run in another thread.
 
     find: computes the result. It changes nothing and only reads what stays the same, so it may run in any thread.
     note: stores the result. Call it in the thread that uses the council.
@@ -19,5 +19,5 @@ class DeferredWork:
     note: Callable[[Any], None]
 
     def do(self) -> None:
-        """Run the computation in the calling thread, and store its result."""
+        """Run the slow computation (`find`) at once in the calling thread, and store its result with `note`."""
         self.note(self.find())

@@ -59,7 +59,10 @@ _CHOICE_TYPES: Final[dict[type, ChoiceType]] = {
 
 
 def get_choice_type(rule: CountingRule) -> ChoiceType | None:
-    """Return how a choice by this rule is encoded, or None if the rule draws lots and no one votes."""
+    """Return the form that a secret vote has under a counting rule, such as `approvals` or `rankings`.
+
+    None if the rule draws lots and no one votes.
+    """
     return _CHOICE_TYPES.get(rule.takes)
 
 
@@ -74,13 +77,13 @@ def compute_turn_size(options: int, people: int) -> int:
 
 
 def encode_secret_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, choice: Any) -> bytes:
-    """Return a valid choice as the bytes that are sealed in a secret ballot.
+    """Encode a voter's valid choice as the bytes that are then encrypted for a secret ballot.
+
+    Raises `Malformed` if a vote on a budget gives a project a number of points that does not fit into a byte.
 
     sort: the type of the choice, such as `rankings`.
     answers: the possible answers to a question.
     options: the number of options.
-
-    Raises `Malformed` if its points do not fit into a byte.
     """
     if sort == "budget" and not all(0 <= points <= 255 for _, points in choice):
         raise Malformed("secret-points", "in a secret vote, a project can have at most 255 points.")
@@ -162,7 +165,10 @@ class SecretVotes:
     """
 
     def __post_init__(self) -> None:
-        """Compute the quorums and their keys. Raises `Malformed` if the keys of a quorum cancel each other out."""
+        """List each group of `q` tellers that can decrypt the votes together (a quorum), and compute its joint key.
+
+        Raises `Malformed` if the public keys of a group cancel each other out, since anyone could then read the votes.
+        """
         self.tellers = tuple(sorted(self.keys))
         self.quorums = list_quorums(self.tellers, self.q)
         self.sums = compute_quorum_keys([self.keys[teller] for teller in self.tellers], self.q)

@@ -22,14 +22,19 @@ def epoch_message(digest: bytes, round: int) -> bytes:
 
 
 def pack_signatures(round: int, signatures: Signatures) -> bytes:
-    """Return a round and the tellers' signatures in it as bytes, the second part of an epoch's operation. An epoch is a
-    numbered, signed state of a council.
+    """Encode the tellers' signatures of an epoch (a numbered state of a council) as CBOR, sorted by key.
+
+    The result is the second attachment of the operation that publishes the epoch.
+
+    round: the round of the tellers' agreement in which they signed.
     """
     return encode({"round": round, "signatures": [list(pair) for pair in sorted(signatures)]})
 
 
 def unpack_signatures(data: bytes) -> tuple[int, Signatures]:
-    """Return the round and the signatures from the bytes that `pack_signatures` returned. Raises `Malformed` unless the
+    """Decode the tellers' signatures of an epoch (a numbered state of a council), as `pack_signatures` encoded them.
+
+    Return `(round of the tellers' agreement in which they signed, signatures)`. Raises `Malformed` unless the
     signatures are sorted by key, with one for each key.
     """
     value: Any = decode(data, MAX_PARTS)

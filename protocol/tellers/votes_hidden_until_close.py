@@ -1,4 +1,7 @@
-"""Hidden votes: a commitment for everyone, and for each teller a sealed box with what it commits to.
+"""Encrypt votes that stay hidden from the other members until the ballot ends.
+
+A voter publishes a salted hash of the choice (the commitment), so that the choice cannot be changed later. Each teller
+gets the salt and the choice in an encrypted message (a box).
 
 A box is libsodium's sealed box (an ephemeral X25519 key, then XSalsa20 and Poly1305) to the teller's Ed25519 key,
 converted. Every box of a ballot has the same size, so that its length does not reveal the choice. Tellers open their
@@ -46,18 +49,19 @@ Opening = tuple[bytes, Any]
 
 
 def compute_commitment(salt: bytes, choice: object) -> bytes:
-    """Return the commitment to a choice in a hidden vote, 32 bytes.
+    """Return the 32-byte hash that binds a voter to a choice without revealing it: SHA-256 of salt + encoded choice.
 
-    salt: 16 secret bytes.
+    salt: 16 secret bytes, which keep others from guessing the choice from its hash.
     """
     return sha256(salt + encode(choice)).digest()
 
 
 def seal_box(teller: bytes, salt: bytes, choice: object) -> bytes | None:
-    """Return a box that only the teller with this Ed25519 key can open, or None if nothing can be sealed to the key.
+    """Encrypt a voter's choice and its salt into a sealed box that only one teller can open.
 
-    Raises `Misuse` if the choice is too long.
+    Return None if the teller's key cannot be used for encryption. Raises `Misuse` if the choice is too long.
 
+    teller: the teller's public Ed25519 key.
     salt: 16 secret bytes, new for each vote. The box's own ephemeral key is derived from them, so that no other random
         numbers are needed.
     """

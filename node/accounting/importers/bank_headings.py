@@ -232,7 +232,10 @@ _AMOUNT_QUALIFIERS: Final = parse_phrases("""
 
 
 def is_amount_heading(words: str) -> bool:
-    """Return whether an unknown heading is that of amounts, such as `Montant opération`."""
+    """Return whether a column heading in a bank's file means "amount", such as `montant opération`.
+
+    It has to consist of a word for "amount" and common qualifiers. This finds headings that `COLUMN_HEADINGS` lacks.
+    """
     found = set(words.split())
     return bool(found & _AMOUNT_NOUNS) and found <= _AMOUNT_NOUNS | _AMOUNT_QUALIFIERS
 

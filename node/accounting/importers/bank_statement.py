@@ -98,7 +98,12 @@ class Statement(NamedTuple):
 
 
 def to_smallest_unit(amount: Fraction, unit: str, line: int) -> int:
-    """Convert an amount to whole numbers of the smallest part of its unit. Raises `Malformed` if it is not whole."""
+    """Convert money to the smallest part of the currency `unit`: 12.50 EUR gives 1250.
+
+    Raises `Malformed` if the amount has more decimal places than the currency.
+
+    line: the amount's line in the imported file, for this error.
+    """
     whole = amount * 10 ** (get_decimal_places(unit) or 0)
     if whole.denominator != 1:
         raise_file_error(line, "bank.amount", f"{unit} has no such small amounts. Check the amount.")
@@ -106,7 +111,13 @@ def to_smallest_unit(amount: Fraction, unit: str, line: int) -> int:
 
 
 def add_closing_balance(statement: Statement, stated: Sequence[StatedBalance]) -> Statement:
-    """Add the closing balance of all accounts together, and the part of it that the payments do not explain."""
+    """Return a copy of a bank statement with the sum of its accounts' closing balances in `balance`.
+
+    `missing` is set to the part of that sum that the opening balances and payments do not explain. Neither is set if an
+    account has no closing balance, or if the currencies differ.
+
+    stated: all opening and closing balances in the file, which become `stated_balances`.
+    """
     accounts = dict.fromkeys(one.account for one in stated)
     ends = [_find_outer_balances([one for one in stated if one.account == account]) for account in accounts]
     closing = [last for _, last in ends if last is not None]

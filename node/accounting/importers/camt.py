@@ -102,7 +102,9 @@ def _list_payments(entry: Element) -> Iterator[Payment]:
 def _split_off_fee(
     detail: Element, entry: Element, day: date, unit: str, total: int, is_incoming: bool
 ) -> Iterator[Payment]:
-    """Yield a payment, and separately the fee that the bank charged for returning it, if there is one.
+    """Yield one transaction of a bank statement as a payment, followed by the bank's fee if it includes one.
+
+    A fee is only split off for a returned payment, such as a direct debit that bounced.
 
     total: the amount that the bank booked for both together.
     """

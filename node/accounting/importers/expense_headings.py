@@ -1,4 +1,7 @@
-"""Headings and words in lists of expenses, in several languages."""
+"""Column headings and words, such as "paid by" and "total", by which importers recognize a spreadsheet of expenses.
+
+Each is listed in several languages.
+"""
 
 from typing import Final
 

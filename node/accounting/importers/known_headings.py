@@ -30,10 +30,12 @@ If fewer do, one of the two columns has other numbers.
 
 
 def has_clear_headings(grid: PaymentGrid, way: AmountLayout) -> bool:
-    """Return whether the headings show clearly that a bank's table can be read in one way (`way`).
+    """Return whether the headings of a bank's table confirm a guess about where its amounts are.
 
     That requires that all important headings are known, that the signs are clear, and that no other column could be the
     amount.
+
+    way: the guess: which columns have the amounts, and what their signs mean.
     """
     if way.is_in_cents or way.fee is not None or any(grid.has_heading(one, "fee") for one in grid.figures):
         return False
@@ -197,8 +199,8 @@ def _is_bank_account_table(grid: PaymentGrid, amount: int) -> bool:
 def _mentions_account(grid: PaymentGrid, is_outgoing: Sequence[bool]) -> bool:
     """Return whether a table seems to be from a bank account and not from a credit card.
 
-    It does if each row names a type of bank account, or if most incoming payments are transfers. In a card's table,
-    these rows would be purchases.
+    It does if each row names a type of bank account, or if most rows that look like incoming payments mention a
+    transfer. In a card's table, rows with that sign would be purchases.
 
     is_outgoing: one flag for each row.
     """

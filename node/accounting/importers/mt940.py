@@ -73,7 +73,10 @@ def read_mt940(lines: Sequence[str], usual: str | None = None) -> Statement:
 
 
 def _list_fields(lines: Sequence[str]) -> Iterator[tuple[int, str, str]]:
-    """Yield each field with its line number, its name and its text, including the lines that continue it."""
+    """Yield `(line number, tag, text)` for each field of an MT940 bank statement.
+
+    A field begins with its tag, such as `61` in `:61:`. Its text includes the lines that continue it.
+    """
     begun, name, text = 0, "", list[str]()
     for number, line in enumerate(lines, 1):
         match = _FIELD.fullmatch(line)

@@ -27,13 +27,13 @@ _OUTGOING_TYPES: Final = frozenset({"DEBIT", "FEE", "SRVCHG", "ATM", "POS", "CHE
 
 
 class _Record(NamedTuple):
-    """An element of the file with its values: a payment, a balance, or the period that the payments cover.
+    """An element of an OFX bank statement: a payment, a balance, or the period that the payments cover.
 
     line: the line where it begins.
-    name: its tag.
+    name: its tag, such as `STMTTRN` for a payment.
     account: the account's number.
     unit: the account's currency.
-    values: tag -> text.
+    values: tag -> text, for the fields inside it.
     """
 
     line: int
@@ -64,7 +64,10 @@ def read_ofx(lines: Sequence[str], usual: str | None) -> Statement:
 
 
 def _list_records(lines: Sequence[str], default_currency: str | None) -> Iterator[_Record]:
-    """Yield payments, balances, and the period that the payments cover."""
+    """Parse the lines of an OFX bank statement, and yield a record for each payment, balance and statement period.
+
+    default_currency: the currency to assume if the file names none.
+    """
     unit, account, begun, name, values, other = default_currency, "", 0, "", dict[str, str](), False
     for number, line in enumerate(lines, 1):
         for closing, tag, text in _TAG.findall(_CDATA.sub(lambda match: escape(match[1]), line)):

@@ -111,9 +111,10 @@ def match_payments(
 def _match_sums(
     lines: Sequence[tuple[Payment, bytes]], bank_entries: Sequence[BankEntry], sums: Mapping[bytes, int]
 ) -> dict[int, str]:
-    """Match payments with accounting entries that record them as part of a total, or split into parts.
+    """Match bank payments with accounting entries that record them as part of a total, or split into parts.
 
-    This happens because banks offer the statement and its details separately. Return payment index -> entry id.
+    Banks offer a statement with totals and a file with the single payments, and either may have been imported before.
+    Return payment index -> entry id.
 
     lines: the payments, each with its hash.
     sums: hash of a payment -> the total that the bank booked for it and others.
@@ -151,7 +152,10 @@ def _match_entries(payments: Sequence[Payment], bank_entries: Sequence[BankEntry
 
 
 def _measure_difference(payment: Payment, entry: BankEntry) -> tuple[bool, int]:
-    """Return a sort key for how badly a payment matches an entry of the same amount: (names differ, days apart)."""
+    """Return a sort key for how badly a bank payment matches an existing accounting entry of the same amount.
+
+    The key is `(whether the counterparties' names differ, days apart)`.
+    """
     mine, other = (set(normalize_words(text).split()) for text in (f"{payment.who} {payment.text}", entry.who))
     return bool(entry.who) and mine.isdisjoint(other), _count_days_between(payment.day, entry.day)
 

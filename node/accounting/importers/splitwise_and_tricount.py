@@ -1,4 +1,7 @@
-"""Read tables with a column for each person: exports of Splitwise and Tricount, and people's own."""
+"""Compute people's balances from tables of shared expenses that have columns for each person.
+
+These are exports of the apps Splitwise and Tricount, and spreadsheets that people made themselves.
+"""
 
 import re
 import unicodedata

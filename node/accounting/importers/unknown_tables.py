@@ -216,7 +216,10 @@ def _build_statement(first: Reading, known_by: str, grid: PaymentGrid, choices: 
 
 
 def _get_layout_key(grid: PaymentGrid) -> str:
-    """Return a key that is equal for all tables from one bank: the headings, or else the types of the columns."""
+    """Return a key that is equal for all statements from one bank, under which the user's choice of layout is saved.
+
+    It consists of the table's headings, or else of the number and types of its columns.
+    """
     if grid.header:
         return "|".join(map(normalize_words, grid.header))
     return f"{max(len(row) for _, row in grid.rows)}:{grid.day_columns}:{list(grid.figures)}"

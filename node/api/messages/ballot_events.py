@@ -64,7 +64,12 @@ def describe_withdrawal(names: PeopleNames, ballot: Ballot) -> str | None:
 def describe_ballot_operation(
     service: CouncilService, council: Council, names: PeopleNames, id: bytes, body: Body, author: bytes
 ) -> str | None:
-    """Describe an operation about a ballot. None for other operations."""
+    """Say what a voter or teller did in an operation about a ballot: `Ana voted in the vote “Heat the hall”`.
+
+    The tellers' steps in agreeing on the next epoch (signed state) are described too. None for other operations.
+
+    id, body, author: the operation's id, its body, and the key that signed it.
+    """
     who = names.person(council.membership_of(id), author).name
     named = getattr(body, "ballot", None) or getattr(body, "of", None)
     about = describe_ballot(service, council, council.box.ballots.get(named or id))

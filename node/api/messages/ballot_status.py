@@ -183,9 +183,9 @@ def _describe_open(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusT
 
 
 def _describe_voting(ballot: BallotAnswer, own_vote: CastAnswer | None, reader: Reader) -> StatusText:
-    """Describe a ballot in which the reader can vote.
+    """Tell a voter the status of a running ballot, such as until when it is open, or whether their vote has arrived.
 
-    own_vote: None if the reader has not voted yet.
+    own_vote: the reader's vote, or None if they have not voted yet.
     """
     language = reader.language
     until = language.until(ballot.deadline, reader.now)
@@ -260,7 +260,7 @@ def _describe_not_asked(ballot: BallotAnswer, reader: Reader) -> StatusText:
 
 
 def _describe_cast_vote(ballot: BallotAnswer, cast: CastAnswer, reader: Reader) -> StatusText:
-    """Say whether a vote in an open ballot has been received, and until when it can be changed."""
+    """Say whether the tellers have the reader's vote (`cast`) in a running ballot, and until when it can be changed."""
     language, tellers = reader.language, len(ballot.tellers)
     can = ("change-vote",) if cast.revision < ballot.revisions else ()
     change = language.gettext("You can change it %(until)s.", until=language.until(ballot.deadline, reader.now))
@@ -349,7 +349,10 @@ def _describe_closed(ballot: BallotAnswer | BallotLine, reader: Reader, off: boo
 
 
 def describe_result(result: ResultLine, language: Language) -> StatusText:
-    """Describe the result of a vote."""
+    """Say how a ballot ended, such as `Approved, 7 to 2.`, who was elected, or why nothing was decided.
+
+    A note is added if voters left the council before the end, and so were not counted.
+    """
     state = _describe_outcome(result, language)
     return state._replace(more=(*state.more, _describe_departures(result, language))) if result.left else state
 

@@ -45,12 +45,12 @@ def describe_endorsement_figures(text: EndorsementAnswer, language: Language) ->
 
 
 def describe_parent_result(name: str, result: ResultLine, language: Language, matter: str = "") -> str | None:
-    """Describe the result of a parent council's ballot that needs the endorsement of its member councils.
+    """Say that a parent council's decision still needs its member councils' agreement, or that they refused it.
 
-    None for any other ballot.
+    None if the ballot's result is in neither of these states.
 
     name: the name of the parent council.
-    matter: the subject of the text, if it names one.
+    matter: the subject, if the decision only applies to the councils that have handed that subject to the parent.
     """
     if result.returned:
         return language.gettext(_OUTCOME_TEXTS["refused"], council=name)

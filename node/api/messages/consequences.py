@@ -123,7 +123,7 @@ def _list_opener_consequences(council: Council, names: PeopleNames, membership: 
 
 
 def list_quorum_warnings(council: Council, names: PeopleNames) -> list[ConsequenceAnswer]:
-    """Warn if so many members are away that a vote could fail."""
+    """Return a warning if so many members are away that the rest cannot reach a ballot's quorum, else an empty list."""
     people = filter_voters(council.head.members, None)
     gone = sum(member.absent for member in people.values())
     needed = council.charter.ballots.quorum.needed(len(people))
@@ -151,7 +151,7 @@ def list_withdrawal_consequences(
     erased: True if a text is to be erased, and not withdrawn.
     """
     now = council.pending()
-    later = replace(now, own_erased=now.own_erased | {(operation, 0)}) if erased else _remove_operation(now, operation)
+    later = replace(now, own_erased=now.own_erased | {(operation, 0)}) if erased else _mark_withdrawn(now, operation)
     found = []
     for ballot in council.box.ballots.values():
         if ballot.id in council.head.decided:
@@ -174,8 +174,8 @@ def list_withdrawal_consequences(
     return found
 
 
-def _remove_operation(state: EpochState, operation: bytes) -> EpochState:
-    """Return the state without the proposal or invitation that an operation created."""
+def _mark_withdrawn(state: EpochState, operation: bytes) -> EpochState:
+    """Return a copy of the council's state in which the proposal or invitation with the id `operation` is withdrawn."""
     invitation = state.invitations.get(operation)
     rest = {id: one for id, one in state.invitations.items() if id != operation}
     return replace(

@@ -9,7 +9,10 @@ from protocol.council.accounting.units import MINUTES
 
 
 def describe_debt(one: OpeningDebt, language: Language) -> str:
-    """Describe what one person owes another."""
+    """Describe an imported debt in a sentence, such as `Ana owes Ben €10.00.`
+
+    If one of the two is not a member, add that they have to settle it between themselves.
+    """
     amount = format_duration(one.amount, language) if one.unit == MINUTES else language.money(one.amount, one.unit)
     words = language.gettext("%(who)s owes %(whom)s %(amount)s.", who=one.names[0], whom=one.names[1], amount=amount)
     if one.who and one.whom:
@@ -36,7 +39,10 @@ def describe_no_debts(language: Language) -> str:
 
 
 def describe_repeated_import(day: str | None, language: Language) -> str:
-    """Warn that a list of earlier debts was already imported on `day`. Empty if `day` is None."""
+    """Warn a user who imports members' debts from before Folkmoot that some could be counted twice.
+
+    day: when a similar list was already imported. If it is None, the result is empty.
+    """
     if day is None:
         return ""
     return language.gettext(

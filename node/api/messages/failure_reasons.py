@@ -1,4 +1,4 @@
-"""Reasons for failures in the reader's language, translated from the English reasons in logs and answers."""
+"""Translate the fixed English reasons why an operation or a decision had no effect into the reader's language."""
 
 from typing import Final
 

@@ -255,9 +255,11 @@ def describe_joining(name: str, language: Language) -> list[str]:
 
 
 def _describe_mandate(council: Council, names: PeopleNames, effect: Mandated, language: Language) -> list[str]:
-    """Describe a proposed mandate: whom the delegate replaces, the term, the first substitute, and who drops out.
+    """Return sentences about a motion on who represents this council in a parent council.
 
-    effect: the new delegate and substitutes, as a motion proposes them.
+    They say whom the delegate replaces, for how long, who is the first substitute, and which substitutes drop out.
+
+    effect: the new delegate and substitutes, as the motion proposes them.
     """
     before, people = _find_replaced_mandate(council, effect), [one.person for one in effect.delegates]
     first, *others = [names.key_holder(person) for person in people]

@@ -1,4 +1,7 @@
-"""Describe what members signed, as sentences without full stops."""
+"""Describe the signed operations in a council's log for people, such as `Ana withdrew their agreement`.
+
+The sentences have no full stops.
+"""
 
 from collections.abc import Mapping
 from functools import cache
@@ -109,12 +112,12 @@ def list_text_fields(kind: str) -> tuple[str, ...]:
 
 
 def own_action_text(kind: str, language: Language) -> str:
-    """Describe to readers what they did by signing an operation of this kind, as a sentence without its full stop."""
+    """Return a sentence such as `You voted`, without a full stop, for the author of an operation of this kind."""
     return language.gettext(_get_texts(kind).own_action or _DEFAULT_ACTION)
 
 
 def action_text(kind: str) -> str:
-    """Describe what someone did by signing an operation of this kind, as a phrase that follows the name."""
+    """Return the phrase that follows the author's name to describe an operation: `voted` for the kind `ballot.cast`."""
     return _get_texts(kind).action
 
 

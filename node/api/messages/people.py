@@ -151,9 +151,9 @@ class PeopleNames:
         )
 
     def is_taken(self, name: str, person: bytes | None = None) -> bool:
-        """Return whether a member or an applicant has this name, or one that looks like it.
+        """Return whether a member or a person who asks to join has this name, or one that looks like it.
 
-        Requests by `person` are ignored.
+        person: the key of an applicant whose own requests to join are ignored.
         """
         requests = self._council.pending().requests.items()
         asking = (
@@ -252,7 +252,7 @@ class PeopleNames:
         return list_parent_addresses(self._service, self._council)
 
     def member(self, member: Member) -> MemberAnswer:
-        """Build the API's answer about a member."""
+        """Describe a member for the API: their display name, the keys of their devices and nodes, and their status."""
         own = self.own_name(member.membership)
         return MemberAnswer(
             name=self.format_name(member.person, own),
@@ -380,7 +380,7 @@ class PeopleNames:
         return None if days.count(day) > 1 else self.language.gettext("%(name)s (joined %(day)s)", name=own, day=day)
 
     def _get_join_date(self, member: Member) -> str:
-        """Return the day on which someone became a member."""
+        """Format the day on which a member joined in the reader's language, such as `24 December`."""
         link = self._council.branch.links[member.since]
         return self.language.date(signed_at(self._service, self._council, link.operation), self._service.clock())
 

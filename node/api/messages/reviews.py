@@ -19,9 +19,12 @@ CHECK_EFFECTS: Final = frozenset({"ask", "stay", "answer", "stayed", "endorsed"}
 
 
 def describe_subject(service: CouncilService, council: Council | None, subject: bytes) -> str:
-    """Return a name for the text or charter that a review is about.
+    """Return how a message names an adopted text or charter that another council examines (reviews).
 
-    council: the council that it belongs to; None if its log is not on this node.
+    A charter is `the new rules`, and anything from an unknown log is `one of their texts`.
+
+    council: the council that adopted it; None if its log is not on this node.
+    subject: the id of the proposal's version, or the digest of the charter.
     """
     language = audience_language(service)
     if council is None:
@@ -56,7 +59,9 @@ def _name_review_subject(service: CouncilService, names: PeopleNames, parent: by
 
 
 def describe_review_motion(service: CouncilService, council: Council, names: PeopleNames, effect: CheckEffect) -> str:
-    """Describe what a motion about a review would do, as a phrase that starts with a verb.
+    """Describe a motion in a review, in which one council examines a text that another has adopted.
+
+    The result starts with a verb: `ask COUNCIL about TEXT: ...`, `have COUNCIL reconsider TEXT: ...` or `answer ...`.
 
     effect: the change that the motion proposes.
     """

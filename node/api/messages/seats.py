@@ -145,7 +145,11 @@ def describe_seat_effect(council: Council, names: NameLookup, effect: Mapping[st
 
 
 def _describe_parent_effect(names: NameLookup, effect: Mapping[str, Any]) -> str:
-    """Describe a change (`effect`) that concerns a current or former parent council."""
+    """Describe a change that concerns a current or former parent council, such as `we left Valley Union`.
+
+    effect: the change, as plain data: joining or leaving that council, choosing or recalling delegates, or handing a
+        subject up to it or taking it back.
+    """
     language, kind, above = names.language, effect["kind"], names.council(effect["parent"])
     if kind == "join":
         return language.gettext("we agreed to join %(council)s", council=above)
@@ -169,9 +173,11 @@ def _describe_parent_effect(names: NameLookup, effect: Mapping[str, Any]) -> str
 
 
 def _describe_child_effect(council: Council, names: NameLookup, kind: str, effect: Mapping[str, Any]) -> str:
-    """Describe a change (`effect`) that concerns a current or former member council.
+    """Describe a change that concerns a current or former member council, such as `Oak Farm joined us`.
 
-    kind: the kind of change.
+    kind: the kind of change, such as `seat` (it joined), `suspend` (it lost or regained its vote) or `believe` (its new
+        tellers were recognized).
+    effect: the change, as plain data.
     """
     language, who = names.language, _name_member_council(council, names, effect["seat"])
     if kind == "seat":

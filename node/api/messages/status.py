@@ -52,9 +52,9 @@ __all__ = [
 
 
 def describe_proposal_status(answer: ProposalAnswer | ProposalLine, reader: Reader) -> StatusText:
-    """Describe the status of a proposal for its reader.
+    """Tell the reader whether a proposal needs support, is in a vote, or is adopted or withdrawn, and what they can do.
 
-    If the proposal is a report on the accounts that will not close them, the text says so.
+    If the proposal is a financial report whose adoption will not close the accounts, the text says so.
     """
     found = _describe_proposal(answer, reader)
     if not isinstance(answer, ProposalAnswer) or answer.closes is not False or answer.state == "withdrawn":
@@ -163,7 +163,10 @@ def _describe_open_proposal(
 
 
 def describe_motion_status(answer: MotionAnswer, reader: Reader) -> StatusText:
-    """Describe the status of a motion that is not about a text."""
+    """Tell the reader whether a motion is decided, has failed or needs more members to agree, and what they can do.
+
+    This is for motions such as admitting a member. For the adoption of a text, see `describe_proposal_status`.
+    """
     language = reader.language
     if answer.gone is not None:
         words = language.gettext("What was decided here no longer applies: %(why)s.", why=language.gettext(answer.gone))

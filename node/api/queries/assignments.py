@@ -54,7 +54,10 @@ def build_assignment_answer(
 
 
 def list_assigned_decisions(council: Council) -> list[bytes]:
-    """List the decisions in force that were assigned to someone: adopted texts, and ballots about other things."""
+    """List the ids of the decisions in force that someone was assigned to carry out.
+
+    For an adopted text this is the id of its version in force, and for any other decision the id of its ballot.
+    """
     found = set[bytes]()
     for on in council.beside.undertaken:
         ballot = council.box.ballots.get(on)
@@ -84,7 +87,7 @@ def _is_in_force(council: Council, decision: bytes) -> bool:
 def list_contributors_since(council: Council, decision: bytes, since: int) -> frozenset[Membership]:
     """Return the members who commented on a decision or its progress since `since`, in ms by their own clocks.
 
-    Labelling the decision as a rule or as something to do does not count, since the author of a proposal does that.
+    Setting the decision's label ("rule" or "to do") is no comment, since the author of a proposal does that.
     """
     about, talk = set[bytes]().union(*_list_subjects(council, decision)), council.talk
     said = [(one.author, one.time) for one in council.beside.about(*about) if not isinstance(one.body, Classify)]

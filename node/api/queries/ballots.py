@@ -95,7 +95,10 @@ def _get_state(ballot: Ballot, now: int) -> State:
 
 
 def is_open(service: CouncilService, council: Council, ballot: Ballot) -> bool:
-    """Return whether a ballot accepts votes now, and its result can still have an effect."""
+    """Return whether a ballot accepts votes now, and has not become void.
+
+    A ballot is void if, for example, the members replaced the tellers after it was opened.
+    """
     return (
         _get_state(ballot, service.earliest_clock()) == "open" and _find_void_reason(service, council, ballot) is None
     )
@@ -382,7 +385,7 @@ def _build_instance(instance: CloseAttempt) -> InstanceAnswer:
 
 
 def list_supporters(service: CouncilService, council: Council, proposal: bytes) -> list[SupportAnswer]:
-    """List the current members who want a ballot on a proposal, once each, by the time of their operations."""
+    """List the current members who have asked for a ballot on a proposal, in the order in which they first asked."""
     names = PeopleNames(service, council)
     first: dict[bytes, tuple[int, bytes]] = {}
     for support, (about, member) in council.box.supports.items():
@@ -472,8 +475,9 @@ def encode_certificate(service: CouncilService, council: Council, ballot: Ballot
 
 
 def _add_question_text(opening: Envelope, ballot: Ballot) -> bytes:
-    """Encode the operation that opened a ballot, with the ballot's title and text unless they were erased.
+    """Encode the operation that opened a ballot for its result's certificate, with the title and text attached.
 
-    No one would understand the question without them.
+    No one would understand the question without them. They are left out if they were erased, and so are all other
+    erasable attachments.
     """
     return opening.bare(ballot.body.title, ballot.body.text).encode()

@@ -20,9 +20,9 @@ _VALUES: "WeakKeyDictionary[Council, dict[Callable[[Council], Any], CachedValue[
 
 
 def cached_by_book(work_out: Callable[[Council], T]) -> Callable[[Council], T]:
-    """Cache a value that depends on a council's accounts, its members and its treasurers.
+    """Decorator: cache a function of a council until its accounts change or it has a new epoch (signed state).
 
-    Callers must not change the value.
+    The value may thus depend on the accounts, the members and the treasurers. Callers must not change it.
     """
     return _cache_value(work_out, lambda council: (council.head, council.book.changes))
 
@@ -33,7 +33,7 @@ def cached_by_epochs(work_out: Callable[[Council], T]) -> Callable[[Council], T]
 
 
 def cached_by_results(work_out: Callable[[Council], T]) -> Callable[[Council], T]:
-    """Cache a value that depends on the signed results of ballots."""
+    """Decorator: cache a function of a council until a ballot's signed result arrives or may have been discarded."""
     return _cache_value(work_out, lambda council: (council.box.results,))
 
 
@@ -48,9 +48,10 @@ def cached_by_subject(
 
 
 def cached_by_texts(work_out: Callable[[Council], T]) -> Callable[[Council], T]:
-    """Decorator: cache a value until the council has a new epoch, or a text is written, withdrawn or erased.
+    """Decorator: cache a function of a council until a text is written, withdrawn or erased.
 
-    New comments do not invalidate the cache, so the value must not depend on them.
+    A new epoch (signed state of the council) also invalidates the cache. New comments do not, so the value must not
+    depend on them.
     """
     return _cache_value(work_out, lambda council: (council.head, council.talk.changes))
 

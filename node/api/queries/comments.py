@@ -1,4 +1,4 @@
-"""Comments as the API shows them."""
+"""Build the API's lists of comments and replies on proposals, ballots, motions and questions."""
 
 from collections.abc import Container, Mapping
 

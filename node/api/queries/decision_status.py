@@ -48,7 +48,9 @@ def describe_not_in_force(council: Council, names: PeopleNames, epoch: int, effe
 
 
 def has_failed_endorsement(council: Council, epoch: int, effect: Mapping[str, Any]) -> bool:
-    """Return whether too few member councils endorsed a text that this council adopted.
+    """Return whether a text that this council adopted needed its member councils' consent, and too few gave it.
+
+    They give this consent (endorsement) in a ballot. False until that ballot has a result.
 
     epoch: the number of the council's signed state in which the text was adopted.
     effect: the adoption, as plain data.
@@ -181,9 +183,11 @@ def _find_mandate_end_reason(head: EpochState, language: Language, effect: Mappi
 
 
 def _find_later_epoch(council: Council, epoch: int, kind: str) -> int | None:
-    """Return the number of the council's latest state after `epoch` that brought a change of this kind.
+    """Return the number of the latest epoch (signed state of the council) that made a certain kind of change.
 
-    None if there is none.
+    None if no epoch after the one with the number `epoch` did.
+
+    kind: the kind of change, such as `charter` for a new charter.
     """
     for number, effect in reversed(council.settled.values()):
         if number <= epoch:

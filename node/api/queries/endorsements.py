@@ -59,9 +59,10 @@ class _EndorsementSubject(NamedTuple):
 
 
 def build_endorsements(service: CouncilService, council: Council) -> EndorsementsAnswer:
-    """List the texts that wait until member councils endorse them, and those that this council is asked about.
+    """List the texts that wait for member councils to endorse them, and those that parents ask this one to endorse.
 
-    The earliest comes first.
+    The first list has adopted texts in the order of their adoption, then a new charter, then the subjects of other
+    running ballots. In the second, the next deadline comes first.
     """
     head = council.head
     texts = sorted((head.adopted[place].epoch, place) for place in head.referred)

@@ -116,10 +116,13 @@ def _build_endorser_answer(
 
 
 def _get_counted_answer(said: _EndorsingBallot, seat: Membership) -> tuple[State, Instruction | None]:
-    """Return a member council's answer as the ballot counts it, and the instruction (decision) behind that answer.
+    """Return whether a member council endorses a text according to the ballot, and its own decision on how to vote.
 
-    said: the ballot.
-    seat: the council's membership.
+    The answer is `yes`, `no` or `abstain`. Without a vote that counts, it is `deciding` until the ballot is counted and
+    `silent` afterwards, and the decision is None.
+
+    said: the ballot that asks the member councils to endorse the text.
+    seat: the member council's membership.
     """
     obeys = said.obeys.get(seat)
     if said.counting is not None:

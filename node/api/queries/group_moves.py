@@ -1,7 +1,7 @@
-"""Track which groups move along when their hosted council moves to a computer of its own.
+"""Track which private groups move along when their hosted council moves to a computer of its own.
 
-The member who runs that computer could read a group there. So a group is only copied if one of its members lists the
-computer in it, and the council's move waits for the groups' answers.
+The member who runs that computer could read a group there. So a group is only copied if one of its members registers
+the computer as a node of the group, and the council's move waits until the groups have said whether they move too.
 """
 
 from typing import Final, NamedTuple
@@ -69,7 +69,10 @@ def _load_move(service: CouncilService) -> PlannedMove | None:
 
 
 def find_planned_move(service: CouncilService) -> PlannedMove | None:
-    """Return the move of the council that this node hosts, once the council lists the new computer. Otherwise None."""
+    """Return the plan to move the council that this node hosts to a computer of its own, or None if there is none.
+
+    Also return None until that computer is registered in the council as a member's or a teller's node.
+    """
     move = _load_move(service)
     council = None if move is None else service.councils.get(move.council)
     return move if move is not None and council is not None and move.node in council.head.listed() else None

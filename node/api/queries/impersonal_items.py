@@ -38,9 +38,11 @@ def is_impersonal_ballot(names: PeopleNames, ballot: Ballot) -> bool:
 
 
 def _list_names(names: PeopleNames, who: bytes) -> tuple[str, ...]:
-    """Return a member's name as lists show it, and as they wrote it themselves.
+    """Return two names of a member: the one that this node displays, and the one that the member chose.
 
-    who: their membership.
+    If the chosen name is unknown, the displayed one is returned twice.
+
+    who: the id of the membership.
     """
     person = names.person(who)
     return (person.name, person.own_name or person.name)

@@ -28,7 +28,10 @@ def list_motions(service: CouncilService, council: Council) -> list[MotionAnswer
 def build_motion_answer(
     service: CouncilService, council: Council, names: PeopleNames, fact: GoverningOperation
 ) -> MotionAnswer:
-    """Build the API's answer about one motion (`fact`)."""
+    """Describe a motion for the API: what it would do, who has agreed, how many have to, and whether it took effect.
+
+    fact: the operation that made the motion.
+    """
     body = fact.body
     assert isinstance(body, Move)
     effect: Effect = body.effect

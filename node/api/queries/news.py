@@ -30,10 +30,10 @@ _ADMISSION_FIELDS: Final = {"admit": "membership", "seat": "seat"}
 
 
 def list_news(service: CouncilService, council: Council, me: bytes | None, since: int) -> list[NewsAnswer]:
-    """List what happened after `since` (ms), for the membership `me`.
+    """List what happened in a council after `since` (ms), as news for the member `me`.
 
-    In this order: the member's own votes that were not opened, decisions, who wants the member's comments hidden,
-    replies, members who left, new members, councils that left, and what features report.
+    In this order: ballots that the member started and the tellers declined to count, decisions, who wants the member's
+    comments hidden, replies, members who left, new members, councils that left, and what features report.
 
     There is one line for each discussion, however many replied, one for all new members, and one for each council that
     left.

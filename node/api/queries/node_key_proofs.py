@@ -1,4 +1,7 @@
-"""Proofs that a node holds its own key and its teller's, so that an operation can name it."""
+"""Sign proofs that this node has the private keys of both its node key and its teller key (for counting votes).
+
+An operation that registers the node or its teller in a council has to include such a proof.
+"""
 
 from node.api.context import NodeContext
 from node.api.schemas import OfferAnswer

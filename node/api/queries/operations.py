@@ -29,7 +29,10 @@ _BASE32_LETTERS = "abcdefghijklmnopqrstuvwxyz234567"
 
 
 def build_operation_answer(service: CouncilService, council: Council, id: bytes) -> OperationAnswer | None:
-    """Build the API's answer about an operation. None if it is not here."""
+    """Return one operation of a council's log as the API shows it: its kind, author, fields and attachments.
+
+    None if this node does not have the operation.
+    """
     envelope = service.find_envelope(council.id, id)
     row = council.dag.rows.get(id)
     if envelope is None or row is None:
@@ -194,7 +197,7 @@ def _get_titled_kind(council: Council, titled: bytes) -> str:
 
 
 def _get_signing_time(service: CouncilService, council: Council, id: bytes) -> int:
-    """Return when an operation was signed, by its author's clock."""
+    """Return when an operation was signed (ms since 1970), by its author's clock. 0 if this node does not have it."""
     envelope = service.find_envelope(council.id, id)
     return 0 if envelope is None else envelope.operation.time
 

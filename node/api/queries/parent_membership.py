@@ -9,7 +9,7 @@ from protocol.ids import format_operation_id
 
 
 def list_join_motions(council: Council, parent: bytes) -> list[Motion]:
-    """List the motions to join a council, the one with the most support first."""
+    """List the open motions for `council` to join the parent council `parent`, the best supported first."""
     found = [one for one in council.pending().motions.values() if one.effect == Join(parent)]
     return sorted(found, key=lambda one: (-len(council.count(one).yes), one.id))
 

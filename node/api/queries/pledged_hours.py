@@ -80,7 +80,10 @@ def _add_unpledged_hours(
 
 
 def find_pledged_hours(service: CouncilService, council: Council, first: date, last: date) -> PromisedWork | None:
-    """Return what members last pledged for exactly this period. None if they were not asked."""
+    """Return the hours of work that members pledged for exactly the days from `first` to `last`.
+
+    They come from the latest counted ballot that asked for them. None if there is no such ballot.
+    """
     found = (
         count_pledged_hours(council, ballot, asked)
         for ballot, asked, days in reversed(list_hours_ballots(council))

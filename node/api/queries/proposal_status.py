@@ -112,7 +112,7 @@ class ProposalStatuses:
         self._texts: dict[bytes, str] = {one: format_operation_id(one) for one in council.head.members}
 
     def tally(self, proposal: Proposal) -> ProposalTally:
-        """Count the support for a proposal."""
+        """Return who has signed in favour of adopting a proposal, how many have to, and any open ballot about it."""
         moved = self.adoptions.get(proposal.id, [])
         texts = {version.id for version in list_latest_versions(self._council, proposal)}
         best, earlier = self._count_support(proposal, moved, texts)
@@ -125,7 +125,7 @@ class ProposalStatuses:
         return {motion.effect.proposal for motion in pending if isinstance(motion.effect, Adopt)} | self._ballots.keys()
 
     def build_standing(self, proposal: Proposal) -> StandingAnswer:
-        """Build the API's answer about the status of a proposal."""
+        """Build the API's answer about how close a proposal is to adoption: who agrees, and how many have to."""
         council, head = self._council, self._council.head
         moved = self.adoptions.get(proposal.id, [])
         latest = list_latest_versions(council, proposal)

@@ -94,7 +94,7 @@ def list_open_proposals(council: Council) -> list[Proposal]:
 def _list_unadopted(council: Council) -> tuple[list[Proposal], list[Proposal]]:
     """Return the proposals that were not adopted as two lists, `(untouched, others)`, each with the latest first.
 
-    untouched: the proposals with no withdrawal and no erased version.
+    untouched: the proposals with no withdrawal and no erased version. These are open without a further check.
     others: the rest, some of which may still be open.
     """
     erased = council.talk.erasures.keys() | {operation for operation, _ in council.head.erased}
@@ -216,7 +216,9 @@ def _build_version(
 ) -> VersionAnswer:
     """Build the API's answer about one version of a proposal.
 
-    motions, matters: the ids of the motions to adopt each version, and each version's subject.
+    motions: version id -> the ids of the motions to adopt that version.
+    matters: version id -> its subject, such as `transport`, if it binds only the member councils that delegated that
+        subject.
     """
     body = version.body
     return VersionAnswer(
@@ -241,7 +243,7 @@ def _select_newest_comments(council: Council, roots: list[bytes], number: int) -
 
     "Latest" refers to the order of the log.
 
-    roots: the ids of the operations whose comments are considered.
+    roots: the ids of what members can comment on, such as the proposal's versions and the motions to adopt them.
     """
     remarks = council.talk.remarks
     latest = nlargest(number, ((remarks[id].depth, id) for id in list_comment_ids(council, roots)))

@@ -13,7 +13,7 @@ from protocol.tellers.ballot_close import CastVote
 
 
 def find_given_proxy(council: Council, assembly: Assembly, member: Membership) -> CastVote | None:
-    """Return the operation in which a member last said who votes for them.
+    """Return the operation in which a member last said who votes for them at an assembly, or None if there is none.
 
     Its `choice` is a membership, or None if no one does. What a revoked phone or computer signed is left out, since it
     does not count.

@@ -9,7 +9,7 @@ from protocol.ids import Membership
 
 @cached_by_epochs
 def list_returned_members(council: Council) -> Mapping[bytes, Membership]:
-    """Map former memberships to the current ones of the same people. Do not change the result."""
+    """Map the former membership ids of people who left and rejoined to their current ids. Do not change the result."""
     here, members = council.head.persons(), council.head.members
     left = [(who, member) for who, member in council.branch.people.items() if who not in members]
     return {who: here[member.person] for who, member in left if member.person in here}

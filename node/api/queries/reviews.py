@@ -1,4 +1,7 @@
-"""Reviews as the API shows them: the questions that another council asked about texts, and what delays the texts."""
+"""Build the API's answers about reviews, in which one council examines the texts that another has adopted.
+
+The reviewing council can ask questions about a text, or send it back, which delays its coming into force.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -51,7 +54,9 @@ def list_reviews(service: CouncilService, council: Council) -> list[ReviewAnswer
 
 
 def find_review(service: CouncilService, council: Council, subject: bytes) -> ReviewAnswer | None:
-    """Return the review of one text. None if no other council reviews what this one adopts.
+    """Return another council's review of one of this council's texts: its questions, and whether it sent it back.
+
+    None if the charter names no council that reviews what this one adopts.
 
     subject: the id of the text.
     """
@@ -84,9 +89,10 @@ def _load_reviewed_council(service: CouncilService, council: Council) -> _Review
 
 
 def _list_subjects(reviewed: _ReviewedCouncil) -> list[bytes]:
-    """Return the ids of the texts that are subject to review: the adopted ones first, the latest at the top.
+    """Return the ids of a council's texts that another council, its reviewer, can question or send back.
 
-    They are followed by other texts that the reviewer has asked about, if these are in the reviewed council's log.
+    A pending change of the charter comes first, then the adopted texts, the latest at the top. They are followed by
+    other texts that the reviewer has asked about, if these are in the reviewed council's log.
     """
     head = reviewed.council.head
     adopted = sorted(head.adopted.values(), key=lambda text: (-text.epoch, text.version))
@@ -138,7 +144,7 @@ def _get_state(council: Council, subject: bytes) -> State:
 
 
 def _build_questions(reviewed: _ReviewedCouncil, subject: bytes, most: int) -> Iterator[ReviewQuestion]:
-    """Yield the reviewer's questions about a text.
+    """Yield the questions that the reviewing council asked about another council's text, with states and answers.
 
     subject: the id of the text.
     most: how many questions the charter allows; further ones are void.

@@ -26,9 +26,10 @@ from protocol.tellers.ballot_close import CastVote, choose_casts
 
 
 def build_seat_vote(service: CouncilService, parent: Council, ballot: Ballot, seat: Membership) -> SeatVote:
-    """Build the API's answer about how a member council votes in a ballot.
+    """Return, for the API, how a member council decided to vote in a ballot, how its delegate voted, and what counts.
 
-    seat: that council's membership in the parent council.
+    parent: the council that holds the ballot.
+    seat: the member council's membership in it.
     """
     child = ballot.roll[seat].person
     casts = ballot.own(seat)

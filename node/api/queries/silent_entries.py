@@ -1,4 +1,7 @@
-"""Accounting entries that count without a confirmation if no one objects, under the rules `folkmoot/5`."""
+"""Look up whether an unconfirmed accounting entry already affects the balances, or until when members can object.
+
+Under the rules `folkmoot/5`, some entries need no confirmation if no one objects in time.
+"""
 
 from node.api.schemas.accounts import SilenceAnswer
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT

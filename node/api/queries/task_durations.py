@@ -29,10 +29,13 @@ def _find_common_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Ent
 
 @cached_sum(_find_common_entry, list_corrected_entries)
 def list_common_hours(entries: list[SignedEntry[Entry]], corrected: dict[bytes, bytes]) -> list[SignedEntry[Entry]]:
-    """List the entries for hours worked for the whole council that were not withdrawn or corrected.
+    """List the accounting entries for hours worked for the whole council, except withdrawn and corrected ones.
 
-    Callers pass only a council, and must not change the result. The `cached_sum` decorator supplies all such entries,
-    and the result of `list_corrected_entries`.
+    Call it as `list_common_hours(council)`, and do not change the result. The `cached_sum` decorator supplies both
+    arguments.
+
+    entries: all such entries, including corrected ones.
+    corrected: the result of `list_corrected_entries`, whose keys are the ids of the corrected entries.
     """
     return [entry for entry in entries if entry.id not in corrected]
 
@@ -43,9 +46,9 @@ def get_worked_minutes(entry: SignedEntry[Entry]) -> int:
 
 
 def get_usual_minutes(service: CouncilService, council: Council) -> dict[str, int]:
-    """Map tasks to the minutes that they usually take: the median of the confirmed entries about each task.
+    """Map each task of the rota, such as cooking, to the median of the minutes that members recorded for it.
 
-    Tasks without such entries are left out.
+    Only recent, confirmed accounting entries whose text is the task's name are used. Tasks without any are left out.
     """
     found, tasks = defaultdict[str, list[int]](list), {normalize_name(task): task for task in council.rota.tasks()}
     for entry in list_common_hours(council)[-_MAX_ENTRIES:] if tasks else ():

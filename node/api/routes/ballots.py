@@ -26,7 +26,7 @@ def list_ballots(local: NodeDependency, council: FromPath[str], since: FromQuery
 
 @get(f"{_BASE}/ballots/{{ballot:str}}", sync_to_thread=False)
 def one_ballot(local: NodeDependency, council: FromPath[str], ballot: FromPath[str]) -> BallotAnswer:
-    """Return one ballot: its terms, the state of each vote, the tellers' answers and the result."""
+    """Return one ballot: its question and rules, the state of each vote, which tellers agreed to count, the result."""
     found = local.get_council(council)
     return ballots.build_ballot_answer(local.service, found, ballots.get_ballot(found, parse_operation_id(ballot)))
 

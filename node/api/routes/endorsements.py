@@ -16,7 +16,7 @@ _DIGEST = re.compile("[0-9a-f]{64}")
 
 @get(_BASE, sync_to_thread=False)
 def list_endorsements(local: NodeDependency, council: FromPath[str]) -> EndorsementsAnswer:
-    """Return the texts that wait until member councils endorse them, and those that parent councils ask about."""
+    """Return a council's texts that await its member councils' agreement, and those its parents ask it to agree to."""
     return endorsements.build_endorsements(local.service, local.get_council(council))
 
 
@@ -32,7 +32,7 @@ def one_endorsement(local: NodeDependency, council: FromPath[str], subject: From
 
 @get("/v1/councils/{council:str}/matters", sync_to_thread=False)
 def list_matters(local: NodeDependency, council: FromPath[str]) -> MattersAnswer:
-    """Return the subjects (matters) that a council delegated to its parents, and its member councils to it."""
+    """Return which topics (matters) a council lets its parents decide, and which its member councils let it decide."""
     return matters.build_matters(local.service, local.get_council(council))
 
 

@@ -28,19 +28,19 @@ def replace_link(local: NodeDependency) -> StartLinkAnswer:
 
 @post("/v1/host/closed", status_code=200)
 async def close_council(local: NodeDependency, data: JSONBody[ShutRequest]) -> HostedCouncil:
-    """Close a council. Its members can read the reason, and download everything until it is deleted."""
+    """Stop hosting a council. Its members can read the reason, and download everything until it is deleted."""
     return build_hosted_council(await _get_host(local).close_council(data.name, data.reason))
 
 
 @post("/v1/host/blocked", status_code=200)
 async def block_council(local: NodeDependency, data: JSONBody[ShutRequest]) -> HostedCouncil:
-    """Block a council. No one can read anything, and its files stay until it is deleted."""
+    """Block all access to a council that this server hosts, even for members. Its files stay until it is deleted."""
     return build_hosted_council(await _get_host(local).block_council(data.name, data.reason))
 
 
 @post("/v1/host/reopened", status_code=200)
 async def reopen_council(local: NodeDependency, data: JSONBody[HostedCouncilName]) -> HostedCouncil:
-    """Open a closed or blocked council again."""
+    """Let members use a hosted council again that this server's administrator had closed or blocked."""
     return build_hosted_council(await _get_host(local).reopen_council(data.name))
 
 

@@ -112,7 +112,11 @@ def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
 
 
 def build_outcome(service: CouncilService, came: Came) -> Outcome:
-    """Build the API's answer about what happened to an operation that was handed in."""
+    """Build the API's answer to a client that handed in a signed operation.
+
+    came: what the node did with it: accepted it, had it already, lets it wait, refused it, or set it aside because it
+        belongs to another branch of the council's history.
+    """
     id_text = None if came.id is None else format_operation_id(came.id)
     rule = message = without = None
     state: Literal["accepted", "known", "waiting", "refused", "aside"]

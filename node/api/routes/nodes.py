@@ -97,7 +97,7 @@ def peers(local: NodeDependency) -> list[PeerAnswer]:
 
 @post("/v1/peers", status_code=200)
 async def add_peer(local: NodeDependency, data: JSONBody[AddPeer]) -> Accepted:
-    """Remember an address, and dial it."""
+    """Store the network address of another node, and connect to that node soon."""
     await local.network.add_peer(parse_address(data.address))
     return Accepted()
 
@@ -127,7 +127,10 @@ def let_near(local: NodeDependency, peer: FromPath[str]) -> Accepted:
 
 @post("/v1/node/proofs", sync_to_thread=False)
 def proofs(local: NodeDependency, data: JSONBody[ContextAsked]) -> OfferAnswer:
-    """Return signatures that prove that this node has its keys, so that an operation can add the node to a council."""
+    """Sign the request's `context` with this node's key and with its teller's key, to prove that it holds them.
+
+    An operation that adds the node to a council has to include such a proof.
+    """
     return build_key_proofs(local, _parse_context(data.context))
 
 

@@ -257,7 +257,7 @@ class GivenLine(Answer, frozen=True):
 
 
 class HereLine(Answer, frozen=True):
-    """The pledges in a ballot (what members can give), without those of people who have left the council since."""
+    """What remains of a ballot's pledges (offers of money, hours or the like) after some who pledged have left."""
 
     gone: list[PersonAnswer]
     """The people who pledged something and have left the council since."""

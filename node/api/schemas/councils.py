@@ -130,7 +130,7 @@ class EpochAnswer(Answer, frozen=True):
 
 
 class OperationEvent(Answer, frozen=True):
-    """Event `operation`: a new operation was stored."""
+    """Event `operation`: this node has added a signed operation, such as a comment or a vote, to a council's log."""
 
     council: str
     operation: str

@@ -7,7 +7,10 @@ from node.api.schemas.reviews import ReviewAnswer
 
 
 class EndorserAnswer(Answer, frozen=True):
-    """A council that is asked to endorse a text, with the councils that it asks itself."""
+    """A member council's answer to whether it agrees to (endorses) its parent's text.
+
+    It includes the answers of its own member councils, if it passed the question on to them.
+    """
 
     council: str
     name: str

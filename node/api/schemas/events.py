@@ -1,4 +1,7 @@
-"""The events that `GET /v1/events` sends, except for those in `councils` and `ballots`."""
+"""The types of the events in the API's live stream, `GET /v1/events`.
+
+Those for new operations, epochs and ballots are defined in the modules `councils` and `ballots`.
+"""
 
 from collections.abc import Mapping
 from typing import Final
@@ -31,7 +34,7 @@ class AttachmentEvent(Answer, frozen=True):
 
 
 class ErasedEvent(Answer, frozen=True):
-    """Event `erased`: attachments were erased."""
+    """Event `erased`: texts or files attached to an operation were erased, by their author or by the council."""
 
     council: str
     operation: str
@@ -50,14 +53,17 @@ class ForgottenEvent(Answer, frozen=True):
 
 
 class JoiningEvent(Answer, frozen=True):
-    """Event `joining`: a request to join a council that was made on this node was delivered, refused or granted."""
+    """Event `joining`: this node's own request to join a council was delivered, refused or granted."""
 
     joining: list[JoinAnswer] = msgspec.field(default_factory=list)
     """All requests to join that were made on this node, with their present state."""
 
 
 class MissedEvent(Answer, frozen=True):
-    """Event `missed`: this client was too slow, and has to read the state again."""
+    """Event `missed`: this client may have missed events, usually because it read the stream too slowly.
+
+    It has to request the data that it shows again.
+    """
 
     count: int
 

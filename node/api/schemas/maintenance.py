@@ -41,7 +41,7 @@ class BundleTaken(Answer, frozen=True):
 
 
 class HealthAnswer(Answer, frozen=True):
-    """The node's health."""
+    """Whether the node works, for monitoring programs. It does not if reading or writing its disk has failed."""
 
     ok: bool
     rule: str | None

@@ -12,7 +12,7 @@ from node.api.schemas.people import PersonAnswer
 
 
 class DecidedAnswer(Answer, frozen=True):
-    """A decision, or a vote that decided nothing."""
+    """One line in the list of what a council has decided: a decision, or a ballot that ended without one."""
 
     sort: Literal["ballot", "proposal", "motion"]
     """Whether `id` is that of a ballot, of a proposal that members agreed to, or of another motion."""

@@ -1,4 +1,4 @@
-"""The API's answers about what members are asked to answer or do."""
+"""The JSON that the API returns for a member's to-do list, such as ballots to vote in and tasks to do."""
 
 from typing import Literal
 

@@ -6,7 +6,10 @@ from node.api.schemas.base import Answer
 
 
 class ReviewQuestion(Answer, frozen=True):
-    """A question about a text, asked by the council that reviews it."""
+    """A question that a reviewing council asks about another council's proposal or new charter, with the answer.
+
+    While the question is open, that text cannot come into force.
+    """
 
     question: str
     """The question's id, 64 hex digits, to which the answer refers."""
@@ -41,7 +44,11 @@ class SecondReading(Answer, frozen=True):
 
 
 class ReviewAnswer(Answer, frozen=True):
-    """A text that another council reviews, with that council's questions."""
+    """The status of a proposal or a new charter that a second council reviews before it comes into force.
+
+    The reviewing council has no vote on it, but can delay it: with questions that have to be answered, and by sending
+    it back once for another vote.
+    """
 
     council: str
     council_name: str

@@ -1,4 +1,4 @@
-"""Open a ballot: read its terms from the options, and check them before anything is signed."""
+"""Open a ballot from the command line: parse options such as the deadline, and check them before signing."""
 
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
@@ -48,10 +48,11 @@ _MAX_DURATION = (
 
 
 def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, Any]) -> str:
-    """Open a ballot as the options of the command describe it, and return its id.
+    """Sign and submit a new ballot, as `moot ballot open` does, and return its id.
 
     text: the description below the title.
-    asked: the values of the options. If it has a `question`, the options that describe one are ignored.
+    asked: the values of that command's options by name, such as `deadline`. If it has a ready-made `question`, that is
+        used instead of building one from `rule`, `options` and the like.
     """
     from node.api.messages.json_data import effect_data
     from node.parsing.ballot_question import get_rule, parse_question
@@ -292,7 +293,11 @@ def _build_election_effect(signer: Signer, question: "BallotQuestion", office: s
 
 
 def _parse_class_options(signer: Signer, charter: CharterAnswer, options: dict[str, Any]) -> "Classes | None":
-    """Return the classes into which the command's options divide the members, or None if they define none."""
+    """Parse the groups of voters (classes) that `--class` defines for a new ballot. None if there are none.
+
+    The ballot then needs a majority in each class, or gives each class a fixed share of all votes. Raise `Refused` if
+    `--class` and `--weight` are combined, or if either is used although the charter already defines classes.
+    """
     import msgspec
 
     from node.parsing.member_classes import parse_classes

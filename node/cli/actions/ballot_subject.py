@@ -1,4 +1,4 @@
-"""The subject of a ballot: the effect of its result, and the members whose support its opening has to name.
+"""Prepare a new ballot: determine its effect, and collect the supporters that the charter requires to open it.
 
 An effect is the change that a decision makes, such as a new rule or an adopted text.
 """
@@ -39,7 +39,8 @@ def build_ballot_effect(
     """Return `(effect, needed ids, version ids)` for the ballot that the command's options (`asked`) describe.
 
     The effect is the change that the ballot makes if it is adopted, or None if it only asks a question. The needed ids
-    are those of the operations that the effect names. The versions are the texts to vote on.
+    are those of the operations that the effect refers to, such as a request to join; the ballot has to depend on them
+    in the log. The versions are the texts to vote on.
     """
     from protocol.council.operations.kinds import Admit, Remove
     from protocol.ids import parse_operation_id
@@ -74,7 +75,9 @@ def build_ballot_effect(
 
 
 def _load_motion_effect(signer: Signer, given: str) -> tuple[dict[str, Any], list[str]]:
-    """Return the change (effect) that a motion proposes, to put it to a ballot instead, and the ids that it names.
+    """Return `(effect, ids)` for a ballot that is to decide on the change (effect) that a motion proposes.
+
+    The ids are those of the motion and of the operations that the change refers to, such as a request to join.
 
     given: the motion's id or title, as typed.
     """

@@ -59,7 +59,7 @@ def find_ballot_url(client: Client, council: str, ballot: str) -> str | None:
 
 
 def quoted_title(title: str | None) -> str:
-    """Format a ballot's title for use in a sentence."""
+    """Return a ballot's title on one line and in single quotes, or the words `without a title` if it has none."""
     return f"'{one_line(title)}'" if title else "without a title"
 
 
@@ -301,7 +301,7 @@ def _show_tellers(answer: BallotAnswer) -> None:
 
 
 def _describe_teller_node(teller: BallotTeller) -> str:
-    """Name the node on which a teller runs, in words that people understand."""
+    """Name the node on which a teller (vote counter) runs: `this node`, `Ana's node`, or else by an id or key."""
     if teller.here:
         return "this node"
     if teller.name is not None:

@@ -22,11 +22,12 @@ _HERE: Final = ("localhost", "127.0.0.1")
 
 
 def enrol_browser(caller: CommandContext, client: Client, browser: KnockAnswer, first: str | None = None) -> list[str]:
-    """Enrol a browser's key in every council where it asked for that and is not listed yet. Return the councils' names.
+    """Register a browser's key as a member's device, so that the browser can sign for the member.
 
-    Asks for the passphrase if there is one.
+    This is done in every council for which the browser requested it and is not registered yet. Return these councils'
+    names. Asks for the passphrase if there is one.
 
-    first: the council in which to enrol it before all others.
+    first: the council in which to register it before all others.
     """
     from protocol.council.operations.kinds import enrolment_message
     from protocol.ids import parse_did_key, parse_operation_id

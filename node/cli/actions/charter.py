@@ -234,9 +234,10 @@ def _parse_endorsement_terms(asked: dict[str, Any]) -> dict[str, Any]:
 
 
 def _parse_review_terms(options: dict[str, Any]) -> dict[str, Any]:
-    """Remove the options about reviews from `options`, and return the section of the charter that they describe.
+    """Remove `--reviewer`, `--review-questions` and `--review-time` from `options`, and return their charter section.
 
-    Its `council` is still the name that was typed. `resolve_reviewer` replaces it with an id.
+    That section lets another council ask questions about a text before it comes into force. Its `council` is still the
+    name that was typed. `resolve_reviewer` replaces it with an id.
     """
 
     council, questions, time = (options.pop(name.replace("-", "_")) for name, _, _ in _REVIEW)

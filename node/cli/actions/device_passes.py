@@ -88,9 +88,12 @@ def create_device_pass(client: Client, council: str, offer: "DeviceOffer") -> st
 
 
 def redeem_device_pass(client: Client, caller: CommandContext, given: "DevicePass") -> JoinAnswer:
-    """Use a device pass to add this node to the signer's membership in a council, so that it receives the log.
+    """Add this node to the user's membership in a council, so that it receives the council's log.
 
-    given: the pass, which a member created for the signer's new device.
+    Raise `Refused` if the pass is not for the user's key on this computer.
+
+    given: the device pass, which a member created for the user's newly added device. It names the council, the
+        membership and the nodes to contact.
     """
     from protocol.council.operations.kinds import EnrolNode
     from protocol.ids import format_node_key as peer_text

@@ -60,7 +60,10 @@ def _show_question(row: AskedAnswer) -> None:
 
 
 def _show_review(endorsement: EndorsementAnswer) -> None:
-    """Print the questions that the reviewing council asked about a text, and the answers."""
+    """Print the questions that another council asked when it reviewed an adopted text, and the answers.
+
+    A council's charter can require such a review. Nothing is printed if there is none.
+    """
     for line in describe_review(endorsement.review):
         print_lines(f"  {line}")
 

@@ -57,7 +57,7 @@ def list_endorsements(client: Client, council: str | None) -> EndorsementsAnswer
 
 
 def _match_texts(texts: Sequence[EndorsementAnswer], given: str) -> list[EndorsementAnswer]:
-    """Return the texts that `given` names, by words of their titles or the first characters of an id."""
+    """Return the adopted texts that match the search term `given`: words of a title, or the start of an id."""
     return find_by_name(
         texts,
         given if is_copied_id(given) else _bare(given),
@@ -209,9 +209,10 @@ def open_endorsement_ballot(
 
 
 def _warn_about_unused_options(given: dict[str, Any]) -> None:
-    """Say on stderr which options have no effect, because the teller has already asked the member councils.
+    """Warn on stderr that `--in`, `--deadline` and `--reason`, if given, have no effect on a ballot that is open.
 
-    This is not an error: a script cannot know whether the teller will be faster.
+    The teller has already opened the ballot that asks the member councils to endorse the text. This is not an error: a
+    script cannot know whether the teller will be faster.
 
     given: the options of the command.
     """

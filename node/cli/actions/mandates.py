@@ -343,7 +343,10 @@ def list_delegate_votes(client: Client, council: str | None, everything: bool) -
 
 
 def show_delegate_votes(lines: Sequence[StandAnswer]) -> None:
-    """Print, council by council, whether delegates vote as instructed."""
+    """Print, for each ballot of a parent council, whether a member council's delegate votes as that council decided.
+
+    The ballots are grouped under headings such as `Mill in Valley:`.
+    """
     for here in separate_groups(lines, lambda line: (line.council, line.parent)):
         print_lines(f"{clean_text(here[0].council_name)} in {clean_text(here[0].parent_name)}:")
         for line in here:

@@ -65,7 +65,9 @@ def list_pending_items(client: Client, caller: CommandContext) -> Iterator[Findi
 
 
 def list_due_assents(client: Client, people: "Sequence[Person]", councils: Container[str]) -> Iterator[Finding]:
-    """Yield a finding for each request to join and each motion that `people` have not agreed to yet.
+    """Yield a reminder (`Finding`) for each request to join and each motion that `people` have not agreed to yet.
+
+    Further reminders say where a council lacks a delegate in a parent council. Long lists are shortened.
 
     councils: the ids of the councils to include.
     """
@@ -164,9 +166,11 @@ def _assents(client: Client, line: CouncilLine, where: str, items: _PendingItems
 
 
 def _limit_findings(findings: Iterator[Finding], command: str) -> Iterator[Finding]:
-    """Yield the first `_MAX_FINDINGS` findings, and then one that says how many more there are.
+    """Shorten a list of messages about what waits for members (`findings`) to the first `_MAX_FINDINGS`.
 
-    command: the command that shows all of them.
+    If there are more, yield one further message that says how many.
+
+    command: the `moot` command that shows all of them.
     """
     every = list(findings)
     yield from every[:_MAX_FINDINGS]

@@ -1,4 +1,7 @@
-"""Ballots that ask all members what they can give: the question, and who sees the amounts."""
+"""Helpers for `moot ballot open --need`, which asks all members how much they can give, such as money or hours.
+
+They build the ballot's question, choose who sees the amounts, and turn the total into a vote in a parent council.
+"""
 
 from collections.abc import Mapping, Sequence
 from typing import Any, Final

@@ -49,7 +49,7 @@ def get_latest_version(proposal: ProposalAnswer) -> VersionAnswer:
 
 
 def get_version(proposal: ProposalAnswer, version: str) -> VersionAnswer:
-    """Return the version with this id."""
+    """Return the version of a proposal's text that has the id `version`. The proposal must have such a version."""
     return next(other for other in proposal.versions if other.version == version)
 
 
@@ -71,7 +71,7 @@ def build_adoption(proposal: ProposalAnswer, version: str, matter: str | None = 
 
 
 def file_name(path: str) -> str:
-    """Return the name of an attached file. Empty for standard input."""
+    """Return the name to record for an attached file: `plan.pdf` for `docs/plan.pdf`. Empty for standard input."""
     return "" if path == "-" else " ".join(Path(path).name.split())
 
 

@@ -54,7 +54,9 @@ def _reviews(client: Client, council: str | None) -> list[ReviewAnswer]:
 
 
 def parse_review_text(text: str, what: str) -> str:
-    """Return a question, answer or reason on one line, as it is stored. Raise `Refused` if it is empty or too long.
+    """Collapse the whitespace in a question, answer or reason typed for one council's review of another's text.
+
+    Return it on one line, as it is stored. Raise `Refused` if it is empty or too long.
 
     what: the type of text, for the error message, such as `the question`.
     """
@@ -236,7 +238,10 @@ def show_reviews(every: Sequence[ReviewAnswer]) -> None:
 
 
 def _suggest_commands(reviews: Sequence[ReviewAnswer]) -> None:
-    """Print the commands with which the reviewed council answers questions, and the reviewing council asks them."""
+    """Print hints on the `moot review` commands that can be used next: `answer`, `ask` and `reread`.
+
+    reviews: one council's reviews of another council's texts, each with the questions asked so far.
+    """
 
     if any(question.state == "open" for review in reviews for question in review.questions):
         print_lines(f"  To answer, in {clean_text(reviews[0].council_name)}: moot review answer QUESTION ANSWER")

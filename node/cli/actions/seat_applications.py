@@ -36,9 +36,11 @@ def submit_application(signer: Signer, paper: "ApplicationParts", letter: str | 
 
 
 def pick_submitted_application(signer: Signer, given: str) -> ApplicationAnswer:
-    """Return the application that `given` names, by which another council asks to become a member of the signer's.
+    """Return another council's application to become a member of the signer's council.
 
     If the applicant's node has only sent it to this node so far, submit it to the signer's council first.
+
+    given: the applying council's name or id, as the user typed it.
     """
     from node.serialization.seat_application import read_application
 

@@ -25,9 +25,11 @@ _T = TypeVar("_T", "ApplicationAnswer", "ParentAnswer", "SeatAnswer")
 
 
 def describe_outdated_council(one: ApplicationAnswer | ArrivedAnswer) -> str:
-    """Return a warning that the council with the application `one` runs a program that is too old for the rules here.
+    """Return a warning that a council which applies to join this one runs a program too old for the rules here.
 
-    It also says what to do.
+    It names the missing rules, and advises installing the latest version there.
+
+    one: that council's application.
     """
     return f"The Folkmoot of {clean_text(one.name)} is too old for the rules here ({', '.join(one.lacks or [])}). With a seat, it could not follow what is decided, and would hold up all others. Install the latest version there first."
 

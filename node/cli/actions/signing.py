@@ -99,7 +99,11 @@ class AttachmentList:
         return cls([])
 
     def add(self, data: bytes | str) -> int:
-        """Attach bytes, or text as UTF-8, with a new random salt, and return the index."""
+        """Add an erasable attachment (bytes, or text as UTF-8) to the operation being built, and return its index.
+
+        It gets a new random salt, so that its hash, which stays in the log, does not give away erased content. Raise
+        `Refused` if it is too large, or if there are too many attachments.
+        """
         from protocol.log.operation import MAX_ATTACHMENT, MAX_CONTENTS, Content
 
         raw = data.encode() if isinstance(data, str) else data
@@ -210,7 +214,7 @@ class Signer:
 
     @property
     def secrets(self) -> "Secrets":
-        """The signer's keys."""
+        """The secret keys with which this person signs. The first use may ask for the passphrase."""
         return self.get_secrets()
 
     @property

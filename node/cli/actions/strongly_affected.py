@@ -1,4 +1,4 @@
-"""Print which members have said that a text affects them strongly, and ask the reader about it."""
+"""Print which members have said that a proposal or ballot affects them strongly, and how the reader can say so too."""
 
 from collections.abc import Sequence
 

@@ -1,4 +1,4 @@
-"""Sign a vote."""
+"""Cast a member's vote in a ballot for a command or a program: encrypt it if required, sign it, and submit it."""
 
 from typing import Any
 

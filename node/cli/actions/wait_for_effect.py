@@ -144,7 +144,10 @@ def wait_for_effect(client: Client, path: str, reason: str, seconds: float | Non
 
 
 def describe_motion_status(answer: MotionAnswer) -> str:
-    """Describe the state of a motion to the member who has just signed in favour of it."""
+    """Return a message that tells a member who has just agreed to a motion whether it is decided.
+
+    If not, it says how many more members have to agree, what the motion waits for, or why it has lapsed.
+    """
 
     what = clean_text(answer.words)
     done = clean_text(answer.done or answer.words)

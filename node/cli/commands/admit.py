@@ -1,4 +1,4 @@
-"""`moot admit`: list requests to join, and agree to them."""
+"""`moot admit`: list people's requests to join a council, and agree to let them in."""
 
 from collections.abc import Sequence
 
@@ -94,10 +94,11 @@ def command(
 
 
 def _show(requests: Sequence[RequestAnswer], aside: bool, details: bool) -> None:
-    """Print the requests to join.
+    """Print who asks to join the council, with the letter that each of them wrote.
 
     aside: whether to print to stderr, because stdout is for the command's own answer.
-    details: whether to print the keys to compare.
+    details: whether to add each request's id and the applicant's public key, which can be compared with the key on
+        their computer.
     """
     if not requests:
         click.echo("No one is asking to join.", err=aside)

@@ -78,7 +78,9 @@ def _check_not_lapsed(motion: MotionAnswer) -> None:
 
 
 def _sign_assent(signer: Signer, means: AgreeingAnswer) -> str:
-    """Sign the member's agreement, and return the id of the motion that has the most support.
+    """Sign the member's agreement to a proposal, a motion or a request to join, and return the motion's id.
+
+    If several motions propose this same change, return the one that took effect, or else the one with the most support.
 
     means: the node's plan for this agreement. It lists earlier assents to withdraw, and either the motions to sign or
         the change to propose.

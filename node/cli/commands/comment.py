@@ -1,4 +1,4 @@
-"""`moot comment`: comment on a proposal or on something else."""
+"""`moot comment`: comment on a proposal, a motion, a ballot or any other operation, or reply to a comment."""
 
 import click
 

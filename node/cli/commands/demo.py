@@ -97,7 +97,9 @@ def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: 
 
 
 def _hall(village: "Village", tell: Callable[[str], None], *, as_json: bool) -> None:
-    """Run the demo of one street until Ctrl+C, and sign in everyone who opens its address as an example member.
+    """Run the demo of Mill Street, a council of neighbours, and serve its web pages until Ctrl+C.
+
+    Every browser that opens the printed address can sign in as the example member Nina.
 
     village: the nodes of the demo.
     tell: prints each line of its story.

@@ -352,7 +352,10 @@ def revoke(caller: CommandContext, device: str, again: bool | None, wait: bool, 
 
 
 def _print_revoked_votes(said: Sequence[RevokedVote]) -> None:
-    """Print the votes and agreements (`said`) that are lost with the device, before asking what to do about them."""
+    """Print the votes and agreements (`said`) that a device signed in open ballots and motions, before it is revoked.
+
+    The user can then decide whether to repeat them from another device.
+    """
     if said:
         print_lines("From that device, in votes and motions that are still open:")
     for word in said:

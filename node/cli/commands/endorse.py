@@ -22,7 +22,7 @@ _ANSWERS: Final = ("yes", "no", "abstain")
 
 
 class _Endorse(click.Group):
-    """A group whose subcommand can be left out.
+    """The click group of `moot endorse`, which infers the subcommand from the arguments if it is left out.
 
     `moot endorse TEXT yes` answers, `moot endorse TEXT` shows the text's state, and `moot endorse` lists what waits.
     """

@@ -67,9 +67,10 @@ def command(caller: CommandContext, no_browser: bool, council: str | None) -> No
 
 
 def _open_sign_in_page(address: str, as_json: bool) -> None:
-    """Open the sign-in page in the browser, and print its address.
+    """Open this node's web pages in the browser, print their address, and tell the user to sign in there.
 
-    This is for a computer on which no one has a key.
+    This is for a computer that stores no member's key, so the command cannot authorize the browser itself. The user
+    needs an invitation or their recovery words.
     """
     import webbrowser
 

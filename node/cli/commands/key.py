@@ -1,4 +1,4 @@
-"""`moot key`: the keys of the people who use this node."""
+"""`moot key`: create, list, unlock, back up and restore the secret keys with which people on this computer sign."""
 
 from collections.abc import Callable
 from dataclasses import asdict

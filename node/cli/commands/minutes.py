@@ -245,7 +245,9 @@ def _build_resolution(client: Client, council: str, decision: str) -> "Resolutio
 
 
 def _get_endorsement(client: Client, path: str, effect: Mapping[str, Any]) -> EndorsementAnswer | None:
-    """Return whether the member councils have approved an adopted text, or None if a newer version has replaced it.
+    """Fetch the state of the member councils' approval (endorsement) of a text or charter that the council adopted.
+
+    Return None if a newer version has replaced it.
 
     path: the council's path in the API.
     effect: the decision that adopted the text or a new charter, as plain data.

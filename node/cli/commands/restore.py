@@ -115,7 +115,10 @@ def command(caller: CommandContext, file: str) -> None:
 
 
 def _restore_host(caller: CommandContext, config: "Config", folder: "Path") -> None:
-    """Restore a server that hosts councils."""
+    """Restore a server's hosted councils from a backup into this node's data folder, and print the next steps.
+
+    folder: the backup. `Refused` is raised unless `moot gate backup` wrote it.
+    """
     from node.errors import Refused
     from node.maintenance.host_backup import is_host_backup, restore_host
     from node.maintenance.systemd import format_start_command

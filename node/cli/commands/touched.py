@@ -1,4 +1,4 @@
-"""`moot touched`: say that something affects you strongly."""
+"""`moot touched`: tell the other members that a proposal or a vote strongly affects you, before they answer."""
 
 import click
 

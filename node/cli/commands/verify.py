@@ -1,4 +1,4 @@
-"""`moot verify`: check every hash, signature and rule again."""
+"""`moot verify`: check every hash, signature and rule in a council's log again, on this node or in an exported file."""
 
 from typing import TYPE_CHECKING
 

@@ -131,7 +131,7 @@ def print_lines(lines: Iterable[str] | str) -> None:
 
 
 def print_json(answer: "msgspec.Struct | Mapping[str, object]") -> None:
-    """Print an answer as one line of JSON."""
+    """Print a command's result, such as a response of the node's API, to stdout as one line of JSON."""
     import msgspec
 
     click.echo(msgspec.json.encode(answer))  # as bytes, since JSON is UTF-8 whatever the terminal's encoding

@@ -97,7 +97,10 @@ def _split_docstring(command: click.Command) -> tuple[str, _Rows, str]:
 
 
 def _parse_notes(text: str) -> _Rows:
-    """Parse lines of the form `name: text` that are indented by four. A line with more indentation continues a note."""
+    """Parse the notes on arguments or JSON keys in a command's docstring into `(name, description)` rows.
+
+    Each note has the form `name: description` and is indented by four. A line with more indentation continues a note.
+    """
     notes = [" ".join(note.split()).partition(": ") for note in re.split(r"\n(?= {4}\S)", text) if note.strip()]
     return [(name, note) for name, _, note in notes]
 
@@ -124,7 +127,10 @@ def _list_subcommands(command: click.Command) -> _Rows:
 
 
 def _find_terms(text: str) -> _Rows:
-    """Return the definitions of the terms that `text` uses, unless the text defines them, as in "A motion is ..."."""
+    """Return `(term, definition)` for each word of the glossary `_TERMS`, such as "charter", that a help text uses.
+
+    Terms that these definitions use are included. Those that `text` defines, as in "A motion is a ...", are left out.
+    """
     prose = " ".join(_COMMAND_OR_OPTION.sub("", text).split())
     used = {term for term in _TERMS if re.search(rf"\b{term}s?\b", prose)}
     # A definition can use another term.

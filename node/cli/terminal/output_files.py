@@ -22,7 +22,7 @@ def _note_force(ctx: click.Context, _: click.Parameter, force: bool) -> None:
 
 
 def force_option(function: _F) -> _F:
-    """Add `--force` to a command that writes files."""
+    """Add the option `--force` to a click command, which lets it overwrite an output file that already exists."""
     return click.option(
         "--force",
         is_flag=True,

@@ -54,9 +54,9 @@ council_option = click.option(
 
 
 def wait_options(what: str) -> Callable[[_F], _F]:
-    """Add `--wait` and `--seconds`.
+    """Return a decorator that adds the flag `--wait` and its time limit `--seconds` to a command.
 
-    what: the event to wait for, as in `the council has decided`.
+    what: completes the help text "Wait until ...", such as `the council has decided`.
     """
 
     def add(function: _F) -> _F:
@@ -271,7 +271,7 @@ def pick_operation(
 
 
 def _describe_kind(kind: str) -> str:
-    """Return the name that people use for a kind of operation."""
+    """Return a kind of operation in everyday words, such as `a comment` for `comment.write`."""
     return _KIND_NAMES.get(kind) or f"something else ({kind})"
 
 

@@ -91,9 +91,9 @@ def _find_box(video: bytearray, box: _Box, kind: bytes) -> _Box | None:
 
 
 def _list_samples(video: bytearray, table: _Box) -> Iterator[tuple[int, int]]:
-    """Yield the position and the size of each sample of a track in the file.
+    """Yield `(offset, size)` in bytes for each sample of an MP4 track, such as one frame or one sensor reading.
 
-    table: the box that lists the samples.
+    table: the part of the file (box) that lists the track's samples.
     """
     parts = {one.kind: _read_numbers(video, one) for one in _list_boxes(video, table.inside, table.end)}
     each, count, *sizes = [*parts.get(b"stsz", []), 0, 0]

@@ -53,7 +53,7 @@ class CandidateNames:
         self.notes = (*_format_note("Counted as one name", joined, ""), *_format_note(*_find_rare_names(written)))
 
     def get_number(self, name: str) -> int:
-        """Return the candidate's number, from 0."""
+        """Return a candidate's index in the sorted names (`all`), given any spelling from the table of votes."""
         key = _normalize_name(name)
         return self._numbers[self._same.get(key, key)]
 
@@ -108,7 +108,10 @@ def _find_rare_names(spellings: dict[str, Counter[str]]) -> tuple[str, list[str]
 
 @lru_cache(10_000)
 def _normalize_name(name: str) -> str:
-    """Return the same text for a name however phones and spreadsheets write it."""
+    """Return a key for comparing candidates' names, without differences in case, Unicode form or final punctuation.
+
+    For example, ``ANN.`` and ``Ann`` both become ``ann``.
+    """
     # Turkish has an i without a dot, and a capital one with a dot.
     folded = unicodedata.normalize("NFKC", name).replace("İ", "i").casefold().replace("ı", "i")
     return folded.rstrip(" .,;:!") or folded

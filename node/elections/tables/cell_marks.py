@@ -60,7 +60,10 @@ class TableBallots(NamedTuple):
 
 
 def is_negative(text: str) -> bool:
-    """Return whether a cell is a number below 0, as in votes for and against. It is neither a place nor a grade."""
+    """Return whether a table cell holds a number below 0, such as `-1` for a vote against.
+
+    Such a number is not valid as a rank or as a grade.
+    """
     return _NEGATIVE_NUMBER.fullmatch(text) is not None
 
 

@@ -65,7 +65,10 @@ def group_columns(headings: list[str]) -> list[ColumnGroup]:
 
 
 def split_label(heading: str) -> tuple[str, str]:
-    """Split ``Question [Row]`` into its two parts. The label is empty if there is none, and can contain brackets."""
+    """Split a column heading into `(question, label)`: ``Chair [Ann]`` gives ``("Chair", "Ann")``.
+
+    The label can itself contain brackets. It is empty if the heading has none.
+    """
     if "!!" in heading:  # BetterVoting's format
         question, _, label = heading.partition("!!")
         return question.strip(), label.strip()

@@ -239,8 +239,9 @@ def _parse_weight(line: int, text: str) -> Weight:
 
 
 def _describe_columns(headings: list[str], columns: list[int], weigh: int | None, marked: TableBallots) -> str:
-    """Return a sentence on how the columns were read.
+    """Tell the user which columns of a table were read as ballots, as which type, and which were ignored.
 
+    columns: the indexes of the columns with votes.
     weigh: the column that says how many ballots a row stands for, or None.
     marked: the ballots that were read.
     """

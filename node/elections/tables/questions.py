@@ -1,4 +1,8 @@
-"""Find the questions of a table: the columns whose votes belong together, and how to read them."""
+"""Find the questions that voters answered in a spreadsheet of votes, which has one row for each voter.
+
+A question consists of the columns that belong together, such as ``First choice`` and ``Second choice``, and a function
+that reads the votes from them.
+"""
 
 from __future__ import annotations
 
@@ -389,7 +393,9 @@ def _read_worded_answers(line: int, headings: list[str], group: ColumnGroup, cel
 
 
 def _has_shared_answers(column: int, given: Mapping[int, Sequence[str]]) -> bool:
-    """Return whether more than a quarter of the answers in a column also occur in others.
+    """Return whether more than a quarter of the answers in a spreadsheet's column also occur in other columns.
+
+    This suggests that they belong to one question, as when each has grades such as ``Very good`` for one candidate.
 
     given: column -> its answers.
     """

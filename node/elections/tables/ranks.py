@@ -88,9 +88,9 @@ def _is_choice_or_filler(word: str) -> bool:
 
 
 def find_contest(heading: str) -> str | None:
-    """Return the words of a heading without the place that it names: ``chair choice`` for ``Chair: first choice``.
+    """Return the words of a column heading without its rank: ``chair choice`` for ``Chair: first choice``.
 
-    Returns None if it has no number, or if its numbers count something else, as in ``Seat 2`` and ``Question 1``.
+    Return None if it has no number, or if its numbers count something else, as in ``Seat 2`` and ``Question 1``.
     """
     tokens = _split_tokens(heading)
     words = [token.word for token in tokens if token.number is None]
@@ -103,7 +103,7 @@ def find_contest(heading: str) -> str | None:
 
 
 def is_last_choice(heading: str) -> bool:
-    """Return whether a heading is ``Last choice``, or something like it."""
+    """Return whether a column heading in a table of ballots means "last choice", as ``Last`` and ``Letzte Wahl`` do."""
     words = [token.word for token in _split_tokens(heading)]
     return any(word in LAST_WORDS for word in words) and (
         len(words) == 1 or any(word in CHOICE_WORDS for word in words)
@@ -131,6 +131,11 @@ def list_places(headings: Sequence[str]) -> list[int] | None:
 
 
 def _list_single_numbers(numbers: Sequence[Sequence[int]]) -> list[int] | None:
-    """Return the number in each heading, or None unless each has only one, and together they are 1, 2, 3 and so on."""
+    """Return the ranks that column headings name, such as `[2, 1]` for `[[2], [1]]`.
+
+    Return None unless each heading has only one distinct number, and together they are 1, 2, 3 and so on in any order.
+
+    numbers: the numbers that were found in each heading.
+    """
     found = [given[0] for given in numbers if len(set(given)) == 1]
     return found if sorted(found) == list(range(1, len(numbers) + 1)) else None

@@ -154,9 +154,13 @@ def _note_repeated_names(headings: list[str], rows: list[Row], columns: Sequence
 
 
 def _remove_duplicates(headings: list[str], rows: list[Row], columns: Sequence[int], notes: list[str]) -> list[Row]:
-    """Return each person's answer once, if a column identifies people.
+    """Return the rows of a table of votes without those that repeat an earlier vote by the same person.
 
-    notes: the list to which a note for the user is added about answers that were removed.
+    People are recognized by a column such as ``Email`` or ``ID``. Without one, all rows stay. Raises `Malformed` if a
+    person voted twice, and differently.
+
+    columns: the indexes of the columns with votes.
+    notes: the list to which notes for the user are added about removed rows, and about possible duplicates that stay.
     """
     who = [
         column for column, heading in enumerate(headings) if is_identifier_heading(heading) and column not in columns

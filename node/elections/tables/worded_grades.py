@@ -1,4 +1,7 @@
-"""Read grades in words. Their order is known, but they cannot be added up."""
+"""Read tables of ballots in which voters grade the candidates in words, such as ``Good`` or ``Poor``.
+
+The order of such grades is known, but they cannot be added up.
+"""
 
 from __future__ import annotations
 

@@ -149,7 +149,7 @@ def may_be_no_choice(text: str) -> bool:
 
 
 def is_white_word(text: str) -> bool:
-    """Return whether a text is a word for a blank vote that also means the colour white."""
+    """Return whether a table cell has a word such as ``blanc``, which can mean a blank vote or the colour white."""
     return normalize_words(text) in _WHITE_WORDS
 
 

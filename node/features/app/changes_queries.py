@@ -69,9 +69,9 @@ class _EntryList:
     gone: dict[bytes, int] = field(default_factory=dict)
 
     def refresh(self, service: CouncilService, council: Council, proposal: bytes) -> None:
-        """Rebuild the entries of an app that may have changed since the last call.
+        """Update this cache of what members posted with an app, rebuilding only the posts that may have changed.
 
-        proposal: the id of the proposal with which the app came.
+        proposal: the id of the proposal to which the app, an HTML file, is attached.
         """
         if self.seen is service.changed:
             return
@@ -92,9 +92,9 @@ class _EntryList:
         self.seen = service.changed
 
     def get_changes_since(self, mark: str) -> Changes:
-        """Return the changes since the version of the list that a page already has.
+        """Return which of the members' posts in an app were added, changed or removed since a page last asked.
 
-        mark: identifies that version.
+        mark: the `Changes.mark` that the page got then. If it is empty or from another cache, all posts are returned.
         """
         token, _, digits = mark.partition(".")
         now = f"{self.token}.{self.number}"

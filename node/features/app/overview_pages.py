@@ -17,9 +17,11 @@ _MAX_LETTERS: Final = 90
 
 
 def list_latest_events(visit: Visit, since: int) -> Iterator[PastEvent]:
-    """Yield news for the home page: for each app in use, the latest entry that another member has posted.
+    """Yield news for the home page: for each app in use, the author and title of the latest post by another member.
 
-    since: older entries are left out (ms).
+    An app is an HTML file that a member has attached to a proposal, and in which members can post data.
+
+    since: older posts are left out (ms).
     """
     for app in list_used_apps(visit.service, visit.council, visit.names):
         if said := _list_new_entries(visit, app, since):
@@ -30,7 +32,12 @@ def list_latest_events(visit: Visit, since: int) -> Iterator[PastEvent]:
 
 
 def _list_new_entries(visit: Visit, app: App, after: int) -> list[tuple[Annotation, str]]:
-    """List the visible entries that other members have posted with an app after `after` (ms), each with its title."""
+    """List what other members have posted in an app (an HTML file that members share), each post with its title.
+
+    Posts that are hidden, or whose title is not available, are left out.
+
+    after: only later posts are listed (ms).
+    """
     found = []
     for annotation, body in visit.council.beside.entries(app.proposal, after):
         title = attachment_text(visit.service, visit.council, annotation.id, body.title)
@@ -40,7 +47,10 @@ def _list_new_entries(visit: Visit, app: App, after: int) -> list[tuple[Annotati
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:
-    """Return the path at which something that was posted with an app is shown. None for all other operations."""
+    """Return the URL path of the post `id` in an app (an HTML file that members share), relative to the council's.
+
+    None if the operation `id` is not such a post.
+    """
     annotation = council.beside.said.get(id)
     if annotation is None or not isinstance(annotation.body, SayInApp):
         return None

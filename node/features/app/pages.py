@@ -50,7 +50,7 @@ def list_shared_items(visit: Visit) -> list[SharedItem]:
 
 
 def list_openable_files(visit: Visit, version: bytes) -> Iterator[tuple[int, str]]:
-    """Yield the index and the address of the attached file that opens as an app, if the text `version` has one."""
+    """Yield `(attachment index, URL path)` of the app (an HTML file) attached to a version of a proposal, if any."""
     proposal = visit.council.talk.proposals[visit.council.talk.proposal_of[version]]
     app = find_app(visit.service, visit.council, visit.names, proposal, version)
     if app is not None:
@@ -149,7 +149,7 @@ def serve_app_entries(visit: VisitDependency, proposal: FromPath[str], have: Fro
 
 @get("/c/{council:str}/people", sync_to_thread=False)
 def serve_people(visit: VisitDependency) -> Response[bytes]:
-    """Return the names and membership ids of all members as JSON, for the scripts of apps."""
+    """Return the names and membership ids of all members as JSON, for apps (HTML files that members share)."""
     return _build_json_response(
         [{"member": one.membership, "name": one.name} for one in list_members(visit.service, visit.council)]
     )

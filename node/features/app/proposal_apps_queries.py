@@ -25,7 +25,7 @@ _TEXTS_WITHOUT_APP: Final = set[bytes]()
 
 
 class App(NamedTuple):
-    """An app: an HTML file that came with a proposal, and with which members post entries.
+    """An HTML file attached to a proposal, which members run in the browser. It can store their input in the log.
 
     version, file: the version of the proposal that its file is attached to, and the file's index there.
     decided: whether the council adopted this version, and it is in force.

@@ -1,4 +1,4 @@
-"""Return what people posted with an app, in the same order on every node."""
+"""List what members posted with an app (an HTML file attached to a proposal), in the same order on every node."""
 
 from typing import Final
 

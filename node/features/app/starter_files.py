@@ -1,4 +1,7 @@
-"""Files for people who build apps: examples, and the types of `/moot.js`."""
+"""`moot app example` and `moot app types`: print files that help to write an app, an HTML file attached to a proposal.
+
+They are example apps, and the TypeScript types of `/moot.js`, the script through which an app talks to Folkmoot.
+"""
 
 from pathlib import Path
 from typing import Final

@@ -1,4 +1,8 @@
-"""Compare what was read from files with the council's archives, so that nothing is added twice."""
+"""Find which discussions and documents from another program's export files are not in the council's archives yet.
+
+An archive holds what a member has imported, for example from Loomio. Only new and changed pages are added, so that
+nothing is imported twice.
+"""
 
 from collections import Counter
 from collections.abc import Iterable, Sequence

@@ -1,4 +1,7 @@
-"""The texts about archives: what was found in files, and why some cannot be read."""
+"""The texts that members see about archives, which are collections of imported documents and old discussions.
+
+They say what an import has found in the chosen files, and why some files cannot be read.
+"""
 
 from collections.abc import Mapping
 from typing import Final

@@ -156,9 +156,10 @@ class Removal(msgspec.Struct, frozen=True):
 
 @post("/c/{council:str}/archive/{archive:str}/without", status_code=200, sync_to_thread=False)
 def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[Removal]) -> list[ChangedPage]:
-    """Return the pages of an archive that change if one author's posts, or one entry, are removed.
+    """Draft the removal of one author's posts, or of one discussion or document, from an archive of imported texts.
 
-    Nothing is removed until the archive's owner signs these pages. Raises `AccessDenied` for other members.
+    An archive stores its texts in signed pages. Return a replacement for each page that changes. Nothing is removed
+    until the archive's owner signs these. Raises `AccessDenied` for other members.
     """
     found = _find_archive(visit, archive)
     if found.by != visit.me:

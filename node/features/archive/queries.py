@@ -125,9 +125,10 @@ def find_place(archive: Archive, operation: bytes, index: int) -> tuple[int, int
 
 
 def remove_posts(page: ArchiveEntry, by: str) -> ArchiveEntry:
-    """Return a page without the posts by the author `by`, and without its title if they began the entry.
+    """Return a copy of one page of an imported discussion or document, without the posts by the author `by`.
 
-    Placeholders remain, so that a later import of the same archive leaves these posts out too.
+    The title is removed too if the page begins with a top-level post of theirs. Placeholders remain, so that a later
+    import of the same archive leaves these posts out too.
     """
     title = "" if page.posts and page.posts[0].depth == 0 and page.posts[0].by == by else page.title
     posts = [ArchivedPost(depth=one.depth, id=one.id, gone=True) if one.by == by else one for one in page.posts]

@@ -70,7 +70,10 @@ def show_call_form(visit: VisitDependency, text: FromQuery[str] = "") -> Respons
 
 
 def _list_times(rules: AssemblyRules, reader: Reader) -> dict[str, Any]:
-    """Return the template variables for choosing a day and an hour, as far as the notice period allows."""
+    """Return the template variables with the days and hours that the form offers for the start of a new assembly.
+
+    The first day is late enough for members to get the notice that the rules require.
+    """
     language, zone = reader.language, reader.language.zone
     earliest = reader.now + 1000 * rules.notice + _WRITING_TIME
     first = today(earliest, zone)
@@ -88,9 +91,9 @@ def _list_times(rules: AssemblyRules, reader: Reader) -> dict[str, Any]:
 
 
 def _list_texts(visit: Visit, wanted: str) -> list[_ProposedText]:
-    """List the open proposals, the latest first.
+    """List up to `_MAX_TEXTS` open proposals to offer for an assembly's agenda, the latest first.
 
-    wanted: the id of a proposal to put first, so that it is included.
+    wanted: the id of a proposal to put first, so that this limit does not cut it off.
     """
     lines = [one for one in proposals.list_proposals(visit.service, visit.council) if one.state == "open"]
     lines = [*(one for one in lines if one.proposal == wanted), *(one for one in lines if one.proposal != wanted)]

@@ -96,8 +96,10 @@ def build_assembly_rules(rules: SuggestedRules) -> dict[str, Any]:
 
 
 def _build_quorum(quorum: list[Any], of: dict[str, Any]) -> dict[str, Any]:
-    """Return a quorum as the charter's plain data.
+    """Return the charter's fields that say how many have to take part in an assembly's vote.
 
-    of: the field `of`, which says whether members or shares are counted; empty if members have no shares.
+    quorum: the required share, such as `["at_least", 1, 4]` for a quarter.
+    of: `{"of": "shares"}` or `{"of": "both"}` if members' shares are counted, or empty if only members are. A quorum
+        that one person meets always counts members.
     """
     return {"quorum": quorum, **(of and {"of": "heads" if quorum == _ONE else of["of"]})}

@@ -79,7 +79,7 @@ class OpenVote(NamedTuple):
 
 
 def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus]) -> list[OpenVote]:
-    """List the votes that are open now, those that end first at the top."""
+    """List the votes that are open now on an assembly's agenda items, the earliest deadline first."""
     found = [_build_open_vote(visit, assembly, one) for one in items if one.state == "open"]
     return sorted(found, key=lambda one: (one.ends, one.status.place))
 

@@ -76,7 +76,7 @@ class ItemMinutes(NamedTuple):
 
 
 def build_result_text(visit: Visit, status: ItemStatus) -> ResultText:
-    """Describe the present state of the vote on an item, or its result."""
+    """Describe the result of the vote on an assembly's agenda item, or the vote's state if it has no valid result."""
     assert status.shown is not None, "there was a vote on this item"
     return _describe_vote(visit, status.shown)
 
@@ -193,9 +193,12 @@ def _describe_without(
     without: frozenset[bytes],
     reader: Reader,
 ) -> str | None:
-    """Describe the result of an item without the excluded members' votes, including those they cast as proxies.
+    """Describe what the result of the vote on an agenda item is if some members' votes are left out.
 
     None if the item was not a yes/no question.
+
+    without: these members, such as the board in the vote on its own work. Votes that they cast as proxies are left out
+        too.
     """
     language, majority = reader.language, rules.find_majority(status.item.how)
     if majority is None or status.shown is None:

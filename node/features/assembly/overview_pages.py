@@ -33,7 +33,10 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
 
 
 def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]:
-    """Yield the assemblies within a number of `days`, from the day `first` on."""
+    """Yield each assembly's time and place, for the calendar of the `days` days that begin with `first`.
+
+    Cancelled assemblies are left out.
+    """
     reader = get_reader(visit)
     language = reader.language
     for one in queries.list_assemblies(visit.council):

@@ -37,7 +37,10 @@ def download_proof(visit: VisitDependency, assembly: FromPath[str]) -> Response[
 
 @get("/check", sync_to_thread=False)
 def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[str]:
-    """Show the page on which anyone can check the proof of a vote, of an assembly, or of a common council's decision."""
+    """Show the page on which anyone can verify a file that proves a result.
+
+    The result is that of a vote, of an assembly, or of a decision by a council whose members are other councils.
+    """
     return render_public_page(hall, request, "check_proof.html", script=_SCRIPT, alone=False)
 
 

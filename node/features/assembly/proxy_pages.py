@@ -1,4 +1,7 @@
-"""Who votes for whom: members choose on their phone, and the chair enters what others have written on paper."""
+"""The pages for appointing a proxy, a member who votes on another's behalf at an assembly.
+
+Members choose on their phone, and the chair enters the appointments that were made on paper.
+"""
 
 from collections import Counter
 from typing import NamedTuple
@@ -73,7 +76,7 @@ def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response
 
 @get("/c/{council:str}/assembly/{assembly:str}/slips", sync_to_thread=False)
 def show_slip_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
-    """Show the form with which the chair enters the proxy of someone who sent a signed letter."""
+    """Show the form with which an assembly's chair records, from a signed letter, who votes on a member's behalf."""
     found, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
     pairs, rules = list(proxies.list_proxies(visit.council, found)), queries.get_rules(visit.council, found)
     entered = [(visit.names.person(owner).name, visit.names.person(proxy).name) for owner, proxy in pairs]

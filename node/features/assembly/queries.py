@@ -225,13 +225,16 @@ def _build_item(
 
 
 def find_last_ended(items: list[ItemStatus]) -> ItemStatus | None:
-    """Return the item whose vote ended last, or None if no vote has ended."""
+    """Return the item on an assembly's agenda whose vote ended last, or None if no vote has ended."""
     ended = [one for one in items if one.state in ("decided", "no quorum", "counting")]
     return max(ended, key=lambda one: one.shown.body.deadline if one.shown else 0, default=None)
 
 
 def list_open_ballots(service: CouncilService, council: Council, status: ItemStatus) -> list[ItemBallot]:
-    """List the open votes on an item. There are several only if two chairs opened it at the same moment."""
+    """List the open votes on one item of an assembly's agenda.
+
+    There are several only if two chairs opened the vote at the same moment.
+    """
     return [one for one in status.votes if _get_vote_state(service, council, one) == "open"]
 
 

@@ -110,7 +110,10 @@ def _change_suggestion(
 
 
 def _list_quorums(rules: SuggestedRules, language: Any) -> list[tuple[str, str, bool]]:
-    """Return the quorums that the form offers, each as (value, label, whether it is selected)."""
+    """Return the options for the quorum in the form for assembly rules, as `(value, label, is selected)`.
+
+    An example of a label is "a third of us". The selected option is the quorum of `rules`.
+    """
     return [(name, language.gettext(words), share == rules.quorum) for name, (words, share) in QUORUMS.items()]
 
 
@@ -127,7 +130,11 @@ def _list_majorities(rules: SuggestedRules, language: Any) -> list[tuple[str, st
 
 
 def _find_obstacle(visit: Visit) -> str:
-    """Return why this council cannot allow assemblies, as a key of the template's texts. Empty if it can."""
+    """Return a code for why this council cannot let general assemblies decide, or an empty string if it can.
+
+    The codes are `forming` (it has too few members yet), `councils` (other councils have seats in it or endorse its
+    texts) and `classes` (its voters are divided into classes).
+    """
     charter, head = visit.council.coming().charter, visit.council.head
     if head.forming:
         return "forming"

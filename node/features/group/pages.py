@@ -191,7 +191,7 @@ def _list_groups(visit: Visit) -> list[_GroupLine]:
 
 
 def _find_keeper(visit: Visit) -> str | None:
-    """Return the name of this node's administrator, or None if no member has registered the node."""
+    """Return the names of the members who run this node, as one text, or None if no council lists it under a member."""
     node = visit.service.node
     # In a group that has moved here, the computer is listed under the member who took the group along.
     councils = sorted(visit.service.councils.values(), key=lambda one: one.charter.chooses)
@@ -317,7 +317,11 @@ def _is_own_founding(visit: Visit, said: Operation) -> bool:
 
 
 def _check_capacity(visit: Visit) -> None:
-    """Raise `Refused` if the node or the reader has too many groups, or if there is no disk space for another."""
+    """Raise `Refused` if the reader cannot start another group on this node.
+
+    That is so if the node has `MAX_GROUPS` groups, if the reader has founded `MAX_FOUNDED` of them, or if there is no
+    disk space for another.
+    """
     if visit.hall.space is not None:
         visit.hall.space.check_operation("council.found")
     groups = [one for one in visit.service.councils.values() if one.charter.chooses]

@@ -302,7 +302,7 @@ def _pick_entries(signer: Signer, named: str | None, of: str | None) -> list[str
 
 
 def _list_entries_by_author(signer: Signer, of: str) -> list[str]:
-    """Return the ids of the entries about hours that one member recorded, and that the user has to confirm.
+    """Return the ids of the time bank entries (hours of help) by one member that the user has to confirm.
 
     Raises `Refused` if there are none.
 

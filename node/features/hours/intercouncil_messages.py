@@ -1,4 +1,7 @@
-"""Sentences about hours between councils that have the same parent council."""
+"""Sentences about the hours of help that councils with the same parent council give each other.
+
+The parent council's accounts record these hours, and so do each council's own.
+"""
 
 from typing import Final
 
@@ -51,7 +54,10 @@ def describe_missing_in_parent(answer: AboveHours, reader: Reader) -> str:
 
 
 def describe_delegates(answer: AboveHours, reader: Reader) -> str:
-    """Describe who can record or confirm hours in the parent council's accounts."""
+    """Name our delegates, who can record or confirm hours of help between councils in the parent council's accounts.
+
+    If we have none, ask the reader to choose one.
+    """
     language = reader.language
     if not answer.speaks:
         return language.gettext("No one represents us there. Choose a delegate, who can then do this.")
@@ -59,7 +65,7 @@ def describe_delegates(answer: AboveHours, reader: Reader) -> str:
 
 
 def describe_questions(answer: AboveHours, reader: Reader) -> str:
-    """Return the heading for entries about hours that another council asks us to confirm in the parent council."""
+    """Return the heading for hours of help that another council recorded in the parent council, for us to confirm."""
     return reader.language.gettext("In %(council)s, we are asked to confirm this:", council=answer.parent_name)
 
 
@@ -78,7 +84,7 @@ def describe_differences(answer: AboveHours, reader: Reader) -> str:
 
 
 def describe_missing_in_child(answer: AboveHours, reader: Reader) -> str:
-    """Return the heading for entries about hours that the parent council has recorded, but our own council has not."""
+    """Return the heading for hours of help between councils that are in the parent council's accounts but not ours."""
     language = reader.language
     return language.gettext(
         "%(council)s has this entry, but our own records differ. Which of us was it?", council=answer.parent_name

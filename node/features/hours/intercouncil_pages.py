@@ -33,9 +33,11 @@ def show_intercouncil_hours(visit: VisitDependency) -> Response[str]:
 
 
 def _build_parent_view(visit: Visit, hours: AboveHours) -> dict[str, Any]:
-    """Return the template variables for one parent council: lists of entries about hours, and their headings.
+    """Return the template variables that show the hours of help exchanged with the other members of one parent council.
 
-    Each entry is a tuple of the other council, the entry and its description.
+    Besides the balance and the headings, there are three lists of accounting entries: `asked` (our delegate has to
+    confirm them), `lacks` (missing from the parent's accounts) and `ours` (missing from our own). Each item is a tuple
+    of the other council, the entry and its description.
 
     hours: our balance with the other members of this parent council.
     """

@@ -4,7 +4,10 @@ from node.api.schemas.base import Answer
 
 
 class ApartAnswer(Answer, frozen=True):
-    """An entry about hours that is only in our own council's accounts, or only in those of the parent council."""
+    """A record of time worked between our council and another, which only one of two sets of accounts has so far.
+
+    Such work has to be recorded both in our own council's accounts and in those of the parent council.
+    """
 
     entry: str
     day: str

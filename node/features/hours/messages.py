@@ -78,7 +78,7 @@ def _describe_help(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def _describe_gift(to: str, by: str, answer: EntryAnswer, reader: Reader) -> str:
-    """Describe hours that someone gave away.
+    """Describe a gift of hours from one time bank balance to another: `Ana gave Ben 2 hours as a gift.`
 
     to, by: the names of the receiver and the giver.
     """
@@ -109,9 +109,9 @@ def _describe_transfer(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def describe_entry_state(answer: EntryAnswer, reader: Reader) -> str:
-    """Explain why a time bank entry does not count yet, such as `It counts once you confirm it.`
+    """Explain why hours recorded in the time bank are not in the balances yet: `It counts once you confirm it.`
 
-    If the entry counts, name anyone who denied it later, or return an empty string.
+    If they were added to the balances, return a note such as who denied them later, or an empty string.
     """
     language, author = reader.language, answer.author
     said = {one.membership for one in answer.no}
@@ -148,7 +148,11 @@ def _describe_denials(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def _describe_late_denial(answer: EntryAnswer, reader: Reader) -> str:
-    """Describe who denied an entry about hours after confirming it. The denial is shown, but the entry still counts."""
+    """Return a note on hours that were added to the time bank's balances, or an empty string if none is needed.
+
+    It says that they were undone, who never confirmed them, or who denied them later. Such a denial is shown, but does
+    not change the balances.
+    """
     language = reader.language
     if answer.undone:
         return language.gettext("This was undone and no longer counts.")

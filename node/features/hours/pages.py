@@ -34,10 +34,10 @@ _LENGTHS: Final = (*range(15, 120, 15), *range(120, 480, 30), *range(480, messag
 
 
 class _EntryView(NamedTuple):
-    """A time bank entry, with the sentences that the page shows about it.
+    """A time bank entry (a record of hours of help), with the sentences that the page shows about it.
 
     words: who helped whom.
-    waits: why the entry does not count yet.
+    waits: why the hours are not in the balances yet, or who objected after they were added.
     alike: a warning if it may be a duplicate.
     """
 
@@ -156,9 +156,10 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
 
 
 def _can_undo(visit: Visit, entry: EntryAnswer) -> bool:
-    """Return whether the signed-in member can undo a time bank entry that already counts.
+    """Return whether the signed-in member can undo help between two members that is recorded in the time bank.
 
-    That is allowed for the member who gave the time, and for the receiver if the receiver recorded the entry.
+    That is allowed for the member who gave the time, and for the receiver if the receiver recorded the entry. It is not
+    allowed for gifts, or for entries that await confirmation or were corrected already.
     """
     me, gave, had = get_reader(visit).me, entry.gave.membership, None if entry.had is None else entry.had.membership
     mine = me in (gave, had if entry.author.membership == me else None)

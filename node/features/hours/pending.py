@@ -62,7 +62,10 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _describe_help(snapshot: CouncilSnapshot, unconfirmed: UnconfirmedEntry) -> str:
-    """Describe a disputed entry to the member who recorded it, such as `You helped Ben for 2 hours.`"""
+    """Describe help that the time bank records but its recipient disputes, such as `You helped Ben for 2 hours.`
+
+    unconfirmed: the recipient's entry that would reverse the record once the helper agrees.
+    """
     (_, _, _), (_, had, minutes) = sorted(unconfirmed.entry.body.lines, key=lambda line: line[2])
     language, name = snapshot.names.language, snapshot.names.person(Membership(had)).name
     return language.gettext("You helped %(others)s for %(long)s.", others=name, long=format_duration(minutes, language))

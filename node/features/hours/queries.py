@@ -1,4 +1,4 @@
-"""The hours that members give each other: the entries that count, and those that are not confirmed yet."""
+"""Query the time bank, in which members record hours of help: balances, entries, and what is still to be confirmed."""
 
 from collections import Counter, defaultdict
 from collections.abc import Container, Iterable
@@ -145,7 +145,7 @@ _list_undone_entries = cached_sum(_find_undone_entry)(frozenset)
 
 
 def list_years(council: Council) -> list[str]:
-    """Return the years that have entries about hours, such as `2027`, the latest first."""
+    """Return the years for which members recorded hours of help in the time bank, such as `2027`, the latest first."""
     return _index_entries(council).years
 
 
@@ -155,7 +155,10 @@ def list_entries_to_confirm(council: Council, me: Membership) -> list[SignedEntr
 
 
 def _split_entry(written: SignedEntry[Entry]) -> tuple[bytes, bytes, int]:
-    """Return the account that gave time, the one that received it (empty for the whole council), and the minutes."""
+    """Return who helped whom for how long, according to a time bank entry: (giver, receiver, minutes).
+
+    Giver and receiver are account names: a membership id, or empty for the whole council.
+    """
     (_, had, _), (_, gave, minutes) = sorted(written.body.lines, key=lambda line: line[2])
     return gave, had, minutes
 

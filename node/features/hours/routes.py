@@ -45,7 +45,7 @@ def hours(
 def entry(
     local: NodeDependency, council: FromPath[str], membership: FromPath[str], entry: FromPath[str]
 ) -> EntryAnswer:
-    """Return one entry about hours as this member sees it."""
+    """Return one entry of the time bank, in which members record hours of help, as the given member sees it."""
     found = local.get_council(council)
     me, names = Membership(parse_operation_id(membership)), PeopleNames(local.service, found)
     answer = given.find_hours_entry(local.service, found, names, me, parse_operation_id(entry))

@@ -77,7 +77,7 @@ class SeveralAnswer(Answer, frozen=True):
 
 
 class HoursAnswer(Answer, frozen=True):
-    """The hours of help that one member gave others and received, and the entries of all members, the newest first."""
+    """One member's balance in the time bank, and all members' records of hours of help, the newest first."""
 
     balance: int
     """The minutes that the member gave minus those that they received. Negative if they gave less.

@@ -1,4 +1,4 @@
-"""The page of a single idea: reword it, delete it, or hide it."""
+"""The page on which to reword, delete or hide one idea that a member suggested in answer to a question."""
 
 from typing import NamedTuple
 

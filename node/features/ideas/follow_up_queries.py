@@ -1,4 +1,4 @@
-"""The proposals and ballots that were made from an idea question.
+"""The proposals and ballots that were made from an idea question, a question to which every member can add ideas.
 
 Such an operation builds directly on both the question and one of its ideas. That never happens by chance: other
 operations only build on the ends of the log, and a question that has an idea is no longer one of them.
@@ -14,7 +14,7 @@ from protocol.ids import format_operation_id
 
 
 class FollowUp(NamedTuple):
-    """A proposal or a ballot that was made from an idea question.
+    """A proposal or a ballot that was made from the ideas that members suggested in answer to a question.
 
     title: None if it was erased or has not arrived.
     """
@@ -25,7 +25,12 @@ class FollowUp(NamedTuple):
 
 
 def list_follow_ups(service: CouncilService, council: Council, ask: bytes) -> list[FollowUp]:
-    """List the proposals and ballots that were made from the question `ask`, oldest first, except withdrawn ones."""
+    """List the proposals and ballots that were made from the ideas that members suggested in answer to a question.
+
+    The oldest comes first, and withdrawn ones are left out.
+
+    ask: the question's id.
+    """
     dag, ballots = council.dag, council.box.ballots
     question, ideas = dag.rows[ask], {dag.rows[id] for id in get_question(council, ask).ideas}
     made = [

@@ -40,7 +40,10 @@ class IdeaRow(NamedTuple):
 
 
 def build_text_functions(reader: Reader) -> dict[str, Any]:
-    """Return the functions with which templates describe what people think of ideas, by the names used there."""
+    """Return the helper functions for the templates that show ideas, by the names that the templates call.
+
+    They describe an idea's ratings in words, explain how unrated ideas count, and list the objections to an idea.
+    """
     return {
         "marks_in_words": partial(messages.describe_marks, reader=reader),
         "silence": partial(_list_silence_texts, language=reader.language),
@@ -70,7 +73,7 @@ def list_marked_rows(it: IdeaQuestionAnswer) -> list[IdeaRow]:
 
 
 def list_objections(one: IdeaAnswer) -> list[str]:
-    """List the ids of the comments in which people who said no explain why, without hidden and erased ones."""
+    """List the ids of the top-level comments on an idea by members who rated it "No", except hidden or erased ones."""
     against = {who.membership for who in one.marks.no}
     return [
         said.comment
@@ -85,7 +88,8 @@ def list_objections(one: IdeaAnswer) -> list[str]:
 def find_best(question: IdeaQuestionAnswer) -> IdeaAnswer | None:
     """Return the idea to suggest as a proposal: the best-ranked one that at least half of the participants rated.
 
-    An idea that only its supporters have seen has met no resistance yet. None if no idea has enough ratings.
+    With fewer ratings, an idea may rank high just because only its supporters have seen it. None if no idea has enough
+    ratings.
     """
     known = [one for one in question.ideas if messages.is_readable(one)]
     half = (question.people - len(question.missing)) / 2
@@ -135,9 +139,9 @@ def show_idea_question(visit: VisitDependency, ask: FromPath[str]) -> Response[s
 
 
 def has_marked(visit: Visit, ask: bytes) -> bool:
-    """Return whether the reader has answered (yes, OK or no) any idea for the question `ask`.
+    """Return whether the reader has rated (yes, OK or no) any of the ideas for the question `ask`.
 
-    Ideas that their authors have replaced since count too.
+    A rating counts even if the idea's author has since replaced that idea.
     """
     return visit.me in queries.get_question(visit.council, ask).marks
 

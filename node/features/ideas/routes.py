@@ -35,7 +35,7 @@ def idea_questions(
 def idea_question(
     local: NodeDependency, council: FromPath[str], ask: FromPath[str], membership: FromQuery[str | None] = None
 ) -> IdeaQuestionAnswer:
-    """Return one question with its ideas, in the order in which pages show them.
+    """Return one question to which every member can add ideas, with the ideas in the order in which pages show them.
 
     membership: the reader, whose own answer to each idea the response contains.
     """

@@ -1,6 +1,6 @@
-"""Meetings for members' calendars.
+"""Turn a council's meetings into events for members' calendar apps.
 
-Only meetings that were called appear there, not questions about which evening suits people.
+Only scheduled meetings are included, not polls about which evening suits people.
 """
 
 from collections.abc import Iterator

@@ -38,7 +38,10 @@ def format_meeting_time(at: int, now: int, language: Language) -> str:
 
 
 def format_time_and_place(it: MeetingLine, now: int, language: Language) -> str:
-    """Format the time and the place of a meeting."""
+    """Format when and where a meeting is: `Thursday 24 December, 7 pm, Kitchen`. The place may be missing.
+
+    now: the time of reading, in ms. The year is added if it is another one.
+    """
     return ", ".join(filter(None, (format_meeting_time(it.at, now, language), it.where)))
 
 

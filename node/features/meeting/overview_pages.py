@@ -90,9 +90,11 @@ def list_past_events(visit: Visit) -> Iterator[PastEvent]:
 
 
 def list_vote_ends(visit: Visit, notice: int) -> Iterator[tuple[int, str]]:
-    """Yield a ballot deadline shortly after each upcoming meeting, as its time (ms) and a label.
+    """Yield the deadlines that the form for a new ballot suggests: two hours after each upcoming meeting begins.
 
-    notice: the minimum voting period under the council's rules, in seconds.
+    Each is `(time in ms, label)`, with a label such as `Until 8 this evening, when we meet`.
+
+    notice: the minimum voting period under the council's rules, in seconds. Deadlines that are too soon are left out.
     """
     reader = get_reader(visit)
     for one in queries.build_upcoming_lines(visit.service, visit.council, reader.now):

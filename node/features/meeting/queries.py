@@ -141,11 +141,12 @@ def build_meeting_line(service: CouncilService, council: Council, meeting: Meeti
 
 
 class Replies(NamedTuple):
-    """Who takes part in a meeting, and who has not answered. Members who are away do not have to.
+    """The members of a council, grouped by their reply to whether they take part in a meeting.
 
     yes: those who come.
     from_home: those who take part from home.
     no: those who do not take part.
+    missing: those who have not replied, except members who are away.
     """
 
     yes: frozenset[Membership]

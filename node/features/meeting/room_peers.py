@@ -159,7 +159,10 @@ class _Listener:
         self._service, self._broke = service, broke
 
     async def listen(self, stream: Stream) -> None:
-        """Receive frames from one peer, until it disconnects or violates the protocol."""
+        """Receive gestures in live meetings, such as raised hands, from one peer.
+
+        Returns when the peer disconnects or violates the protocol.
+        """
         try:
             while (data := await stream.receive(_MAX_FRAME_BYTES, timeout=inf)) is not None:
                 await self._handle_frame(stream.peer, data)

@@ -339,7 +339,7 @@ def _pick_entries(signer: Signer, named: str | None, _of: str | None) -> list[st
 
 
 def _list_answerable_parts(parts: Sequence[PartAnswer], me: str) -> list[str]:
-    """Return the ids of the entries for a bill's shares that the membership `me` can confirm or deny.
+    """Return the ids of the shares of a bill that the member `me` can confirm or dispute. Each is an accounting entry.
 
     These are the member's own share, and all shares that the member recorded. Raises `Refused` if there are none.
     """

@@ -75,7 +75,7 @@ def describe_household_debt(answer: HomeAnswer, reader: Reader) -> str:
 
 
 def describe_bill(answer: BillAnswer, reader: Reader) -> str:
-    """Describe what someone paid for several people."""
+    """Say who paid a bill that several people share, and its total, such as `Ana paid €30.00.`"""
     language, paid = reader.language, reader.language.money(answer.paid, answer.unit)
     if answer.by.membership == reader.me:
         return language.gettext("You paid %(paid)s.", paid=paid)
@@ -146,7 +146,10 @@ def _describe_transfer(answer: PartAnswer, reader: Reader, what: dict[str, str])
 
 
 def describe_entry_state(answer: PartAnswer, reader: Reader) -> str:
-    """Describe why an entry about a payment does not count, or who denied it later. Empty if there is no problem."""
+    """Describe why a recorded payment does not change the balances, such as `It counts once Ben confirms it.`
+
+    If it does change them, say so if it was never confirmed or was disputed later. Otherwise the result is empty.
+    """
     language, had, mine = reader.language, answer.had.name, answer.had.membership == reader.me
     if answer.late_no:
         if mine:

@@ -278,7 +278,10 @@ def list_recordable_payments(visit: VisitDependency) -> dict[str, str]:
 
 @post("/c/{council:str}/money/shared", status_code=200, sync_to_thread=False)
 def split_typed_amount(visit: VisitDependency, data: JSONBody[SplitRequest]) -> Response[Any]:
-    """Parse an amount that the signed-in member paid, and split it, or say what is unclear."""
+    """Parse an amount that the signed-in member paid, and split it equally among the members in `data.people`.
+
+    The response has what each of the others owes the payer, or an error message. Nothing is recorded.
+    """
     language, me = get_reader(visit).language, format_operation_id(visit.me)
     amount = parse_amount(data.amount, data.unit)
     if isinstance(amount, UnclearAmount):

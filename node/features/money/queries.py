@@ -1,4 +1,4 @@
-"""Payments between members: the entries that count, those that are not confirmed yet, and the resulting debts."""
+"""Payments between members as the API shows them: confirmed ones, unconfirmed ones, and the resulting debts."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
@@ -87,7 +87,11 @@ def _sum_coming(council: Council, me: Membership) -> list[UncountedAnswer]:
 
 
 def list_entries_to_confirm(council: Council, me: Membership) -> list[SignedEntry[Entry]]:
-    """Return the entries about money given to `me` that `me` has neither confirmed nor denied, the oldest first."""
+    """Return the payments between members that `me` is asked to confirm, as accounting entries, the oldest first.
+
+    These record money given to `me` or, if `me` is a treasurer, to a member who has left. Payments that `me` has denied
+    are left out.
+    """
     return [one.entry for one in list_member_entries(council.book.asked(me))]
 
 
@@ -142,7 +146,8 @@ def _summarize_book(council: Council) -> _BookSummary:
 def _sum_months(council: Council, bills: Iterable[SignedEntry[Bill]]) -> list[MonthAnswer]:
     """Return the total of the bills (expenses shared by several people) for each month and currency, the latest first.
 
-    A bill is included in full once at least one share of it counts. Repayments are not included.
+    A bill is included in full once at least one person's share of it is in the balances, usually because that person
+    has confirmed it. Repayments are not included.
     """
     wrong, sums = list_corrected_entries(council), Counter[tuple[str, str]]()
     paid = {bill for bill, part in _list_confirmed_parts(council) if part not in wrong}
@@ -156,7 +161,9 @@ def _sum_months(council: Council, bills: Iterable[SignedEntry[Bill]]) -> list[Mo
 
 @cached_by_entry
 def _list_confirmed_parts(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, bytes] | None:
-    """Return (bill id, entry id) if the entry is a share of a bill and counts, otherwise None.
+    """Return (bill id, entry id) if an accounting entry is one person's share of a bill and is in the balances.
+
+    It usually is once that person has confirmed it. Return None for all other entries.
 
     The decorator turns this into a function that takes a council, and returns these pairs for all of its entries.
     """
@@ -213,7 +220,12 @@ class _AnswerBuilder:
         return for_fixed, for_other
 
     def build_recorded_payments(self, unit: str, debts: CurrencyDebts) -> EvenAnswer:
-        """Build the API's answer about the recorded settlement plan in the currency `unit`, with its open payments."""
+        """Summarize a settlement plan for the API: who recorded it, when, and how many of its payments are still open.
+
+        A settlement plan is a short list of payments that settle all debts between members.
+
+        debts: the debts in the currency `unit`, which must have such a plan.
+        """
         even = debts.recorded_payments
         assert even is not None
         return EvenAnswer(
@@ -268,7 +280,11 @@ class _AnswerBuilder:
         )
 
     def _is_possible_duplicate(self, one: MemberEntry, other: MemberEntry) -> bool:
-        """Return whether two accounting entries may record the same payment."""
+        """Return whether two accounting entries with the same payer, payee and amount may record the same payment.
+
+        They may if their dates are at most `_MAX_DAYS_APART` days apart, unless they are shares of one bill or `other`
+        was withdrawn or reversed.
+        """
         first, second = one.entry.body, other.entry.body
         one_bill = self._book.bill_of(one.entry) is not None and first.on == second.on
         if one.entry.id == other.entry.id or one_bill or _get_entry_state(self._council, other) == "back":

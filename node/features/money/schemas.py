@@ -120,7 +120,7 @@ class MonthAnswer(Answer, frozen=True):
 
 
 class UncountedAnswer(Answer, frozen=True):
-    """The total in one currency that a member has paid to or for others, and that they have not confirmed yet."""
+    """The total in one currency that a member has paid to or for others, in payments that still await confirmation."""
 
     unit: str
     amount: int

@@ -88,7 +88,10 @@ def show(caller: CommandContext, month: str | None) -> None:
 
 
 def _suggest_command(client: Client, line: CouncilLine, answer: MonthPlanAnswer) -> str:
-    """Return the `moot` command for the next step in planning the month."""
+    """Return the `moot` command line to suggest next to a member who helps to plan who does which work in a month.
+
+    An example is `moot ballot cast ...` while members are asked how many hours they can give.
+    """
     if answer.step == "answer" and answer.ballot is not None:
         return (
             f"moot ballot cast {command_argument(client, line.council, answer.ballot.ballot, answer.title, 'ballot')}"

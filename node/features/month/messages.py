@@ -91,7 +91,9 @@ def format_hours_by_member(some: Sequence[GivesAnswer], language: Language) -> s
 
 
 def describe_plan(given: GivenLine, some: Sequence[GivesAnswer], language: Language) -> str:
-    """Describe how many hours are needed and how many each member gives, for the proposal with the list of shifts.
+    """Describe how many hours of work a month's tasks need, and how many each member gives.
+
+    The text is for the proposal with that month's list of shifts.
 
     given: the sum of the hours that members offered, and how many are needed.
     some: the hours of each member.

@@ -193,9 +193,9 @@ def _list_assignees(body: ShiftList) -> Iterator[Membership]:
 
 
 def _has_agreed(council: Council, me: bytes, text: bytes) -> bool:
-    """Return whether a member agrees with a text that is not decided yet.
+    """Return whether the member `me` supports an open motion to adopt a text, such as a proposed list of shifts.
 
-    text: the id of its version.
+    text: the id of the text's version.
     """
     moved = (one for one in council.pending().motions.values() if isinstance(one.effect, Adopt))
     return any(me in council.count(one).yes for one in moved if getattr(one.effect, "version", None) == text)

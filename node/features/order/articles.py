@@ -1,4 +1,7 @@
-"""Parse articles that someone types or copies from a spreadsheet into the form that an order needs."""
+"""Parse and validate the goods (articles) that members can buy together from a supplier in a group order.
+
+Names, prices and pack sizes that a member types or copies from a spreadsheet become the protocol's `Article` tuples.
+"""
 
 from collections.abc import Iterable
 from typing import Final, Literal, NamedTuple
@@ -17,7 +20,7 @@ _MAX_PRICE: Final = 10**9
 
 
 class TypedArticle(NamedTuple):
-    """An article as it was typed.
+    """A product that members can buy in a group order, as the unparsed texts that a member typed for it.
 
     pack: how many pieces a pack contains, empty for one.
     least: how many pieces the supplier sends at least.
@@ -31,7 +34,7 @@ class TypedArticle(NamedTuple):
 
 
 class ArticleProblem(NamedTuple):
-    """A validation error in a list of articles.
+    """A validation error in the list of products (articles) that a member entered to open a group order.
 
     rule: `none` and `many` for no articles or more than `MAX_ARTICLES`; `name` and `unit` for texts that are too long;
         `twice` for two articles with one name; `money` for two currencies; `price`, `pack` and `least` for an invalid
@@ -85,7 +88,7 @@ def parse_articles(typed: Iterable[TypedArticle], money: str | None) -> tuple[st
 
 
 def format_article(name: str, unit: str, price: int, pack: int, least: int, money: str) -> TypedArticle:
-    """Return an article of an earlier order as it would be typed.
+    """Convert a product (article) of an earlier group order back into input texts, to prefill a new order.
 
     price: that of a pack, in the smallest coin of the currency `money`.
     pack: the pieces in a pack.

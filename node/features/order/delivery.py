@@ -1,4 +1,4 @@
-"""Calculate how a delivery differs from what was ordered."""
+"""Calculate which articles of a group order arrived in another quantity or at another price than was ordered."""
 
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

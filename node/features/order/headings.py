@@ -169,9 +169,10 @@ _DESCRIPTION_WORDS: Final = parse_phrases(
 
 
 def guess_column_kind(heading: str) -> str | None:
-    """Guess what a column contains from the words in an unknown heading, such as `Trade price` or `Qty per case`.
+    """Guess what a column of a wholesaler's price list contains, from a heading such as `Trade price`.
 
-    None if that is unclear.
+    Return `price`, `pack price`, `piece price`, `discount`, `many` (pieces in a pack, as for `Qty per case`) or `name`.
+    None if that is unclear, or if the column has retail prices.
     """
     words = set(normalize_words(split_joined_words(heading)).split())
     packs, pieces = words & _PACKS, words & _PIECES

@@ -130,7 +130,7 @@ def describe_demand(article: ArticleAnswer, language: Language) -> str:
 
 
 def format_goods(it: OrderAnswer, part: PartAnswer, language: Language) -> str:
-    """Format what someone gets, such as `7 kg Flour, 2 l Oil`."""
+    """List the goods that one person (`part`) gets from the group order `it`: `7 kg Flour, 2 l Oil`, or `Nothing`."""
     found = [
         format_quantity(number, one, language) for one, number in zip(it.articles, part.gets, strict=True) if number
     ]
@@ -138,7 +138,10 @@ def format_goods(it: OrderAnswer, part: PartAnswer, language: Language) -> str:
 
 
 def describe_order(it: OrderAnswer, reader: Reader) -> str:
-    """Describe who is placing the order or has placed it, and what the reader gets."""
+    """Say who is placing, has placed or has cancelled a group order (a purchase that several members make together).
+
+    Once it is placed, add what the reader gets: `Ana has placed the order. You get 7 kg Flour for €9.00.`
+    """
     language, mine = reader.language, it.by.membership == reader.me
     if it.back:
         if not it.sent:
@@ -209,7 +212,10 @@ def describe_excess_delivery(article: ArticleAnswer, language: Language) -> str:
 
 
 def describe_order_deadline(order: OrderAnswer, reader: Reader) -> str:
-    """Describe the deadline for joining a group order. Empty once the order was placed or cancelled."""
+    """Say until when members can join a group order or, if that time is up, what the reader can still do.
+
+    Empty once the order was placed with the supplier or cancelled.
+    """
     language = reader.language
     if order.sent or order.back:
         return ""
@@ -245,7 +251,10 @@ def describe_objection(it: OrderAnswer, reader: Reader) -> str:
 
 
 def describe_bill_state(it: OrderAnswer, reader: Reader) -> list[str]:
-    """Describe the state of the bill: who still has to confirm their share, and who denies it."""
+    """Return sentences on a group order's bill: its total, who has yet to confirm their share, and who disputes it.
+
+    Empty until the bill has been split among the people who ordered.
+    """
     language = reader.language
     if it.bill is None or all(one.entry is None for one in it.parts):
         return []

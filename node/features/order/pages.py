@@ -59,7 +59,7 @@ class ArticlesRequest(msgspec.Struct, frozen=True):
 
 
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield the group orders row for the council's overview page ("Us"), with the order that ends next."""
+    """Yield the line "Orders" for the council's overview page ("Us"), naming the open group order that closes next."""
     reader = get_reader(visit)
     language = reader.language
     running = [one for one in visit.council.orders.all() if one.sent is None and one.until > reader.now]
@@ -145,7 +145,7 @@ class _DeliveryRow(NamedTuple):
 
 @get("/c/{council:str}/orders/{order:str}", sync_to_thread=False)
 def order(visit: VisitDependency, order: FromPath[str]) -> Response[str]:
-    """Show one order in its current state."""
+    """Show the page of one group order: its articles, who wants how much and, later, the delivery and the bill."""
     reader = get_reader(visit)
     it = queries.get_order(visit.service, visit.council, parse_operation_id(order))
     mine = next((one for one in it.parts if one.who.membership == format_operation_id(visit.me)), None)

@@ -1,4 +1,4 @@
-"""Pending items for group orders, such as the reminders to place an order and to split its bill."""
+"""The open steps of group orders that members are reminded of, such as placing an order and splitting its bill."""
 
 from collections.abc import Iterator
 from typing import Final

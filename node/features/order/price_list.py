@@ -1,6 +1,7 @@
 """Turn a wholesaler's price list into articles: what one pack of each is, and what it costs.
 
-If its prices are ambiguous, offer a choice.
+If it is unclear whether the prices are for a pack or a piece, or whether tax has to be added, return each
+interpretation, so that the user can choose.
 """
 
 from collections.abc import Iterable, Sequence
@@ -27,7 +28,7 @@ class ReadingChoice(NamedTuple):
 
     price_basis: whether its prices are for a `pack` or a `piece`.
     taxed: whether tax is added to them.
-    rows: the articles that follow from this, as someone would type them.
+    rows: the articles with the prices that follow from this, as text for the form that sets up a group order.
     """
 
     price_basis: str
@@ -81,7 +82,9 @@ def _read_tables(data: bytes) -> Iterable[Sequence[Row]]:
 
 
 def _format_article(article: PricedArticle, reading: ListReading, currency: str | None) -> TypedArticle:
-    """Return an article as someone would type it. The wholesaler's article number is added to its name.
+    """Convert an article from a wholesaler's price list into a row of text for the form that sets up a group order.
+
+    The wholesaler's article number is added to the name if it fits, as in `Oats #1001`.
 
     reading: how the prices in the list are interpreted.
     currency: None if it is not known.
@@ -114,7 +117,11 @@ def _parse_without_headings(rows: Sequence[Row]) -> list[TypedArticle]:
 
 
 def _check_headings(rows: Sequence[Row]) -> None:
-    """Reject a table if its first row contains unknown headings, since its columns could be mistaken for others."""
+    """Raise `Malformed` if a price list in which no headings were recognized seems to begin with a row of headings.
+
+    That is a row with several cells and no digits, above rows with numbers. Reading such a list by the position of its
+    columns could mistake one column for another. The error names the unknown headings.
+    """
     first = [cell for cell in rows[0][1] if cell]
     words = len(first) > 1 and not any(letter.isdecimal() for cell in first for letter in cell)
     if words and any(len(row) > 1 and any(map(str.isdecimal, "".join(row[1:]))) for _, row in rows[1:]):

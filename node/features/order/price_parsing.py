@@ -89,7 +89,10 @@ class ListReading(NamedTuple):
 
 
 def parse_pack_size(text: str) -> PackSize | None:
-    """Parse the size of a pack. None if the text is not a size, such as a name."""
+    """Parse a pack size from a wholesaler's price list, such as `6 x 500 g` or `25 kg`.
+
+    Return None if the text is something else, such as an article's name.
+    """
     words = " ".join(normalize_digits(text).replace("\u00d7", "x").split())
     holder, _, rest = words.partition(" ")
     if rest and normalize_words(holder) in CONTAINER_WORDS:

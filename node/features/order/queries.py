@@ -94,7 +94,7 @@ def _select_member_wants(council: Council, one: Order) -> dict[Membership, Order
 
 
 def list_participants(one: Order) -> frozenset[Membership]:
-    """Return the members who want something from an order."""
+    """Return the members who currently ask for at least one article in the group order `one`."""
     return frozenset(member for member, said in one.wants.items() if isinstance(said.body, Wants) and said.body.wants)
 
 
@@ -126,7 +126,10 @@ def _compute_parts(council: Council, one: Order) -> OrderShares:
 
 
 def is_billed(council: Council, one: Order) -> bool:
-    """Return whether anyone's share of the bill is recorded. What arrived can then no longer be changed."""
+    """Return whether the accounts record what at least one member owes for the group order `one`.
+
+    From then on, the record of which goods were delivered can no longer be changed.
+    """
     return bool(_find_bill(council, one, one.parts().whole).parts)
 
 
@@ -216,10 +219,11 @@ def _build_articles(one: Order, packs: Sequence[int], pieces: Sequence[int]) -> 
 
 
 class _OrderBill(NamedTuple):
-    """The accounting entries about the payment of an order.
+    """The bill that a group order's organizer paid, and the accounting entries for what members owe of it.
 
-    parts: each member's share of the bill.
-    twice: the ids of the entries of duplicate bills that do not count.
+    parts: member -> the entry for her share of the bill.
+    twice: if the organizer recorded the bill more than once, the ids of the entries of the later copies that are not
+        included in the balances.
     """
 
     bill: SignedEntry[Bill] | None

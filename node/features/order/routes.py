@@ -1,4 +1,4 @@
-"""API routes for group orders."""
+"""API routes for group orders, in which members buy from a wholesaler together."""
 
 from litestar import get
 from litestar.params import FromPath, FromQuery
@@ -11,7 +11,9 @@ from protocol.ids import parse_operation_id
 
 @get("/v1/councils/{council:str}/orders", sync_to_thread=False)
 def orders(local: NodeDependency, council: FromPath[str], most: FromQuery[int | None] = None) -> list[OrderAnswer]:
-    """Return all orders, first those that were not placed yet, with what everyone would get now.
+    """Return the members' joint purchases (group orders), with the goods that each member would get as things stand.
+
+    Orders that have not been sent to the supplier yet come first.
 
     most: the maximum number of orders.
     """
@@ -20,7 +22,7 @@ def orders(local: NodeDependency, council: FromPath[str], most: FromQuery[int | 
 
 @get("/v1/councils/{council:str}/orders/{order:str}", sync_to_thread=False)
 def order(local: NodeDependency, council: FromPath[str], order: FromPath[str]) -> OrderAnswer:
-    """Return one group order."""
+    """Return one group order, a purchase that several members make together, by its id."""
     return queries.get_order(local.service, local.get_council(council), parse_operation_id(order))
 
 

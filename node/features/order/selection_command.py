@@ -64,9 +64,12 @@ def pick_own_order(
 
 
 def pick_article(typed: str, name: str, articles: Sequence[ArticleAnswer], like: str) -> int:
-    """Return the index of the article with this name, or of the only one whose name begins with it.
+    """Return the index of the product (article) in a group order that is called `name`, ignoring case.
 
-    typed, like: what the user wrote, and an example of how to write it, both for error messages.
+    The start of a name is enough if only one article matches. Raise `Refused` if none or several match.
+
+    typed: what the user wrote, for error messages.
+    like: an example of how to write it, for error messages.
     """
     wanted = " ".join(name.split()).casefold()
     places = [place for place, one in enumerate(articles) if one.name.casefold().startswith(wanted)]

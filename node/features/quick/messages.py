@@ -68,7 +68,10 @@ def describe_own_answers(it: QuickAnswer, reader: Reader) -> str:
 
 
 def describe_result(it: QuickAnswer, reader: Reader) -> str:
-    """Describe the result, such as `Soup: 5 of 6`, or why there is none."""
+    """Describe which answer leads in a quick question (a poll), such as `Soup: 5 of 6`, or why none does.
+
+    If the possible answers are members, only say how many people have answered.
+    """
     language, first = reader.language, list_best_answers(it)
     if it.of_people:
         number = it.people - len(it.missing)

@@ -90,7 +90,7 @@ def _describe_day(day: date, reader: Reader) -> tuple[str, str, str]:
 
 @get("/c/{council:str}/quick/{ask:str}", sync_to_thread=False)
 def show_quick_question(visit: VisitDependency, ask: FromPath[str]) -> Response[str]:
-    """Show one question with its comments."""
+    """Show the page of the quick question (an informal poll) with the id `ask`, with its responses and comments."""
     reader = get_reader(visit)
     it = queries.build_question(visit.service, visit.council, parse_operation_id(ask), visit.me, reader.now)
     return render_page(

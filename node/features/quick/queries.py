@@ -41,12 +41,14 @@ def list_questions(
 
 @cached_by_subject(lambda council: council.quick)
 def _sort_by_end(council: Council) -> list[tuple[int, int]]:
-    """Return when each quick question ends (ms), and its index in the council's list, the earliest first."""
+    """Return `(end in ms, index in council.quick.all())` for each informal poll (quick question), earliest first."""
     return sorted((one.until, place) for place, one in enumerate(council.quick.all()))
 
 
 def build_question(service: CouncilService, council: Council, id: bytes, me: Membership, now: int) -> QuickAnswer:
-    """Return a quick question as its page shows it to the membership `me`. Raises `Refused` if there is none.
+    """Return the data that the member `me` sees on the page of a quick question (a poll that decides nothing).
+
+    Raise `Refused` if no such poll has this id.
 
     now: the current time, ms.
     """
@@ -54,7 +56,7 @@ def build_question(service: CouncilService, council: Council, id: bytes, me: Mem
 
 
 def get_question(council: Council, id: bytes) -> QuickQuestion:
-    """Return the quick question with this id. Raises `Refused` if there is none."""
+    """Return the quick question (a poll that decides nothing) with this id. Raise `Refused` if there is none."""
     found = council.quick.question(id)
     if found is None:
         raise Refused("unknown-operation", "That is not a quick question in this council.")
@@ -62,7 +64,11 @@ def get_question(council: Council, id: bytes) -> QuickQuestion:
 
 
 def list_asked_members(council: Council, one: QuickQuestion) -> tuple[frozenset[Membership], frozenset[Membership]]:
-    """Return the members whom a quick question asks, and those of them who have not finished answering."""
+    """Return the members whom an informal poll (quick question) asks, and those who have not finished answering it.
+
+    It asks all members except member councils, and except people who are away and have not answered. In a poll about
+    dates, a member has finished only after answering for every date.
+    """
     away = list_absent_members(council)
     here = [who for who, member in council.head.members.items() if member.seat is None]
     # If the answers are days, members say for each one whether it suits them. Otherwise one response is enough.

@@ -19,7 +19,7 @@ class ChoiceAnswer(Answer, frozen=True):
 
 
 class QuickAnswer(Answer, frozen=True):
-    """A quick question and its current result. It decides nothing."""
+    """A quick question (an informal poll that decides nothing) with the members' responses so far."""
 
     ask: str
     title: str | None

@@ -1,4 +1,7 @@
-"""Propose a list of shifts to the council: its text, the list itself, and the author's signature under it."""
+"""Propose a rota (who does which task on which day) to the council.
+
+This signs three things: a proposal with the rota as readable text, the same shifts as data, and the author's agreement.
+"""
 
 from typing import NamedTuple
 

@@ -53,9 +53,11 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _build_list_item(snapshot: CouncilSnapshot, list_id: bytes, upcoming: list[Shift]) -> PendingItem:
-    """Build the pending item for an adopted list of shifts, given its upcoming shifts.
+    """Return a `PendingItem` that says which members can swap or take shifts in an adopted list of shifts.
 
     Members with a shift in the list can look for a replacement. Others can take shifts that are free or offered.
+
+    upcoming: the list's upcoming shifts.
     """
     has = frozenset(shift.who for shift in upcoming if shift.who is not None and shift.offer is None) & snapshot.members
     offered = [shift for shift in upcoming if shift.offer is not None]
@@ -108,9 +110,9 @@ def _list_member_items(snapshot: CouncilSnapshot, coming: list[Shift], who: byte
 
 
 def _list_outdated_proposals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    """Yield a pending item for each proposed list of shifts that includes people who have left.
+    """Yield a request to redo each proposed list of shifts that includes people who have left the council.
 
-    It asks the author to propose a new list, or everyone if the author has left too.
+    The request goes to the list's author, or to all members if the author has left too.
     """
     for said, body in _list_current_proposals(snapshot):
         gone = [Membership(who) for who, _ in body.people if who not in snapshot.members]

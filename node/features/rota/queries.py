@@ -63,8 +63,10 @@ _LAST_DAY: Final = date.max - timedelta(weeks=MAX_WEEKS + 2)
 def build_rota(
     service: CouncilService, council: Council, names: PeopleNames, me: bytes, zone: tzinfo | None = None
 ) -> RotaAnswer:
-    """Return the rota as the membership `me` sees it.
+    """Return the rota (the plan of who does which task when) for the API: tasks, coming shifts and proposed plans.
 
+    me: the membership of the reader. The result includes their preferences, their absences, and their recent shifts for
+        which they have recorded no hours.
     zone: the time zone in which days begin, by default that of this computer.
     """
     day, member = today(service.clock(), zone), Membership(me)
@@ -102,7 +104,11 @@ def build_rota(
 
 
 def build_shift(council: Council, names: PeopleNames, shift: Shift, me: bytes) -> ShiftAnswer:
-    """Return a shift as the membership `me` sees it."""
+    """Convert a shift (one person's task on one day) into its API type.
+
+    me: the membership of the reader. The result says whether someone else took the shift over from the reader
+        (`instead`), or was first when the reader tried to take it (`late`).
+    """
     return ShiftAnswer(
         of=format_operation_id(shift.of),
         number=shift.number,
@@ -183,7 +189,13 @@ def count_needed_shifts(council: Council, first: date, days: int) -> dict[str, i
 
 
 def can_fit_one_list(council: Council, first: date, days: int) -> bool:
-    """Return whether one list of shifts can contain all shifts within a number of `days`, from the day `first` on."""
+    """Return whether all shifts in a period fit into one list of shifts, which has to fit into a single operation.
+
+    A list can have at most `_MAX_TASKS` tasks and `_MAX_SHIFTS` shifts.
+
+    first: the first day of the period.
+    days: its length.
+    """
     found = count_needed_shifts(council, first, days)
     return len(found) <= _MAX_TASKS and sum(found.values()) <= _MAX_SHIFTS
 
@@ -191,9 +203,12 @@ def can_fit_one_list(council: Council, first: date, days: int) -> bool:
 async def draft_next_shifts(
     council: Council, names: PeopleNames, first: date, weeks: int, reader: Reader
 ) -> NextShiftsAnswer:
-    """Return the fairest list of shifts for a number of weeks, from the day `first` on.
+    """Draft who does which task on which day for `weeks` weeks from the day `first` on, ready to be proposed.
 
-    It covers fewer weeks if there are too many shifts for one list.
+    The shifts are divided in proportion to each member's share of the work, taking past shifts into account. The draft
+    covers at most `MAX_WEEKS` weeks, and fewer if there are too many shifts for one list.
+
+    Raises `Refused` if not even one week fits, or if `first` is too far in the future.
     """
     if first > _LAST_DAY:
         raise Refused("rota-day", "That day is too far in the future. Choose an earlier one.")
@@ -206,7 +221,7 @@ async def draft_next_shifts(
 
 
 async def draft_shift_list(council: Council, first: date, days: int, promised: PromisedWork | None = None) -> RotaDraft:
-    """Draft a list of shifts for a number of `days`, from the day `first` on.
+    """Assign members to the shifts of all tasks for `days` days from `first` on, and return that as an unsaved draft.
 
     This happens in a thread, while the node answers other requests. Only one list is drafted at a time.
 
@@ -287,7 +302,10 @@ def list_own_shifts(council: Council, me: bytes, day: date) -> list[Shift]:
 
 
 def list_shifts_to_take(council: Council, me: bytes, day: date) -> list[Shift]:
-    """Return the shifts from `day` on that need someone, and that the member `me` could take over."""
+    """Return the shifts that the member `me` could take: others' offers from `day` on, and unassigned ones on `day`.
+
+    Shifts are left out if the member is away then, or has ruled out the task or the weekday.
+    """
     return list_possible_shifts(
         council,
         Membership(me),
@@ -314,7 +332,10 @@ def list_unfilled_shifts(council: Council, coming: Iterable[Shift], until: date)
 
 
 def list_possible_shifts(council: Council, me: Membership, needed: Sequence[Shift]) -> list[Shift]:
-    """Return those of the `needed` shifts that belong to others and that this member could do."""
+    """Return those of the `needed` shifts that the member `me` could take over.
+
+    Shifts are left out if the member already has them, is away then, or has ruled out the task or the weekday.
+    """
     found = [shift for shift in needed if shift.who != me]
     own = council.rota.wishes().get(me, RotaPreferences()) if found else RotaPreferences()
     return [shift for shift in found if own.can.get(shift.task) != "no" and own.is_free(shift.day)]

@@ -1,4 +1,4 @@
-"""API routes for the rota."""
+"""API routes that show a council's rota (the plan of who does which task when), and draft its next weeks."""
 
 from datetime import date
 

@@ -1,4 +1,4 @@
-"""API types for the rota."""
+"""The JSON that the API returns about the rota, the plan of who does which recurring task on which day."""
 
 from typing import Literal
 
@@ -52,7 +52,7 @@ class ShiftAnswer(Answer, frozen=True):
 
 
 class FaultAnswer(Answer, frozen=True):
-    """A problem with a list of shifts.
+    """A problem with a plan of who does which task on which day (a list of shifts for the rota).
 
     kind: `cannot`, `away` or `twice` if a shift is assigned to someone who cannot do the task, is away that day, or has
         the task already; `part` if someone is left out, or their workload differs from what they offered; `uneven` if
@@ -66,7 +66,7 @@ class FaultAnswer(Answer, frozen=True):
 
 
 class ListAnswer(Answer, frozen=True):
-    """A list of shifts that was proposed, and is not decided yet."""
+    """A proposed plan of who does which task from the day `first` to `last`, which the council has not decided yet."""
 
     id: str
     proposal: str
@@ -77,7 +77,7 @@ class ListAnswer(Answer, frozen=True):
 
 
 class RotaAnswer(Answer, frozen=True, omit_defaults=True):
-    """The rota of a council as one member sees it."""
+    """A council's rota (who does which task on which day), with the workload and absences of the member who asks."""
 
     tasks: list[TaskAnswer]
     shifts: list[ShiftAnswer]

@@ -1,4 +1,4 @@
-"""Sentences about sign-up lists."""
+"""Translated sentences about sign-up lists for events with limited places, such as `You have a place.`"""
 
 from typing import Final
 
@@ -8,7 +8,7 @@ from node.i18n.languages import Language, gettext_noop
 
 
 def describe_places(offer: Offer, language: Language) -> str:
-    """Describe whether members can still get a place, such as `3 places free`."""
+    """Describe whether a sign-up list still has room, such as `3 places free` or `Full, with a waiting list`."""
     if offer.state == "cancelled":
         return language.gettext("Cancelled")
     if offer.state == "closed":

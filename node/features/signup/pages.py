@@ -38,7 +38,7 @@ def _is_person(visit: Visit) -> bool:
 
 
 def _build_helpers(visit: Visit) -> dict[str, Any]:
-    """Return the functions with which templates describe a sign-up list, by the names that they use."""
+    """Return the functions that templates call to show a sign-up list, such as `describe_places`, keyed by name."""
     language = get_reader(visit).language
     return {
         "describe_places": partial(messages.describe_places, language=language),

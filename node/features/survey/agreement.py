@@ -24,9 +24,11 @@ class Agreement(NamedTuple):
 
 
 def compare_councils(councils: Sequence[Sequence[StatementSums]]) -> Agreement:
-    """Compare the answers of at least one council.
+    """Rank a survey's statements by how well councils agree on them, and find the one on which they differ most.
 
-    councils: for each council, how many members gave which answer to every statement.
+    The statement whose lowest share of "yes" in any council is highest comes first.
+
+    councils: for each council (at least one), how many members gave which answer to every statement.
     """
     shares = [
         sorted(Fraction(yes, no + accept + yes) for no, accept, yes in said) for said in zip(*councils, strict=True)

@@ -1,4 +1,4 @@
-"""API routes for surveys."""
+"""API routes for surveys, in which a council asks the people in its member councils about some statements."""
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
@@ -41,10 +41,10 @@ def survey_votes(local: NodeDependency, council: FromPath[str], survey: FromPath
 def survey_proof(
     local: NodeDependency, council: FromPath[str], survey: FromPath[str], ballot: FromPath[str]
 ) -> Response[bytes]:
-    """Return the attachments of the operation `survey.sum`, with which a commune publishes its answers to a survey.
+    """Return the proof of how a member council answered a survey in `ballot`: the totals that its tellers signed.
 
-    The response is a list in the attachments' order. The request is refused if the result cannot be published, for
-    example because fewer than five people voted.
+    The response is a CBOR list of the attachments, in order, for the operation `survey.sum` that publishes these
+    totals. The request is refused if they cannot be published, for example because fewer than five people voted.
     """
     above, id = local.get_council(council), parse_operation_id(ballot)
     asked = queries.read_statements(local.service, above, queries.get_survey(above, parse_operation_id(survey)))

@@ -1,4 +1,4 @@
-"""API types for surveys."""
+"""The JSON that the API returns about surveys, in which a council asks its member councils to rate statements."""
 
 from typing import Literal
 

@@ -419,7 +419,10 @@ def _sign_entry(
 
 
 def _copy_receipts(signer: Signer, entry: str) -> None:
-    """Let this node keep its own copy of an entry's receipts, since their authors can erase them from the log."""
+    """Make the node save its own copy of the receipts (files) attached to the accounting entry with this id.
+
+    The copy is needed because their authors can erase them from the council's log.
+    """
     signer.client.post(f"{signer.path}/receipts/{entry}", None, Accepted)
 
 

@@ -1,4 +1,4 @@
-"""Sentences about the common fund."""
+"""Translated sentences about the common fund (the money that belongs to all): its balance, payments and treasurers."""
 
 from typing import Final
 
@@ -15,7 +15,10 @@ LOCATION_NOTICE: Final = gettext_noop(
 
 
 def describe_keepers(answer: TillAnswer, reader: Reader) -> str:
-    """Describe who the treasurers are."""
+    """Return a sentence that names the common fund's treasurers, such as `Our money is looked after by Ann.`
+
+    If there are none, it asks the members to choose one.
+    """
     language = reader.language
     names = [language.gettext("you") if one.membership == reader.me else one.name for one in answer.keepers]
     if not names:

@@ -38,7 +38,10 @@ class AmountRequest(msgspec.Struct, frozen=True):
 
 
 class CopyRequest(msgspec.Struct, frozen=True):
-    """A request to copy the receipts of an entry about the common fund that a treasurer has confirmed."""
+    """A treasurer's request to copy the receipts of a confirmed accounting entry from the log to a folder on this node.
+
+    entry: the entry's id.
+    """
 
     entry: str
 
@@ -139,7 +142,7 @@ def store_receipt_copies(visit: VisitDependency, data: JSONBody[CopyRequest]) ->
 
 @get("/c/{council:str}/till/receipts/{year:str}", sync_to_thread=False)
 def download_receipts(visit: VisitDependency, year: FromPath[str]) -> Response[bytes]:
-    """Return the receipts of a year to a treasurer."""
+    """Return a ZIP file with one year's receipts for the common fund. Only treasurers may download it."""
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
     data = pack_yearly_receipts(visit.hall.local.config, visit.council, year)

@@ -1,4 +1,7 @@
-"""Pending items for the common fund: the entries that members are asked to confirm."""
+"""Inbox items that ask members to confirm payments into or out of the council's shared money (common fund).
+
+The module also lists the council's debts to its members, such as for purchases that were not reimbursed yet.
+"""
 
 from collections.abc import Iterator
 from functools import partial

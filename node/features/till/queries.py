@@ -216,7 +216,7 @@ def _get_entry_state(book: Book, written: SignedEntry[Entry]) -> EntryState:
 
 
 class _AnswerBuilder:
-    """Converts accounting entries about the common fund into API types."""
+    """Builds what the API shows of a council's shared money (common fund): its balances and its accounting entries."""
 
     def __init__(self, service: CouncilService, council: Council, names: PeopleNames) -> None:
         self._service, self._council, self._names, self._book = service, council, names, council.book
@@ -228,7 +228,10 @@ class _AnswerBuilder:
         self._others = frozenset(self._wrong.values())
 
     def build_purse(self, unit: str) -> PurseAnswer:
-        """Return the state of the common fund in one currency."""
+        """Return how much shared money the council has in the currency `unit`, and where: cash box, bank or in transit.
+
+        The result also lists what is set aside for each purpose, and what is held for others, such as deposits.
+        """
         balances = self._book.balances(unit)
         return PurseAnswer(
             unit=unit,
@@ -265,9 +268,9 @@ class _AnswerBuilder:
         return DecisionNamed(id=format_operation_id(id), title=named)
 
     def build_entry(self, written: SignedEntry[Entry]) -> MoveAnswer:
-        """Convert an entry about the common fund into an API type.
+        """Build the API's answer about one accounting entry of the common fund, such as a purchase for everyone.
 
-        written: the signed entry.
+        It says who recorded which amount and when, with the receipts, and whether it was confirmed and reimbursed.
         """
         found = find_movement(written.body) or FundMovement("other", None, 0)
         other = found.place or written.body.heading == CONTRIBUTIONS_HEADING

@@ -11,7 +11,10 @@ from node.api.schemas.people import PersonAnswer
 
 
 class ReceiptAnswer(Answer, frozen=True):
-    """A receipt, and the operation that it is attached to."""
+    """A file with the receipt for an accounting entry, and the id of the operation that it is attached to.
+
+    That is the entry itself, or a later operation that added the receipt.
+    """
 
     operation: str
     file: FileAnswer
@@ -90,9 +93,9 @@ class HeldAnswer(Answer, frozen=True):
 
 
 class PlaceAnswer(Answer, frozen=True):
-    """Money in another place than the cash box, such as a bank account.
+    """The part of the council's shared money that is kept in one place other than the cash box, such as a bank account.
 
-    name: as in the entries, such as `bank`.
+    name: the place's name in the accounting entries, such as `bank`.
     """
 
     name: str
@@ -115,7 +118,10 @@ class PurseAnswer(Answer, frozen=True, omit_defaults=True):
 
 
 class TillAnswer(Answer, frozen=True):
-    """The common fund as one member sees it, with the latest entries first."""
+    """The common fund (the council's shared money) as one member sees it: its treasurers, balances and payments.
+
+    The latest accounting entries come first.
+    """
 
     unit: str | None
     """The currency of the latest entry. Null before the first one."""

@@ -1,6 +1,7 @@
-"""The page for sharing out a surplus by hours and by how hard the work was.
+"""The page for sharing out a surplus of money among members, by their hours and by how hard their work was.
 
-It has the vote, the proposal, and the payments.
+It covers three steps: a vote that rates how hard each task is, a proposal with each member's amount, and the payments
+once that proposal is adopted.
 """
 
 from datetime import date

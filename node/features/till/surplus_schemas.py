@@ -46,7 +46,7 @@ class ShareAnswer(Answer, frozen=True):
 
 
 class PaidAnswer(Answer, frozen=True):
-    """One person's share of a surplus according to an adopted text, and whether it was paid."""
+    """One person's share of the surplus money that the council has decided to pay out, and whether it was paid."""
 
     who: PersonAnswer
     amount: int
@@ -59,7 +59,7 @@ class PaidAnswer(Answer, frozen=True):
 
 
 class AgreedAnswer(Answer, frozen=True):
-    """An adopted text that shares out a surplus, and the state of its payments."""
+    """An adopted proposal that divides the council's surplus money among members, and the state of each payment."""
 
     version: str
     proposal: str
@@ -71,7 +71,7 @@ class AgreedAnswer(Answer, frozen=True):
 
 
 class EffortAnswer(Answer, frozen=True):
-    """The data for sharing out a surplus: the work done, the votes on how hard each task is, and earlier payouts."""
+    """The data for dividing surplus money: the members' work, votes on how hard each task is, and earlier payouts."""
 
     done: list[DoneAnswer]
     """Work for everyone by task, starting with the most minutes."""

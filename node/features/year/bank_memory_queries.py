@@ -52,9 +52,11 @@ def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mappi
 
 
 def save_payers(config: Config, council: Council, accounts: Mapping[str, str]) -> None:
-    """Store the accounts of payers on this computer only.
+    """Remember to which of the council's accounts each payer's bank transfers are booked, for the next bank statement.
 
-    accounts: payer -> the account that they pay for.
+    This is stored on this computer only, since these payers' names have to stay out of the council's accounts.
+
+    accounts: a payer's name in the bank statement -> the name of the account that they pay for.
     """
     if accounts:
         _write(
@@ -77,9 +79,11 @@ def _write(config: Config, file: str, said: Mapping[str, str], most: int) -> Non
 
 
 def _read(config: Config, file: str) -> dict[str, str]:
-    """Return what people answered about a bank's files, from a file on this computer.
+    """Return the saved answers about bank statements in a JSON file of the node's data folder.
 
-    If that file is damaged, it is ignored, and people are asked again.
+    If that file is missing or damaged, the result is empty, and people are asked again.
+
+    file: `banks.json` for the layout of each bank's statements, or `payers.json` for the account of each payer.
     """
     try:
         found = json.loads(private_files.read(config.home / file))

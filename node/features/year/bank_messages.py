@@ -1,4 +1,7 @@
-"""Sentences about the lines of a bank statement."""
+"""Sentences that a treasurer reads when importing a bank statement, on a page or at a terminal.
+
+They describe the payments in it, and how the bank's balance compares with the council's accounts.
+"""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
@@ -105,7 +108,10 @@ def describe_statement(answer: BankAnswer, language: Language, on: Callable[[str
 
 
 def describe_balances(answer: BankAnswer, language: Language, on: Callable[[str], str]) -> list[str]:
-    """Compare the bank's balance with the accounts, and describe what is missing in either.
+    """Return sentences that compare the balance on a bank statement with the balance in the council's own accounts.
+
+    If the two differ, the sentences give the difference, and the recorded payments that the bank does not show. If the
+    accounts still lack the statement's opening balance, they state only that. Empty if a balance is unknown.
 
     on: formats a day.
     """

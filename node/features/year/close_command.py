@@ -1,4 +1,7 @@
-"""`moot year close`: propose the report to the council, which closes the period when it is adopted."""
+"""`moot year close`: propose the financial report for the time since the last one to the council.
+
+Once the council adopts the report, the accounting entries that it covers can no longer be changed.
+"""
 
 import click
 

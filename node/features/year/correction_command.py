@@ -1,4 +1,4 @@
-"""`moot year undo`: correct a wrong entry about money that counts already, by recording its reversal."""
+"""`moot year undo`: cancel a wrong entry about money that is already in the balances, by recording its reversal."""
 
 import click
 

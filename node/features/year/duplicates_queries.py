@@ -19,10 +19,11 @@ _MONTH: Final = slice(7)
 
 @cached_by_book
 def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
-    """Return the entries that duplicate another entry, in the log's order. Undoing them all leaves one of each.
+    """Return the accounting entries that duplicate another, in the log's order. Undoing them all leaves one of each.
 
-    Duplicates record the same bank payment (even from different files), ask the same households for the same month, or
-    reverse the same entry. Only entries that count and were not undone are considered.
+    Duplicates record the same bank payment (even from different files), ask the same households for the same month's
+    contribution, or reverse the same entry. Only entries that are included in the balances and were not undone are
+    considered.
     """
     book, wrong = council.book, list_corrected_entries(council)
 

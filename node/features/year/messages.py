@@ -27,7 +27,10 @@ def format_proposal_text(report: str) -> str:
 
 
 def format_report(answer: YearAnswer, language: Language) -> str:
-    """Format the report of a period as text, with one line for each item."""
+    """Format a council's financial report for a period as text, with one line for each figure.
+
+    It gives the money at the start and at the end, income and expenses by category, and what is still owed.
+    """
 
     def money(amount: int) -> str:
         return language.money(amount, answer.unit)

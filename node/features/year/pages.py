@@ -33,7 +33,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 
 class _Report(NamedTuple):
-    """The report of the yearly accounts in one currency."""
+    """A period's income and spending in one currency (`unit`), as lines of text to display."""
 
     unit: str
     lines: list[str]

@@ -1,7 +1,7 @@
-"""Pending items for treasurers.
+"""The items on the treasurers' to-do list.
 
-They cover contributions that are due, and entries that two treasurers both recorded while their computers were not
-connected.
+They are asked to request the households' contributions when these are due, and to undo duplicates: accounting entries
+that two treasurers both recorded while their computers were not connected.
 """
 
 from collections.abc import Iterator

@@ -86,7 +86,7 @@ def list_pledges(service: CouncilService, council: Council, names: PeopleNames, 
 def _sum_pledges_by_home(council: Council, names: PeopleNames, ballot: Ballot, need: int, level: int) -> dict[str, int]:
     """Map the name of each household to the sum that its current members pledged in a ballot.
 
-    A household with a member's name belongs to that member.
+    Each member counts as a household with that member's name, so members with the same name are added up.
 
     need: which of the things that the ballot asks for, such as money or hours, as an index.
     level: 0, 1 or 2. Everyone pledges three rising amounts, and this selects the one that applies.
@@ -156,12 +156,13 @@ def list_anonymous_accounts(council: Council) -> frozenset[str]:
 def list_anonymous_payers(
     council: Council, lines: Iterable[tuple[Payment, bytes]], accounts: frozenset[str]
 ) -> Mapping[str, CounterAccount]:
-    """Return the payers in a bank statement whose payments are recorded without their names, and their accounts.
+    """Map the normalized names of payers in a bank statement to the anonymous accounts to which they have paid.
 
-    Only this computer remembers them.
+    This only finds payers with a payment that is already recorded in the council's accounts, without their name. Only
+    this computer remembers the names.
 
-    lines: each payment with its hash.
-    accounts: the names of the accounts for which no payer is recorded.
+    lines: each payment in the statement, with its hash.
+    accounts: the names of the anonymous accounts, for which no payer is recorded.
     """
     known, found = council.book.marks(), dict[str, CounterAccount]()
     for payment, mark in lines:

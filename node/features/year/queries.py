@@ -195,7 +195,10 @@ def _find_opening_balance_entries(written: Sequence[NamedEntry]) -> set[str]:
 
 
 def build_closing(service: CouncilService, council: Council) -> ClosingAnswer:
-    """Return the period whose accounts can be closed now, and the periods that were closed before."""
+    """Return what a member needs to sign `book.close`, which ends the council's current accounting period.
+
+    That includes a digest of the balances. The answer also lists the periods closed before, and duplicate entries.
+    """
     book = council.book
     now, periods = book.closing(), book.periods()
     return ClosingAnswer(
@@ -263,7 +266,10 @@ def list_contribution_requests(
 
 
 def find_request_to_repeat(council: Council, day: date) -> SignedEntry[Entry] | None:
-    """Return the latest request for contributions if there is none yet in the month of this day, otherwise None."""
+    """Return the latest accounting entry that asks households to pay a contribution, so that it can be repeated.
+
+    None if there is no such entry, or if it is from the month of `day` or later.
+    """
     found = list_contribution_requests(council)
     return found[-1] if get_last_contributions(council).homes and found[-1].body.day[:7] < day.isoformat()[:7] else None
 

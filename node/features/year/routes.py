@@ -98,9 +98,10 @@ async def compare_bank_file(
 def _load_anonymous_payers(
     council: Council, config: Config | None, statement: Statement
 ) -> Mapping[str, CounterAccount]:
-    """Map the payers in a bank statement whose names must stay out of the accounts to the account for their payments.
+    """Return `{payer's name: account to credit}` for the payers in a bank statement who have to stay anonymous.
 
-    They pay contributions that were pledged in a secret ballot. Their names are saved only on this computer.
+    They pay contributions that were pledged in a secret ballot, so their names must stay out of the council's accounts.
+    This function saves the names only on this computer, to recognise them in later statements.
     """
     accounts = list_anonymous_accounts(council)
     if config is None or not accounts:
@@ -153,9 +154,9 @@ def drawn(
     since: FromQuery[str | None] = None,
     until: FromQuery[str | None] = None,
 ) -> list[SampledAnswer]:
-    """Return a random sample of the entries about money, for auditors.
+    """Return a random sample of the payments in the council's accounts, for auditors to check.
 
-    lot: the random seed, any text. The same text selects the same entries on every computer.
+    lot: the random seed, any text. The same text selects the same payments on every computer.
     unit: the currency.
     count: the approximate size of the sample.
     since, until: the first and the last day.

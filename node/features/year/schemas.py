@@ -1,4 +1,4 @@
-"""API types for correcting an accounting entry about money."""
+"""The API's answer for undoing an accounting entry about money by recording one with the opposite amounts."""
 
 from node.api.schemas.base import Answer
 

@@ -31,7 +31,7 @@ class MovingCouncilText(msgspec.Struct, frozen=True):
 
 
 class NextPage(msgspec.Struct, frozen=True):
-    """The address that the browser opens next."""
+    """The URL of a hosted council's page, to which the browser returns once the move to this computer has begun."""
 
     go: str
 

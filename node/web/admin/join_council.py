@@ -1,7 +1,8 @@
-"""Join a council from this computer with an invitation.
+"""Web routes with which the user of this computer joins a council that was founded on another computer.
 
-The computer then keeps a copy of the council, and continues when the first one is off. The browser creates the keys and
-signs. Only people with an account on this computer can do this.
+The user pastes an invitation, and the browser creates the keys and signs the request to join. This computer then keeps
+a copy of the council, so it can go on while the other computer is off. Only people with an account on this computer can
+do this.
 """
 
 from typing import Any, Literal
@@ -92,7 +93,10 @@ def read_invitation(hall: HallDependency, request: BrowserRequest, data: JSONBod
 async def submit_join_request(
     hall: HallDependency, request: BrowserRequest, data: JSONBody[SignedJoinRequest]
 ) -> Response[Any]:
-    """Send a signed request to join to the council, now or as soon as one of its computers can be reached."""
+    """Send a council the request for membership that the user's browser has signed.
+
+    It is delivered now, or as soon as one of the council's computers can be reached.
+    """
     user = get_local_user(request)
     ticket = parse_ticket(data.text)
     try:

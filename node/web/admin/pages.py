@@ -71,15 +71,19 @@ class NodeReport(msgspec.Struct, frozen=True):
 
 
 class GatewayInvitationText(msgspec.Struct, frozen=True):
-    """An invitation to a gateway, a public server that forwards phones' connections to this computer, as its
-    administrator sent it.
+    """An invitation to use a gateway, a public server that forwards phones' connections to this computer.
+
+    text: the invitation as the gateway's administrator sent it.
     """
 
     text: str
 
 
 class ConfirmedClock(msgspec.Struct, frozen=True):
-    """The time that the clock showed (`NodeReport.shown`) when the administrator confirmed it."""
+    """The administrator's confirmation that this computer's clock is right, so that it can count votes again.
+
+    shown: the time that the page showed (`NodeReport.shown`), in ms since 1970.
+    """
 
     shown: int
 
@@ -205,7 +209,7 @@ def _format_backup_date(hall: Hall, language: Language) -> str:
 
 @post("/keeper/backup", status_code=200)
 async def create_backup(hall: HallDependency, request: BrowserRequest) -> CreatedBackup:
-    """Create a backup, which the browser then downloads."""
+    """Back up this node with `moot backup` to a temporary file, and return the address for downloading it."""
     _check_administrator(hall, request)
     _delete_backup(hall)
     folder = Path(tempfile.mkdtemp(prefix="folkmoot-", dir=_TEMPORARY_FOLDER))
@@ -218,7 +222,10 @@ async def create_backup(hall: HallDependency, request: BrowserRequest) -> Create
 
 @get("/keeper/backup/{name:str}", sync_to_thread=False)
 def download_backup(hall: HallDependency, request: BrowserRequest, name: FromPath[str]) -> Stream:
-    """Send the backup. It can be downloaded only once."""
+    """Send the node's backup, which `create_backup` made, to the administrator's browser. This works only once.
+
+    name: the last part of the address that `create_backup` returned.
+    """
     _check_administrator(hall, request)
     file = hall.storage.backup_file
     if file is None or file.parent.name != name:

@@ -2,7 +2,8 @@
 
 The page shows what was restored, how old it is, and whether there is a newer copy. Only a person can know whether
 another computer kept a copy, since the backup does not list computers that were added after it was made. So this
-computer counts nothing until a person confirms that there is no newer copy. If one appears before that, it takes over.
+computer counts nothing until a person confirms that there is no newer copy. If one appears before that, this
+computer catches up with it.
 """
 
 from typing import NamedTuple

@@ -27,9 +27,10 @@ _LONG_CODE_DIGITS: Final = 12
 
 
 class AttemptLimit:
-    """Limits the number of wrong codes per hour, for each address and for all of them together.
+    """Limits the guessing of the numeric codes that people type to join, to sign in, or to pair a phone.
 
-    An address is an IP address, or the client token that a gateway sends in place of one.
+    It counts wrong codes per hour, for each address and for all of them together. An address is an IP address, or the
+    client token that a gateway sends in place of one.
     """
 
     def __init__(self, steady: Callable[[], float] = time.monotonic) -> None:
@@ -39,7 +40,7 @@ class AttemptLimit:
         self._of_few = 0
 
     def check(self, address: str, digits: str = "") -> None:
-        """Raise `Refused` if no more codes may be tried in this hour.
+        """Raise `Refused` if too many wrong invitation, sign-in or pairing codes were entered in this hour.
 
         The limit applies to this address and, for short codes, to all addresses together.
 
@@ -57,7 +58,7 @@ class AttemptLimit:
             raise Refused("tries", "Too many wrong codes were entered from here. Try again in an hour.")
 
     def record_failure(self, address: str, digits: str = "") -> None:
-        """Count a wrong code from an address.
+        """Count a wrong invitation, sign-in or pairing code towards the hourly limits for the client at `address`.
 
         digits: the typed code.
         """

@@ -55,7 +55,10 @@ class PairingProofs(msgspec.Struct, frozen=True):
 
 @post("/waiting", status_code=200, sync_to_thread=False)
 def wait_for_owner(hall: HallDependency, data: JSONBody[PairingRequest]) -> PairingStatus:
-    """Register a phone that waits for its owner, and return who claims it as soon as someone has entered its code."""
+    """Register a new phone for pairing, and return its owner if that is known yet.
+
+    The owner is the person who enters the phone's pairing code on a computer. The phone polls this route until then.
+    """
     device = parse_did_key(data.device)
     if any(hall.is_device_removed(council, device) for council in hall.service.councils.values()):
         return PairingStatus(ended=True)

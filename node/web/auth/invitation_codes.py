@@ -58,7 +58,7 @@ class InvitationCodes:
 
     @property
     def length(self) -> int:
-        """The number of digits of new codes."""
+        """How many digits a new invitation code gets: more if the server can be reached from the whole internet."""
         return self._length()
 
     def add_invitation(
@@ -123,16 +123,22 @@ class InvitationCodes:
         return letter if letter is not None and self._now() < letter.until else None
 
     def list_valid(self, council: bytes) -> list[tuple[str, InvitationCode]]:
-        """List the valid codes of a council with their digits, the oldest first."""
+        """List a council's unexpired numeric codes, with which people ask to join or replace lost keys.
+
+        Each is returned as `(digits, stored data)`, the oldest first.
+        """
         return [
             (digits, one) for digits, one in self._shelf.items() if one.council == council and self._now() < one.until
         ]
 
     def list_for_invitation(self, invitation: bytes) -> list[InvitationCode]:
-        """List the valid codes for an invitation. There is at most one."""
+        """List the stored data of the unexpired numeric codes that people can type to use the invitation with this id.
+
+        There is at most one, unless the invitation was stored again after the length of codes had increased.
+        """
         kept = [letter for _, letter in self._shelf.items() if self._now() < letter.until]
         return [letter for letter in kept if letter.invitation == invitation != b""]
 
     def has_invitation(self, invitation: bytes) -> bool:
-        """Return whether there is a valid code for an invitation."""
+        """Return whether the invitation with this id has an unexpired numeric code, which people type to join."""
         return bool(self.list_for_invitation(invitation))

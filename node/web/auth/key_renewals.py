@@ -42,7 +42,8 @@ class KeyRenewal(msgspec.Struct, frozen=True):
 class KeyRenewals:
     """Stores the new keys of members who lost theirs, until the other members decide whether to accept them.
 
-    Each membership has at most one entry, which needs a valid code, so no one can fill up the file.
+    Each membership has at most one set of keys here, and submitting it takes a one-time invitation code for that
+    membership, so no one can fill up the file.
     """
 
     def __init__(self, path: Path) -> None:
@@ -51,11 +52,14 @@ class KeyRenewals:
         """Held while a member proposes new keys, so that two members do not start the same motion."""
 
     def add_renewal(self, renewal: KeyRenewal) -> None:
-        """Store new keys whose proofs were checked."""
+        """Store the new keys of a member who lost theirs, in place of any that they submitted before.
+
+        The caller has verified the signatures in `renewal`.
+        """
         self._shelf.put(renewal.membership.hex(), renewal)
 
     def has_renewal(self, renewal: KeyRenewal) -> bool:
-        """Return whether the same keys are stored already.
+        """Return whether a member who lost their keys has already submitted the new keys in `renewal`.
 
         The signatures can differ, since Safari creates a new one each time.
         """

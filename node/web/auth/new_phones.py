@@ -55,22 +55,26 @@ class NewPhone(msgspec.Struct, frozen=True):
 
 
 class NewPhones:
-    """The new phones that wait for a member to add them to the council's log, by membership.
+    """A JSON file with the phones that members have begun to use, and that cannot sign for them yet.
 
-    A membership has at most one, and only the holder of the person's key can store it, so no one can fill up the file.
+    Each waits here until a member adds it to the council's log. A membership has at most one, and only the holder of
+    the person's key can store it, so no one can fill up the file.
     """
 
     def __init__(self, path: Path) -> None:
         self._shelf = JsonFile(path, NewPhone)
 
     def add_phone(self, phone: NewPhone) -> None:
-        """Store a phone whose proofs are valid (`has_valid_proofs`)."""
+        """Save a member's new phone until a member adds it to the council's log, in place of any earlier one.
+
+        The caller has to check its signatures first, with `has_valid_proofs`.
+        """
         self._shelf.put(phone.membership.hex(), phone)
 
     def list_waiting(self, council: Council) -> list[NewPhone]:
-        """List the new phones of a council's members, the oldest first.
+        """List the members' new phones that still have to be added to the council's log, the oldest first.
 
-        Phones that are or were in the council's log are left out.
+        Phones that were added and later removed are left out too.
         """
         phones = [phone for _, phone in self._shelf.items() if phone.membership in council.head.members]
         known = council.coming().devices_ever if phones else frozenset()

@@ -46,9 +46,11 @@ class PendingDevices:
         self._open: dict[str, PendingDevice] = {}
 
     def register(self, device: bytes) -> PendingDevice:
-        """Register a waiting phone, or return it if it is registered already.
+        """Register a new phone that waits for its owner to enter its pairing code, and return the registration.
 
-        Raises `Refused` if there are too many.
+        A phone that is already waiting keeps its registration. Raises `Refused` if too many phones are waiting.
+
+        device: the phone's public key.
         """
         now = self._now()
         self._open = {digits: one for digits, one in self._open.items() if now < one.until}

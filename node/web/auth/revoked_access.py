@@ -26,7 +26,9 @@ _FACT_PREFIX: Final = "shut out "
 
 
 class Revocation(msgspec.Struct, frozen=True):
-    """A record that a phone keeps of someone losing access to the council, in case a restored backup undoes that.
+    """A record that a member or a device has lost access to the council.
+
+    Phones keep these records, since restoring the web server from an older backup would give the access back.
 
     kind: `phone` if a device was revoked, `left` or `removed` if the member left or was removed, `keys` if she got new
         keys.
@@ -119,7 +121,10 @@ def _load_reminders(visit: Visit) -> dict[str, str]:
 
 
 def list_reminders(visit: Visit) -> list[Reminder]:
-    """List the people whose revoked access is valid again since the backup was restored."""
+    """List the members who got their revoked access back because the web server was restored from an older backup.
+
+    The other members are reminded to revoke it again. Empty if no backup was restored.
+    """
     if find_backup_time(visit.hall) is None:
         return []
     members = visit.council.head.members

@@ -63,10 +63,13 @@ class Sessions:
         return (made + hmac.digest(self._secret, made, "sha256")).hex()
 
     def is_valid_answer(self, key: bytes, challenge: str, signature: str) -> bool:
-        """Return whether the holder of a key has signed a challenge of this web server in time, on its own page.
+        """Return whether a browser that wants to sign in has signed a recent challenge from this web server.
 
-        The browser signs the origin in its address bar, so another server cannot pass on our challenge and sign in with
-        the answer.
+        The signature has to cover this server's origin. The browser signs the origin in its address bar, so another
+        server cannot pass on our challenge and sign in with the answer.
+
+        key: the browser's public key.
+        challenge, signature: in hex.
         """
         try:
             made, signed = bytes.fromhex(challenge), bytes.fromhex(signature)
@@ -77,9 +80,12 @@ class Sessions:
         return fresh and verify(key, SESSION_DOMAIN, encode([self._origin, made]), signed)
 
     def create_session(self, device: bytes, *, brief: bool = False) -> str:
-        """Start a session, and return its cookie.
+        """Sign a browser in for 12 hours, and return the cookie of its new session.
 
-        brief: whether the session has to end soon, since others use the same computer.
+        If the browser has too many sessions, its oldest one ends.
+
+        device: the browser's public key.
+        brief: whether to end the session after ten idle minutes instead, since others use the same computer.
         """
         now = self._steady()
         self._open = {cookie: one for cookie, one in self._open.items() if now < one[1]}
@@ -94,7 +100,10 @@ class Sessions:
         return cookie
 
     def find_device(self, cookie: str) -> bytes | None:
-        """Return the device of the session with this cookie, or None if there is no such session or it has ended."""
+        """Return the public key of the browser that is signed in with this cookie.
+
+        None if there is no such session, or it has ended. On a shared computer, each call extends the session.
+        """
         device, until = self._open.get(cookie, (None, 0.0))
         now = self._steady()
         if device is None or now >= until:
@@ -104,7 +113,7 @@ class Sessions:
         return device
 
     def is_brief(self, cookie: str) -> bool:
-        """Return whether this session ends soon, since others use the same computer."""
+        """Return whether this cookie's session is on a shared computer, where it ends after ten idle minutes."""
         return cookie in self._brief
 
     def export_sessions(self) -> dict[str, SavedSession]:

@@ -184,7 +184,7 @@ class NameRequest(msgspec.Struct, frozen=True):
 
 
 class CreatedCode(msgspec.Struct, frozen=True):
-    """The digits of a new invitation code."""
+    """A new numeric code that a person types on the sign-in page to use an invitation, or to register new keys."""
 
     digits: str
 
@@ -293,7 +293,10 @@ def _build_membership(hall: Hall, council: Council, membership: Membership) -> O
 
 @post("/phones", status_code=200)
 async def add_new_phone(hall: HallDependency, data: JSONBody[PhoneProofs]) -> AdmissionStatus:
-    """Store a new phone with its proofs, until a member adds it to the log."""
+    """Keep a new phone's request to sign for a member on this node, until a member adds the phone to the council's log.
+
+    The request must prove that the member authorized the phone's key, and that the phone holds that key.
+    """
     phone = NewPhone(
         parse_operation_id(data.membership),
         parse_did_key(data.device),
@@ -315,7 +318,7 @@ async def add_new_phone(hall: HallDependency, data: JSONBody[PhoneProofs]) -> Ad
 
 @post("/c/{council:str}/letters", status_code=200, sync_to_thread=False)
 def create_invitation_code(visit: VisitDependency, data: JSONBody[InvitationCodeRequest]) -> CreatedCode:
-    """Store a member's invitation, and return a code for it."""
+    """Store the secret key of a member's invitation, and return a numeric code that the invitee types to use it."""
     invitation = parse_operation_id(data.invitation)
     said = visit.service.find_envelope(visit.council.id, invitation)
     if said is None or said.operation.kind != "council.invite":
@@ -356,9 +359,10 @@ def check_requested_name(hall: HallDependency, request: BrowserRequest, data: JS
 async def add_new_keys(
     hall: HallDependency, request: BrowserRequest, data: JSONBody[KeyRenewalProofs]
 ) -> Response[AdmissionStatus]:
-    """Store new keys for the membership that the browser's code is for.
+    """Store new keys for a member who lost their phone and recovery words.
 
-    A member then has to propose them, and enough others have to agree.
+    The browser must have entered the code that another member created for this (`create_renewal_code`). A member then
+    has to propose the keys, and enough others have to agree.
     """
     letter = hall.find_browser_invitation(request)
     membership = parse_operation_id(data.membership)

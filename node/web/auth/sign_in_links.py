@@ -94,9 +94,11 @@ class SignInLinks:
         return f"{origin}/open#{digits}"
 
     async def knocked(self, address: str) -> tuple[bytes, Mapping[bytes, bytes]] | None:
-        """Wait for the browser that opens a link. Return its key, and its signature for each membership.
+        """Wait for a browser to open the sign-in link `address`, and return `(its public key, proofs)`.
 
-        None if no browser has opened it within a few seconds; then call this again. Raises `Refused` if the link has
+        The proofs map membership ids to the signatures with which the browser proves that it holds the key.
+
+        None if no browser has opened the link within 20 seconds; then call this again. Raises `Refused` if the link has
         expired.
         """
         door = self.find(address.rpartition("#")[2])
@@ -107,14 +109,16 @@ class SignInLinks:
         return None if door.device is None else (door.device, door.proofs)
 
     def find(self, digits: str) -> SignInLink | None:
-        """Return the link with these digits, or None if there is none or it has expired."""
+        """Return the sign-in link whose URL ends in the nine-digit code `digits`, or None if unknown or expired."""
         door = self._open.get(digits)
         return door if door is not None and self._now() < door.until else None
 
     def register_browser(self, link: SignInLink, device: bytes, proofs: Mapping[bytes, bytes]) -> None:
-        """Store the key of the browser that opened a sign-in link, and its signature for each membership.
+        """Store the public key (`device`) of the browser that opened a sign-in link.
 
         Only the first browser counts, so a link cannot be used twice.
+
+        proofs: membership id -> the signature with which the browser proves that it holds the key.
         """
         if link.device is None:
             link.device, link.proofs = device, proofs

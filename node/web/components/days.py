@@ -68,10 +68,10 @@ class _Absence(NamedTuple):
 
 
 def list_days(visit: Visit, *, short: bool = False) -> list[Day]:
-    """List the next seven days with their events, beginning with today.
+    """List the next seven days with their events, such as shifts, meetings and absences, beginning with today.
 
     short: shorten the list for the home page. This limits the lines for each day and, in a large council, leaves out
-        other members' entries and all absences.
+        all absences and the events that concern only other members.
     """
     reader, faults = get_reader(visit), visit.service.faults
     zone, first = reader.language.zone, today(reader.now, reader.language.zone)

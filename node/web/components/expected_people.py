@@ -47,7 +47,10 @@ def load_invited_people(visit: Visit) -> dict[str, InvitedPerson]:
 
 
 def remember_invited_person(visit: Visit, invitation: bytes, name: str) -> None:
-    """Store whom an invitation is for. A newer one for the same name replaces it."""
+    """Store on this node the name of the person for whom the invitation with this id is meant.
+
+    Records of earlier invitations for the same name are dropped, as are those older than a year.
+    """
     now = visit.hall.local.clock()
     kept = {
         id: one

@@ -40,12 +40,15 @@ class Guest:
 
     @cached_property
     def reader(self) -> Reader:
-        """The `Reader` for generated sentences: anonymous, with the browser's language."""
+        """The context for wording sentences for this visitor: the current time, no member, the browser's language."""
         return Reader(self.hall.local.clock(), None, self.hall.get_language(self.browser))
 
     @cached_property
     def service(self) -> CouncilService:
-        """The `CouncilService` from which the pages read their data, set to the guest's language."""
+        """The node's access to its councils, wrapped so that the texts built with it suit a visitor.
+
+        They are in the visitor's language, and omit the private names that this computer's user gave to people.
+        """
         return without_petnames(self.hall.service, self.reader.language)
 
     @cached_property
@@ -55,11 +58,11 @@ class Guest:
 
     @property
     def path(self) -> str:
-        """The path at which this council's pages begin."""
+        """The URL path below which all web pages of the visited council are found: `/c/<council id>`."""
         return f"/c/{format_operation_id(self.council.id)}"
 
     def render(self, template: str, **what: Any) -> Response[Any]:
-        """Render a page for a guest.
+        """Render `template` as a page of a public council, for a visitor who is not a member.
 
         what: the values for the template.
 

@@ -1,4 +1,4 @@
-"""The invitations that a member created, with their codes."""
+"""List a member's invitations to the council, with the numeric codes and links by which people can ask to join."""
 
 from typing import Final
 
@@ -14,7 +14,10 @@ There it could be copied, forwarded and found again.
 
 
 def list_own_codes(visit: Visit) -> list[tuple[str, InvitationCode]]:
-    """List the reader's invitations with their codes, as long as someone can still use them."""
+    """List the invitations to the council that the reader created and that someone can still use.
+
+    Each is a pair of the digits that an invited person types, and the data that is stored for this code.
+    """
     hall = visit.hall
     found = [
         (digits, one) for digits, one in hall.invitation_codes.list_valid(visit.council.id) if one.by == visit.me != b""
@@ -27,13 +30,14 @@ def list_own_codes(visit: Visit) -> list[tuple[str, InvitationCode]]:
 
 
 def is_for_chat(visit: Visit, code: InvitationCode) -> bool:
-    """Return whether an invitation is short-lived enough to be shared in a chat."""
+    """Return whether an invitation expires within 36 hours, and so may be sent in a chat, where it could be copied."""
     return code.until < visit.hall.local.clock() / 1000 + _CHAT_INVITATION_SECONDS
 
 
 def format_invitation_address(visit: Visit, digits: str) -> str:
-    """Return the address that opens an invitation.
+    """Return the URL at which an invited person can ask to join the council.
 
-    The digits come after a "#", so neither browsers nor chat previews send them to a server.
+    digits: the invitation's numeric code. It comes after a "#", so neither browsers nor chat previews send it to a
+        server.
     """
     return f"{visit.hall.public_address.origin}/open#{digits}"

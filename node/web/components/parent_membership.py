@@ -1,4 +1,7 @@
-"""Functions for pages about the membership of councils in other councils."""
+"""Helpers for pages about councils whose members are other councils.
+
+They check whether a person can leave such a council to its member councils, and encode the consents of delegates.
+"""
 
 import json
 from collections.abc import Sequence

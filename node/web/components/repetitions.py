@@ -97,7 +97,12 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
 
 
 def find_repeated_files(visit: Visit, id: str) -> RepeatedFiles:
-    """Return the files of an earlier vote or proposal, whose id is `id`."""
+    """Return the attachments of an earlier ballot or proposal, for the form with which a member repeats it.
+
+    For a proposal, they are those of the adopted version, or else of the latest one.
+
+    id: the id of that ballot or proposal.
+    """
     proposal = visit.council.talk.proposals.get(parse_operation_id(id))
     if proposal is None:
         ballot = parse_operation_id(id)

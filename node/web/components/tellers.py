@@ -308,7 +308,7 @@ def become_administrator(visit: VisitDependency) -> NodeKeyProof:
 
 
 def find_teller_motion(visit: Visit) -> str | None:
-    """Return the open motion that would make this computer a teller, or None."""
+    """Return the id of an open motion that would make this computer a teller (one that counts votes), or None."""
     ours = visit.hall.local.service.teller
     for motion in visit.council.pending().motions.values():
         if isinstance(motion.effect, TellersChange) and ours in {one.key for one in motion.effect.tellers}:

@@ -1,4 +1,4 @@
-"""Limit how many councils can be started from one connection."""
+"""Limit how many new councils can be created on a hosting server from one IP address in an hour."""
 
 import time
 from collections import Counter
@@ -16,9 +16,9 @@ Several groups at a meeting may share one.
 
 
 class StartLimit:
-    """Limits the number of councils that are started in an hour, for each client token.
+    """Limits how many new councils each client can create on a hosting server in an hour.
 
-    A gateway sends these tokens in place of IP addresses.
+    A client is identified by its IP address, or by the pseudonym (client token) that a gateway sends in its place.
     """
 
     def __init__(self, steady: Callable[[], float] = time.monotonic) -> None:

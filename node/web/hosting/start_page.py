@@ -28,7 +28,10 @@ _LOG: Final = logging.getLogger("folkmoot.host")
 
 
 class NewRoom(msgspec.Struct, frozen=True):
-    """The web address for a council that has not been founded yet."""
+    """The response to the form that starts a council on a hosting server.
+
+    address: the web address that the server has set up for the council. The browser goes there to found it.
+    """
 
     address: str
 
@@ -39,11 +42,13 @@ def build_start_application(
     is_start_secret: Callable[[str], bool],
     routes: Sequence[Any] = (),
 ) -> Application:
-    """Return the ASGI application for the server's own name.
+    """Return the ASGI application with a hosting server's start page, on which groups start new councils.
+
+    It serves the server's own domain, as opposed to the addresses of the hosted councils.
 
     create_room: creates the data folder of a new hosted council and returns its web address, or raises `Refused` with
         the rule "host-full" or "host-closed".
-    is_start_secret: whether a text is the secret part of the current link.
+    is_start_secret: whether a text is the secret part of the current link for starting a council.
     routes: other pages of the server.
     """
     limit = StartLimit()

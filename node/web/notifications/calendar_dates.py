@@ -68,7 +68,10 @@ def list_calendar_events(
 def _get_page_title(
     service: CouncilService, council: Council, decision: bytes, language: Language
 ) -> tuple[bytes, str]:
-    """Return the id and the title of the page on which a decision was made."""
+    """Return the id and the title of the ballot or proposal in which a decision was made.
+
+    decision: the id of a ballot, or of a version of a proposal.
+    """
     ballot = council.box.ballots.get(decision)
     if ballot is not None:
         return decision, find_ballot_title(service, council, ballot) or language.gettext("A vote")

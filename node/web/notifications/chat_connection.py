@@ -114,7 +114,7 @@ class ChatConnector:
         self.listed: Final = frozenset(listed)
 
     async def send(self, request: ChatRequest) -> ChatAnswer:
-        """Send a request, and return the response.
+        """Send an HTTP request to the chat server at `request.origin`, and return its response.
 
         Raise `OSError` if the server cannot be reached, and `UnclearDelivery` if it does not answer.
         """
@@ -138,7 +138,10 @@ class ChatConnector:
 
 
 def _exchange(line: http.client.HTTPConnection, request: ChatRequest) -> ChatAnswer:
-    """Send a request, and wait for the response. Redirections are not followed."""
+    """Send a request to a chat server over `line`, wait for the response, and close the connection.
+
+    Redirections are not followed.
+    """
     headers = {"Content-Type": "application/json", "Accept": "application/json", **request.headers}
     with closing(line):
         try:

@@ -91,7 +91,7 @@ class ChatNews(NamedTuple):
 
 
 async def introduce(hall: Hall, council: Council, room: ChatRoom) -> None:
-    """Post the first message to a chat and, if it is accepted, connect it.
+    """Post a first message to a chat and, if that succeeds, save the chat as the one that gets the council's news.
 
     The first daily message then follows on the next evening. The errors are those of `deliver`.
     """
@@ -111,7 +111,11 @@ def _build_first_message(hall: Hall, council: Council, room: ChatRoom) -> ChatNe
 
 
 def build_news(hall: Hall, council: Council, room: ChatRoom) -> ChatNews | None:
-    """Build the message that is due now. None if there is none."""
+    """Build the message about a council's votes, questions, proposals and decisions that its chat should get now.
+
+    This is the daily summary if it is time for that, or else a notice of unannounced votes that end before the next
+    summary. None if there is nothing new, or if it is too early for either message.
+    """
     now, told, items = hall.local.clock(), set(room.told), _list_items(hall, council, room)
     language = hall.load_language(room.language)
     evening = _find_next_evening(now, language)
@@ -139,7 +143,11 @@ def list_unreachable_chats(hall: Hall) -> list[str]:
 
 
 def find_next_chat_time(hall: Hall) -> int | None:
-    """Return the earliest time (ms) at which a chat message may become due without any new activity, or None."""
+    """Return when this node may next have to post to a council's chat, even if members do nothing more (ms).
+
+    That is the earliest time for a daily summary, a notice of a vote that ends soon, or a retry after a failure. It is
+    the current time if a message is due already, and None if there is nothing to announce.
+    """
     times = list[int]()
     for id, room in hall.storage.chat_rooms.list_all():
         council, now = hall.service.councils.get(id), hall.local.clock()
@@ -197,7 +205,7 @@ def _find_next_evening(now: int, language: Language) -> int:
 
 
 def _list_items(hall: Hall, council: Council, room: ChatRoom) -> list[_Item]:
-    """List all items that could be announced in the chat: what is open, and the decisions of the last days."""
+    """List what a council's chat could be told: open votes, questions and proposals, and the last week's decisions."""
     language = hall.load_language(room.language)
     service, now = without_petnames(hall.service, language), hall.local.clock()
     names, at = PeopleNames(service, council), _get_address(hall, council)
@@ -249,7 +257,7 @@ def _build_news(
     *first: str,
     is_urgent: bool = False,
 ) -> ChatNews:
-    """Build a message to a chat.
+    """Build a chat message with links to a council's votes, questions, proposals and decisions, grouped by kind.
 
     items: all items that could be announced.
     new: those that this message lists.
@@ -298,9 +306,11 @@ def _build_farewell(hall: Hall, council: Council, room: ChatRoom) -> Message:
 
 
 async def deliver(hall: Hall, council: Council, room: ChatRoom, message: Message) -> ChatRoom:
-    """Send a message to a chat or mailing list, and return the room, whose address may have changed.
+    """Send a message to a council's chat or mailing list, and return `room` with the chat's current address.
 
     Raise `Refused` if it is not accepted. The errors of `ChatConnector.send` are passed on.
+
+    room: the stored settings of the chat. Its address may change when a message is posted.
     """
     if room.address is not None:
         key = sha256(repr(message).encode()).hexdigest()[:32]
@@ -316,7 +326,13 @@ async def deliver(hall: Hall, council: Council, room: ChatRoom, message: Message
 
 
 async def post_news(hall: Hall, id: bytes, room: ChatRoom) -> None:
-    """Post the message that is due now, if any, to the chat of the council with this id."""
+    """Post the daily summary, or a notice of votes that end soon, to a council's chat if one is due (`build_news`).
+
+    If the member who connected the chat has left, post instead that the messages stop. If posting fails, record the
+    error, and try again at a later call.
+
+    id: the council's id.
+    """
     rooms, council, now = hall.storage.chat_rooms, hall.service.councils.get(id), hall.local.clock() / 1000
     if council is None or room.is_orphaned or room.is_paused(now) or _is_closed(hall):
         return
@@ -347,7 +363,10 @@ async def post_news(hall: Hall, id: bytes, room: ChatRoom) -> None:
 
 
 async def keep_posting(hall: Hall) -> None:
-    """Post to the chats of all councils, as long as the node runs."""
+    """Post open votes, questions, proposals and decisions to each council's chat, as long as the node runs.
+
+    Check for due messages every ten minutes, and whenever a chat is connected.
+    """
     rooms = hall.storage.chat_rooms
     while True:
         rooms.changed, found = trio.Event(), rooms.list_all()

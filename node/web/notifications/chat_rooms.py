@@ -112,9 +112,10 @@ class ChatRooms:
             self._file.put(council.hex(), structs.replace(room, **fields))
 
     def record_failure(self, council: bytes, room: ChatRoom, now: float, error: str, pause: float = 0.0) -> None:
-        """Record that a message was not accepted.
+        """Record that posting a council's news to its chat room failed with `error`, and pause further attempts.
 
-        pause: for how many seconds the chat asks to wait, if it does.
+        pause: for how many seconds the chat server asks to wait. If 0, the previous pause is doubled, to at least half
+            an hour and at most a day.
         """
         wait = pause or min(max(2 * room.pause, _FIRST_PAUSE), _DAY)
         self.update(council, room, tried=now, pause=wait, failing=room.failing or now, error=error)

@@ -110,7 +110,11 @@ def _read_pause(answer: ChatAnswer, told: dict[str, Any]) -> float:
 
 
 async def find_webhook(address: str, connector: ChatConnector) -> ChatAddress:
-    """Parse the URL of an incoming webhook into a `ChatAddress`. Raise `Refused` if it is not acceptable."""
+    """Parse the URL of an incoming webhook (an address that posts to a chat room) into a `ChatAddress`.
+
+    Raise `Refused` if it has no path or more than 1,000 characters. It also has to use https on the usual port, unless
+    the setting `chat_servers` lists its server.
+    """
     parts = urlsplit(address.strip())
     origin = parse_origin(address.strip(), connector.listed)
     if len(parts.path) < 2 or len(address) > 1000:
@@ -232,10 +236,11 @@ def format_plain(message: Message) -> str:
 def _format_lines(
     message: Message, link: Callable[[str, str], str], bold: Callable[[str], str], escape: Callable[[str], str]
 ) -> Iterator[str]:
-    """Yield the lines of a message in the format of a chat.
+    """Yield the lines of a chat message, in the markup that the three given functions produce.
 
-    link: returns a link with a text and an address.
-    bold, escape: return a text in bold, and as ordinary text.
+    link: takes a text and a URL, and returns the markup for a link.
+    bold: returns the markup for a text in bold.
+    escape: escapes a text, so that the chat does not read it as markup.
     """
     yield bold(escape(_clean(message.name)))
     for part in message.parts:

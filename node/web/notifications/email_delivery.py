@@ -81,11 +81,11 @@ class Mailboxes:
         """Set when there is a new address to write to."""
 
     def find_mailbox(self, member: bytes) -> Mailbox | None:
-        """Return a member's mailbox, or None. Its address may not be verified yet."""
+        """Return a member's email address with its delivery state, or None. The address may not be verified yet."""
         return self._shelf.get(member.hex())
 
     def start_verification(self, member: bytes, council: bytes, address: str, language: str) -> Mailbox:
-        """Start to use an address: store it with a code, which its owner has to enter.
+        """Store a member's email address as unverified, with a new six-digit code for the caller to send there.
 
         Raises `Refused` if the address is invalid, or if the member has already tried three on this day.
         """
@@ -102,9 +102,9 @@ class Mailboxes:
         return box
 
     def verify_digits(self, member: bytes, digits: str) -> None:
-        """Verify an address with the code from the first email.
+        """Mark a member's email address as verified if `digits` is the code that was sent to it.
 
-        Raises `Refused` if it is wrong. After five wrong ones, a new email is needed.
+        Raises `Refused` if the code is wrong. After five wrong ones, a new email is needed.
         """
         box = self.find_mailbox(member)
         if box is not None and box.address and not box.digits:
@@ -123,9 +123,9 @@ class Mailboxes:
             self._shelf.put(member.hex(), Mailbox(box.council, "", box.language, asked=box.asked, secret=box.secret))
 
     def find_by_secret(self, secret: str) -> tuple[bytes, Mailbox] | None:
-        """Return the membership id and the mailbox of the member whose emails contain this secret, or None.
+        """Return the membership id and the mailbox for the secret token in an unsubscribe link, or None.
 
-        The mailbox has no address after she has unsubscribed.
+        The mailbox has no address after the member has unsubscribed.
         """
         every = ((bytes.fromhex(name), box) for name, box in self._shelf.items())
         return next((one for one in every if secrets.compare_digest(one[1].secret.encode(), secret.encode())), None)
@@ -146,9 +146,12 @@ class Mailboxes:
         return box is not None and box.dead >= _MAX_REFUSED_MAILS
 
     def record_failure(self, member: bytes, address: str, *, for_good: bool, dead: bool = False) -> None:
-        """Record that an email was refused, temporarily or `for_good`.
+        """Pause emails to a member for half an hour because the mail server refused one to `address`.
 
-        dead: whether the mailbox does not exist.
+        Nothing changes if the member has another address by now.
+
+        for_good: whether the refusal is permanent. The pause is then a day.
+        dead: whether the mailbox does not exist. After three such refusals, no more emails are sent.
         """
         if (box := self.find_mailbox(member)) is not None and box.address == address:
             pause = _DAY if for_good else _RETRY_SECONDS

@@ -1,5 +1,6 @@
-"""Write the emails: how many votes, questions and tasks the member is asked about, their titles, and the address of the
-council's pages.
+"""Build and send the emails that remind a member of open votes, questions and tasks, at most once a day.
+
+Each gives the number of these items, the first few titles, and the address of the council's pages.
 """
 
 import logging

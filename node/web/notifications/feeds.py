@@ -80,7 +80,10 @@ def _escape_text(text: str) -> str:
 
 
 def _fold_line(line: str) -> bytes:
-    """Fold a line into pieces of at most 75 bytes, without splitting a character."""
+    """Wrap a line of an iCalendar file at 75 bytes, as RFC 5545 requires, without splitting a character.
+
+    Each continuation line begins with a space.
+    """
     pieces = [b""]
     for letter in line:
         data = letter.encode()

@@ -279,7 +279,7 @@ def _parse_retry_after(after: str, now: float) -> float:
 
 
 async def keep_sending_push_messages(hall: Hall, connect: Connect = _connect) -> None:
-    """Notify subscribed phones, as long as the node runs."""
+    """Send push messages about new votes, questions and tasks to subscribed phones, as long as the node runs."""
     from node.web.notifications.web_push import PushSender as Sender
 
     sender = Sender(hall.local.keys.host_seed)

@@ -134,17 +134,20 @@ class PushSubscriptions:
         return abs(self._now() - subscription.sent) >= _DAY
 
     def record_known_items(self, device: bytes, keys: tuple[str, ...], *, sent: bool = False) -> None:
-        """Record the keys of the pending items that a phone's owner knows about, so that they are not announced again.
+        """Record which open votes, questions and tasks a phone's owner knows about, so they are not announced again.
 
-        sent: whether a message has just been sent.
+        device: the phone's public key.
+        keys: the keys that identify these votes, questions and tasks. They replace the earlier list.
+        sent: whether a push message has just been sent.
         """
         if (bell := self.find_subscription(device)) is not None:
             times = {"since": self._now(), "sent": self._now()} if sent else {}
             self._shelf.put(device.hex(), structs.replace(bell, told=keys, **times))
 
     def record_failure(self, device: bytes, pause: float) -> None:
-        """Record that a message was refused temporarily.
+        """Record that a push service temporarily refused a notification for a phone, which delays the next attempt.
 
+        device: the phone's public key.
         pause: for how many seconds the service asks to wait.
         """
         if (bell := self.find_subscription(device)) is not None:

@@ -74,9 +74,10 @@ class PushSender:
         """The key that a browser is given when it subscribes, so that no one else can send to it."""
 
     def sign_header(self, address: str, contact: str, now: float) -> str:
-        """Return the header `Authorization` for a message to `address`.
+        """Return the `Authorization` header that proves to a push service that this web server sent a notification.
 
-        contact: an `https:` or `mailto:` address, or empty.
+        address: the URL at the push service to which the notification is sent.
+        contact: an `https:` or `mailto:` address at which the service can reach the sender, or empty.
         now: seconds since 1970.
         """
         to = urlsplit(address)

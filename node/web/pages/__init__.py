@@ -1,1 +1,4 @@
-"""The pages: one module for each, or for a few that belong together. The program finds their `ROUTES`."""
+"""The web pages for members: one module for each page, or for a few that belong together.
+
+Each module lists its request handlers in `ROUTES`, which `node.web.app` collects.
+"""

@@ -10,7 +10,10 @@ from node.web.visits import VisitDependency
 
 @get("/c/{council:str}/book/{file:str}")
 async def download_accounts(visit: VisitDependency, file: FromPath[str]) -> Response[bytes]:
-    """Return the entries in hours or in money as a file, such as `hours.xlsx`."""
+    """Export the council's accounting entries, either those about hours worked or about money, as a download.
+
+    file: `hours` or `money`, with the extension of the format, such as `hours.xlsx`.
+    """
     data, kind = await export_accounts(visit.service, visit.council, visit.names, file, get_reader(visit).language)
     return Response(data, media_type=kind, headers={"content-disposition": f'attachment; filename="{file}"'})
 

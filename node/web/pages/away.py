@@ -1,4 +1,7 @@
-"""The page "I'm away": until when, and which shifts others are asked to take."""
+"""The page "I'm away", on which members announce an absence or their return.
+
+They choose the last day of the absence, and can ask others to take over their work shifts, such as cooking.
+"""
 
 import json
 from datetime import date, timedelta

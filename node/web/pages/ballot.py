@@ -173,9 +173,9 @@ def _list_missing_voters(visit: Visit, ballot: BallotAnswer) -> list[str]:
 
 
 def _is_asked(visit: Visit, ballot: str, member: Membership, *, again: bool) -> bool:
-    """Return whether the page asks a member to vote.
+    """Return whether to show a member the voting form: she may vote now, and has an open request to vote in `ballot`.
 
-    again: whether a member who has already voted is asked too.
+    again: whether to show it even without such a request, for example to a member who has already voted.
     """
     mine = visit.get_actions(ballot, member)
     return "ballot.cast" in mine.allowed and (again or not _VOTE_REQUESTS.isdisjoint(mine.request_kinds))

@@ -1,6 +1,6 @@
-"""The pages about the council's rules and offices.
+"""The pages that show a council's rules and office holders, with forms for proposing changes.
 
-Before the others are asked to change them, the pages show the consequences.
+A member sees the consequences of a change before asking the other members to agree to it.
 """
 
 from copy import deepcopy

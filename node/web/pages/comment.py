@@ -105,9 +105,11 @@ def mute_member(visit: VisitDependency, data: JSONBody[MuteRequest]) -> Response
 
 
 def _build_rewrite_form(visit: Visit, id: bytes, written: str) -> _RewriteForm | None:
-    """Return the form for rewriting a comment. None for all other texts, which have forms of their own.
+    """Return the data for the button "Delete and rewrite", which erases a comment and puts its text into a new form.
 
-    written: what the comment said.
+    None if `id` is not a comment. Other texts have forms of their own.
+
+    written: the comment's text.
     """
     remarks = visit.council.talk.remarks
     if id not in remarks:

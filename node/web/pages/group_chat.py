@@ -41,7 +41,7 @@ class ChatForm(msgspec.Struct, frozen=True):
 
 
 class ListDigits(msgspec.Struct, frozen=True):
-    """The code from the first email to a mailing list."""
+    """The verification code emailed to a mailing list, which a member enters to let the council post there."""
 
     digits: str
 
@@ -76,7 +76,10 @@ def _describe_place(visit: Visit, room: ChatRoom) -> str:
 
 @post("/c/{council:str}/chat", status_code=200)
 async def connect_chat(visit: VisitDependency, data: JSONBody[ChatForm]) -> Accepted:
-    """Connect a chat, and post the first message there. A mailing list first gets an email with a code."""
+    """Start posting the council's votes and decisions to the group chat in the form, beginning with an introduction.
+
+    A mailing list only gets an email with a verification code, which a member has to enter first.
+    """
     storage, connector = visit.hall.storage, visit.hall.chat_connector
     language = data.language if data.language in list_languages() else get_reader(visit).language.code
     storage.chat_rooms.record_attempt(visit.council.id, visit.hall.local.clock() / 1000)
@@ -107,7 +110,7 @@ async def _ask_mailing_list(visit: Visit, address: str, language: str) -> None:
 
 @post("/c/{council:str}/chat/digits", status_code=200)
 async def verify_mailing_list(visit: VisitDependency, data: JSONBody[ListDigits]) -> Accepted:
-    """Connect the mailing list whose readers got this code."""
+    """Check the code that was emailed to a mailing list, then start posting the council's votes and decisions there."""
     lists, id = visit.hall.storage.mailing_lists, visit.council.id
     lists.verify_digits(id, data.digits.strip())
     box = lists.find_mailbox(id)

@@ -206,7 +206,10 @@ def _show_ballot(guest: Guest, id: bytes) -> Response[Any] | None:
 
 
 def _download_proof(guest: Guest, id: bytes) -> Response[Any] | None:
-    """Return the result as signed by the tellers, without the votes: members see how others voted, and guests do not."""
+    """Send a guest the result of the ballot `id` as a file with the tellers' signatures. None if there is none to show.
+
+    The file omits the individual votes: members see how others voted, and guests do not.
+    """
     found = _find_ballot(guest, id)
     if found is None or find_certificate(found) is None:
         return None

@@ -29,7 +29,10 @@ The first page shows a card for them instead.
 
 
 def list_home_news(visit: Visit) -> list[PastEvent]:
-    """List what happened in the last week and what the reader has not opened since, the latest first."""
+    """List the past week's news for the home page, the latest first.
+
+    An item is left out if the reader has opened its page since it happened.
+    """
     reader, service = get_reader(visit), visit.service
     since, opened = reader.now - WEEK_MS, visit.hall.get_opened_pages(visit.browser)
     happened = [one for one in list_news(service, visit.council, visit.me, since) if one.kind != _ASKED_ELSEWHERE]

@@ -101,8 +101,8 @@ def _count_places(visit: Visit) -> int:
 def _count_expected_members(visit: Visit, invitations: list[SentInvitation]) -> int:
     """Return the default number of people for a new invitation, given the earlier invitations.
 
-    It is 1, except in a council that is still forming: there, it is for all expected members who have not been invited
-    yet.
+    It is 1, except in a council that is still forming: there, it is the number of expected members who have neither
+    joined nor been invited, and at least 1.
     """
     council = visit.council
     if not council.head.forming:
@@ -167,7 +167,10 @@ async def read_name_file(visit: VisitDependency, body: RawBody) -> Response[Name
 
 @post("/c/{council:str}/letters/list", status_code=200, request_max_body_size=_MAX_NAMES_BYTES, sync_to_thread=False)
 def plan_invitations(visit: VisitDependency, data: JSONBody[NameList]) -> PeopleToInvite:
-    """Return who on a list needs an invitation. Raises `Refused` if no one does, or if there are too many."""
+    """Split a typed list of names into people to invite, and those who are members or invited already.
+
+    Raise `Refused` if there is no one to invite, or if there are more than can still join.
+    """
     try:
         names = read_names(data.text.encode())
     except Malformed as fault:

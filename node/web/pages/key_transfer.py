@@ -1,6 +1,6 @@
-"""Transfer a phone's key from the former address of the council's pages to the current one.
+"""Transfer a member's signing key within their browser after the council's pages have moved to a new web address.
 
-Browsers store keys by address.
+Browsers store keys by address, so the pages at the new address cannot read the key that was stored at the former one.
 """
 
 from litestar import Response, get
@@ -11,7 +11,7 @@ from node.web.visits import AccessDenied, BrowserRequest, HallDependency
 
 @get("/along", sync_to_thread=False)
 def show_key_transfer(hall: HallDependency, request: BrowserRequest) -> Response[str]:
-    """Show the page with which a browser takes its key along to the current address of the council's pages."""
+    """Show the page that passes a browser's signing key from the council's former web address to its current one."""
     former, now = hall.sign_in_links.former_url, hall.public_address.origin
     if not former or not hall.address.secure:
         raise AccessDenied

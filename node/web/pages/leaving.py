@@ -13,7 +13,7 @@ from protocol.council.epoch.teller_owners import list_owned_tellers
 
 @get("/c/{council:str}/leaving", sync_to_thread=False)
 def show_leaving(visit: VisitDependency) -> Response[str]:
-    """Show what leaving would mean.
+    """Show a member what leaving the council would mean, such as what is unsettled and which votes would be lost.
 
     Delegates of other councils cannot leave by themselves; their council has to recall them.
     """
@@ -36,7 +36,7 @@ def show_leaving(visit: VisitDependency) -> Response[str]:
 
 @get("/left", sync_to_thread=False)
 def show_farewell(hall: HallDependency, request: BrowserRequest) -> Response[str]:
-    """Show the page after leaving.
+    """Show the farewell page to a person who has just left a council. It needs no login.
 
     The council's name comes after a '#' in the address, so the web server does not receive it.
     """

@@ -130,7 +130,11 @@ def _fill_in(
     again: str | None,
     rest: str | None,
 ) -> FormDefaults | FollowUpDraft | None:
-    """Return the initial values of the form, or None for an empty form. The parameters are those of `show_form`."""
+    """Return the values that prefill the form for a new ballot or proposal, or None for an empty form.
+
+    They come from what the member started with, such as an informal question or an earlier ballot to repeat. The
+    parameters are those of `show_form`.
+    """
     if quick:
         found: FormDefaults | None = features.find_in_features(
             visit.service.faults, "pages", "prefill_form", visit, quick, what, expected=(Malformed,)

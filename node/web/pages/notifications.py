@@ -180,7 +180,10 @@ def list_pending_notices(visit: VisitDependency) -> dict[str, Any]:
 
 @get("/calendar/{secret:str}", sync_to_thread=False)
 def serve_calendar(hall: HallDependency, secret: FromPath[str]) -> Response[bytes]:
-    """Return a member's dates for a calendar program, which cannot sign in."""
+    """Serve a member's meetings, shifts, voting deadlines and other dates as an iCalendar file.
+
+    secret: identifies the member, since calendar programs cannot sign in.
+    """
     owner, council = _get_owner(hall, secret.removesuffix(".ics"))
     found = list_calendar_events(hall.service, council, Membership(owner.member), hall.load_language(owner.language))
     made = build_calendar(council.charter.name, found, _get_council_address(hall, council), hall.local.clock())
@@ -196,7 +199,10 @@ def serve_feed(hall: HallDependency, secret: FromPath[str]) -> Response[bytes]:
 
 @get("/public/{council:str}", sync_to_thread=False)
 def serve_public_feed(hall: HallDependency, request: BrowserRequest, council: FromPath[str]) -> Response[bytes]:
-    """Return the feed of a public council, which anyone can read."""
+    """Serve an Atom feed of a public council's latest decisions, which anyone can read without signing in.
+
+    Decisions about individual members are left out. Raises `AccessDenied` if the council is unknown or not public.
+    """
     found = hall.service.councils.get(parse_operation_id(council.removesuffix(".xml")))
     if found is None or found.charter.visibility != "public":
         raise AccessDenied
@@ -222,9 +228,9 @@ def _get_council_address(hall: Hall, council: Council) -> str:
 def _build_feed_response(
     hall: Hall, council: Council, language: Language, *, for_guests: bool = False
 ) -> Response[bytes]:
-    """Build the feed of a council's decisions.
+    """Build the HTTP response with an Atom feed of a council's latest decisions.
 
-    for_guests: only those whose pages guests can open.
+    for_guests: whether to list only the decisions whose pages visitors can open without signing in.
     """
     service = without_petnames(hall.service, language)
     found = (

@@ -76,7 +76,10 @@ def show_paper_voters(visit: VisitDependency) -> Response[str]:
 
 @get("/c/{council:str}/paper/{voter:str}", sync_to_thread=False)
 def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response[str]:
-    """Show someone's open ballots, as forms on the screen and as ballot papers in print."""
+    """Show the open ballots of a member without a phone (`voter`) to the member who enters their votes for them.
+
+    The ballots are forms on the screen, and ballot papers in print.
+    """
     member, reads = get_voter(visit, voter), get_reader(visit)
     found = [
         _PaperBallot(

@@ -192,7 +192,10 @@ def _get_proposal(visit: Visit, named: str) -> Proposal:
 
 
 def _has_assented(proposal: ProposalAnswer, version: VersionAnswer, me: str) -> bool:
-    """Return whether the membership `me` agreed to a version of a proposal, and this still counts."""
+    """Return whether the membership `me` has agreed to an open motion to adopt this version of a proposal.
+
+    An agreement is ignored if it was withdrawn, or if its member or device no longer belongs to the council.
+    """
     moved = [one for one in proposal.motions if one.motion in version.motions and one.state == "open"]
     return any(given.counts and given.member.membership == me for one in moved for given in one.assents)
 

@@ -105,7 +105,7 @@ def _list_votes(visit: Visit) -> Iterator[_OpenItem]:
 
 
 def _build_vote_row(visit: Visit, ballot: BallotLine, title: str | None, owner: str | None, page: str) -> _Row:
-    """Build the row of a ballot.
+    """Build a ballot's row in the list "Proposals": its title, its deadline or status, and how many have voted.
 
     owner: the name of the committee or parent council that holds the ballot, if any.
     page: the ballot's path, relative to the council's address.

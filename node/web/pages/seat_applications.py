@@ -136,7 +136,10 @@ def _format_invitation(visit: Visit, way: str, language: Language) -> str:
 
 
 def _list_applicants(visit: Visit) -> list[_Applicant]:
-    """List the applications in the log, and those that have arrived but were not added to it yet."""
+    """List the councils that have applied to become members of this one.
+
+    Those whose applications are in the log come first, then those whose applications are only stored on this node.
+    """
     service, council, network = visit.service, visit.council, visit.hall.local.network
     moved = council.pending().motions
     here = [
@@ -166,7 +169,11 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
 
 @post("/c/{council:str}/communes/{child:str}", status_code=200, sync_to_thread=False)
 def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
-    """Return what a member still has to sign to admit the council with the id `child` to this one."""
+    """Return the data that a member's browser needs to sign for admitting the council `child` (its id) to this one.
+
+    If the application is in the log, these are its id and the motions to agree to. Otherwise they are the proofs of the
+    council's identity, with which to add it. Raises `AccessDenied` if that council has not applied.
+    """
     for one in list_applications(visit.service, visit.council, visit.names):
         if one.council == child and one.belongs:
             return SeatGrant(one.application, one.motions)
@@ -189,7 +196,10 @@ def upload_application(visit: VisitDependency, body: RawBody) -> Accepted:
 
 @get("/c/{council:str}/application", media_type="application/cbor", sync_to_thread=False)
 def download_application(visit: VisitDependency) -> Response[bytes]:
-    """Download this council's own application to a parent council."""
+    """Serve the `.seat` file with which this council applies to become a member of another council.
+
+    It proves this council's founding and its decisions.
+    """
     name = format_operation_id(visit.council.id)[-8:]
     return Response(
         pack_application(build_application(visit.service, visit.council)),

@@ -115,7 +115,10 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
 
 
 def _render_key_renewal(hall: Hall, request: BrowserRequest, council: Council, membership: bytes) -> Response[str]:
-    """Render the page for a member who has lost their phone and recovery words."""
+    """Render the page on which a member who has lost their phone and recovery words asks for new keys.
+
+    It says how many other members have to confirm their identity. Raise `AccessDenied` if they are not a member now.
+    """
     if membership not in council.head.members:
         raise AccessDenied
     return render_public_page(

@@ -25,9 +25,12 @@ _TITLES_PER_STEP: Final = 200
 
 
 async def keep_caches_warm(service: CouncilService, index: SearchIndex) -> None:
-    """Fill the caches in small steps, as long as the node runs.
+    """Precompute what the councils' pages need, such as titles and account totals, so that no request waits for it.
 
-    index: the search index of the councils.
+    This runs until cancelled, and updates the cached values after each change. It works in small steps, between which
+    requests are answered.
+
+    index: the search index of the councils, which is kept up to date too.
     """
     read = set[bytes]()
     while True:

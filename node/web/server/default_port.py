@@ -21,9 +21,9 @@ def list_default_sockets(own: HallAddress) -> list[socket.socket]:
 
 
 def build_redirect_app(own: HallAddress) -> Application:
-    """Return an application that redirects each request to the same page at another address.
+    """Return an ASGI app for the default port that redirects each request to the same path at the address `own`.
 
-    own: the address of the pages.
+    own: the address at which this node is configured to serve its web pages.
     """
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:

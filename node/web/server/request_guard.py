@@ -31,7 +31,12 @@ _RECEIVE_SECONDS: Final = 30.0
 
 
 class RequestGuard:
-    """An ASGI application that checks requests before it passes them to the application with the pages."""
+    """ASGI middleware that protects the web pages from other sites, by checking each request's `Host` and `Origin`.
+
+    It also adds the security headers to the responses.
+
+    place: the address of this web server, which those headers have to match.
+    """
 
     def __init__(self, app: Application, place: HallAddress) -> None:
         self._app = app
@@ -44,7 +49,11 @@ class RequestGuard:
             self._headers[b"strict-transport-security"] = b"max-age=31536000"
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Refuse the request, or pass it on. Every response gets the security headers."""
+        """Pass a request on to the application, unless it is for another host or could be forged by another site.
+
+        A wrong `Host` gets status 421. A request other than GET or HEAD gets 403 unless its `Origin` is this server,
+        and one whose body stalls gets 408. WebSockets are closed. Every HTTP response gets the security headers.
+        """
         begun = False
 
         async def guarded(message: Any) -> None:
@@ -106,7 +115,7 @@ def _get_language(scope: Scope) -> Language:
 
 
 async def send_too_busy(scope: Scope, send: Send) -> None:
-    """Answer a connection beyond the limit with the message that the web server is too busy."""
+    """Send status 503 with a request to try again in a minute, to a client that exceeds the limit on connections."""
     words = gettext_noop("Too many people are using the hall right now. Try again in a minute.")
     await _send_response(send, 503, _get_language(scope).gettext(words).encode())
 

@@ -117,7 +117,10 @@ class Book:
         return written
 
     def _note_changes(self, entries: Iterable[bytes]) -> None:
-        """Record that the status of these entries, and of everything that refers to them, may have changed."""
+        """Make the ledger check again whether these records of hours or money (entries) belong in the balances.
+
+        The same goes for all operations that refer to them.
+        """
         for id in entries:
             self._ledger.touch((id, *self._about.get(id, ())))
 
@@ -157,9 +160,9 @@ class Book:
     # --- entries and bills ----------------------------------------------------------------------
 
     def entries(self) -> list[SignedEntry[Entry]]:
-        """Return all entries that this program can read, in the order of the log, whether they count or not.
+        """Return all records of hours or money (entries) in log order, including those that are not in the balances.
 
-        Do not change the result.
+        Entries that only a newer program can read are left out. Do not change the result.
         """
         if not self._sorted:
             self._read.sort(key=get_log_position)
@@ -167,19 +170,24 @@ class Book:
         return self._read
 
     def entry(self, id: bytes) -> SignedEntry[Entry] | None:
-        """Return the entry with this id, or None if there is none that this program can read."""
+        """Return the record of hours or money (entry) with this id.
+
+        Return None if there is none, or if only a newer program can read it.
+        """
         return self._entries.get(id)
 
     def is_gift(self, entry: SignedEntry[Entry]) -> bool:
-        """Return whether an entry of hours records a gift instead of work: the givers' balances go down and the
-        receivers' go up.
+        """Return whether a time bank entry records that members gave away hours from their own balances.
+
+        Their balances then go down, and the receivers' go up. An entry for work raises the worker's balance instead.
         """
         word = self._words.get(entry.body.on or b"")
         return word is not None and isinstance(word.body, Gift)
 
     def unread(self) -> int:
-        """Return the number of entries that do not count here, because a newer program wrote them with accounts or
-        units that this one does not know.
+        """Return how many records of hours or money (entries) are left out of the balances as unreadable.
+
+        A newer program wrote them with accounts or units that this one does not know.
         """
         return len(self._unread)
 
@@ -201,7 +209,7 @@ class Book:
         )
 
     def bill(self, id: bytes) -> SignedEntry[Bill] | None:
-        """Return the bill with this id, in money or in hours, or None if there is none."""
+        """Return the bill (an expense in money or hours that several people share) with this id, or None."""
         return self._bills.get(id)
 
     def bill_of(self, entry: SignedEntry[Entry]) -> SignedEntry[Bill] | None:
@@ -239,30 +247,42 @@ class Book:
     # --- confirmations --------------------------------------------------------------------------
 
     def counts(self, id: bytes) -> bool:
-        """Return whether an entry is included in the balances, usually because everyone concerned has confirmed it."""
+        """Return whether a record of hours or money (an entry) is included in the balances.
+
+        It usually is once those who received something have confirmed it.
+        """
         return self._ledger.counts(id)
 
     def missing(self, id: bytes) -> frozenset[Account]:
-        """Return the accounts for which an entry still has to be confirmed. There are none if it counts.
+        """Return the accounts that still need a confirmation before a record of hours or money enters the balances.
 
-        A `member` account is confirmed by that member. Hours for the whole council (`ours`) are confirmed by anyone who
-        did not do the work, and all other accounts by a treasurer. See `may_say`.
+        There are none if it is already included. A `member` account is confirmed by that member. Hours for the whole
+        council (`ours`) are confirmed by anyone who did not do the work, and all other accounts by a treasurer. See
+        `may_say`.
         """
         return self._ledger.missing(id)
 
     def waiting(self) -> list[SignedEntry[Entry]]:
-        """Return the entries that do not count yet, in the order of the log, including disputed ones."""
+        """Return the records of hours or money (entries) that still need a confirmation to enter the balances.
+
+        They are in log order, and include disputed ones.
+        """
         return sorted((self._entries[id] for id in self._ledger.waiting()), key=get_log_position)
 
     def said(self, id: bytes, no: bool = False) -> set[Membership]:
-        """Return the members who have confirmed an entry, its author included. With `no`, return those who dispute it.
+        """Return the members who have confirmed a record of hours or money (an entry), its author included.
 
-        A member may have done both. An author who disputes her own entry has withdrawn it.
+        With `no`, return those who dispute it. A member may have done both. An author who disputes her own entry has
+        withdrawn it.
         """
         return {word.author for word in self._list_responses(id, no) if self._rights.holds(word.id)}
 
     def may_say(self, who: Membership, id: bytes) -> frozenset[Account]:
-        """Return the accounts in an entry that are not confirmed yet, and for which `who` could confirm it now."""
+        """Return the accounts on whose behalf the member `who` could now confirm a record of hours or money (an entry).
+
+        Examples are her own account or, if she is a treasurer, the council's. Accounts that need no further
+        confirmation are left out.
+        """
         body, keeps = self._entries[id].body, who in self.keepers()
         return frozenset(
             account
@@ -272,10 +292,11 @@ class Book:
         )
 
     def asked(self, who: Membership) -> list[SignedEntry[Entry]]:
-        """Return the entries that a member is asked to confirm, for herself or as a treasurer, the oldest first.
+        """Return the records of hours or money (entries) that a member is asked to confirm, the oldest first.
 
-        Entries that will count without an answer (`needs_no_answer`) are included. Left out are entries that she has
-        disputed, withdrawn ones, and hours for the whole council, which anyone may confirm.
+        She is asked for herself or as a treasurer. Entries that will enter the balances without an answer
+        (`needs_no_answer`) are included. Left out are entries that she has disputed, withdrawn ones, and hours for the
+        whole council, which anyone may confirm.
         """
         found = []
         for entry in self.waiting():
@@ -289,10 +310,11 @@ class Book:
     # --- silence --------------------------------------------------------------------------------
 
     def needs_no_answer(self, id: bytes) -> bool:
-        """Return whether a waiting entry can count without a confirmation by the members whose balances it lowers.
+        """Return whether a record of hours or money can enter the balances without its debtors' confirmation.
 
-        Under the rules `folkmoot/5` they are taken to agree after three days, unless someone objects by then. This does
-        not replace the confirmations of others, such as a treasurer.
+        The debtors are the members whose balances it lowers. Under the rules `folkmoot/5` they are taken to agree after
+        three days, unless someone objects by then. This does not replace the confirmations of others, such as a
+        treasurer.
         """
         entry = self._entries[id]
         debtors = list_debtors(entry.body)
@@ -315,16 +337,16 @@ class Book:
         return {one.latest.author: one for one in measure_silence(entry, self._list_responses_in_time(id), rights)}
 
     def objection_end(self, id: bytes) -> int | None:
-        """Return the deadline (ms) for objecting to an unconfirmed entry, or None if it is not known yet.
+        """Return the deadline (ms) for objecting to a record of hours or money, or None if it is not known yet.
 
-        This is for entries that count once the deadline passes (see `needs_no_answer`). The deadline is postponed if
-        the tellers are offline for more than a day.
+        This is for records that enter the balances unconfirmed once the deadline passes (see `needs_no_answer`). The
+        deadline is postponed if the tellers are offline for more than a day.
         """
         times = self.silent_times(id) or {}
         return self._rights.choose_teller_time({teller: one.end for teller, one in times.items()})
 
     def is_unconfirmed(self, id: bytes) -> bool:
-        """Return whether an entry is included in the balances only because no one objected to it in time.
+        """Return whether a record of hours or money is in the balances only because no one objected to it in time.
 
         At least one member whose balance it lowers has then not confirmed it.
         """
@@ -355,9 +377,9 @@ class Book:
         return self._ledger.balances(unit)
 
     def between(self, unit: str) -> Mapping[tuple[Account, Account], int]:
-        """Return what members owe each other by entries among themselves: `(who gave, who received)` -> the amount.
+        """Return the net debts between members in a unit, such as `EUR`: `(creditor, debtor)` -> the amount.
 
-        Each pair is included once, with an amount above 0.
+        Only what members gave each other is considered. Each pair is included once, with an amount above 0.
         """
         return self._ledger.between(unit)
 
@@ -379,7 +401,10 @@ class Book:
     # --- closed periods -------------------------------------------------------------------------
 
     def periods(self) -> list[ClosedPeriod]:
-        """Return the periods that the council closed by adopting a text, the earliest first. They never change."""
+        """Return the accounting periods that the council closed by adopting a financial report, the earliest first.
+
+        They never change.
+        """
         return self._ledger.closed()
 
     def closing(self, entries: Iterable[bytes] = ()) -> ClosedPeriod:

@@ -53,14 +53,15 @@ class BookContents:
         ruled: bool = False,
         placed: bool = False,
     ) -> EntryStatus:
-        """Return whether an entry counts, and for which accounts someone still has to confirm it.
+        """Return which lines of an accounting entry are included in the balances, and who has yet to confirm it.
 
+        id: the entry's id.
         rights: who may confirm entries.
         at: the number of the epoch (a numbered, signed state of the council) whose members and treasurers can confirm
             it, or None for the latest.
         there: a filter: operations for whose id it returns False are ignored.
-        ruled: whether the council decided that the entry counts.
-        placed: whether a closed period already includes the entry's lines about places where money is kept.
+        ruled: whether the council decided that the entry needs no further confirmation.
+        placed: whether a closed period already includes the entry's lines about cash boxes and bank accounts.
         """
         return compute_entry_status(
             id,
@@ -193,7 +194,13 @@ class ClosedPeriods:
         return found
 
     def _is_known_to_deciders(self, decision: bytes, close: bytes) -> bool:
-        """Return whether a decision builds on the `book.close` operation `close`, so that all who agreed knew it."""
+        """Return whether the members who adopted a financial report knew the operation that closes its period.
+
+        They did if their motion or ballot builds on that operation in the log.
+
+        decision: the id of the motion or ballot.
+        close: the id of the `book.close` operation.
+        """
         rows = self._dag.rows
         return self._dag.past_holds([rows[decision]], [rows[close]])
 
@@ -215,11 +222,12 @@ class ClosedPeriods:
         return ClosedPeriod(close.id, body.on, number, period.entries, period.balances, period.there)
 
     def sum_up(self, said: BookContents, ruled: Iterable[bytes] = (), of: bytes | None = None) -> ClosedPeriod:
-        """Return the next accounting period: the entries that count and are in no closed period yet, and the balances
-        at its end.
+        """Compute the entries and final balances of the accounting period that would be closed next.
+
+        Its entries are those that need no further confirmation and are in no closed period yet.
 
         said: the entries and confirmations in the accounts.
-        ruled: entries that count without another confirmation.
+        ruled: the ids of entries to include even if confirmations are missing.
         of: an operation from whose point of view to compute this, or None for everything that is known here. Only its
             causal past is included, and the rights to confirm entries are those of the epoch (signed state) on which it
             builds.
@@ -255,9 +263,10 @@ class ClosedPeriods:
         )
 
     def counted_before(self, of: bytes, said: BookContents) -> frozenset[bytes]:
-        """Return the ids of the entries that counted when the operation `of` was signed, as far as its author knew.
+        """Return the ids of the accounting entries that were included in the balances when operation `of` was signed.
 
-        The result never changes.
+        These are the entries of the periods closed by then, and those for which its author knew of all necessary
+        confirmations. The result never changes.
 
         said: the entries and confirmations in the accounts.
         """

@@ -107,13 +107,14 @@ def can_confirm(who: Membership, account: Account, body: Entry) -> bool:
 
 
 def is_recipient(who: Membership, body: Entry) -> bool:
-    """Return whether an entry increases the balance of a member's own account."""
+    """Return whether an accounting entry (`body`) credits money or hours to the account of the member `who`."""
     return any(amount > 0 and (sort, name) == (MEMBER_ACCOUNT, who) for sort, name, amount in body.lines)
 
 
 def can_treasurer_confirm(account: Account, body: Entry, rights: AccountingRights, at: int | None) -> bool:
-    """Return whether a treasurer can confirm an entry in place of the member who owns the account. This only applies to
-    money, and once the member has left.
+    """Return whether a treasurer can confirm an accounting entry in place of the member who owns `account`.
+
+    This only applies to money, and once the member has left.
 
     body: the entry.
     rights: who may confirm entries.
@@ -124,12 +125,12 @@ def can_treasurer_confirm(account: Account, body: Entry, rights: AccountingRight
 
 
 def is_reversal(body: Entry, other: Entry) -> bool:
-    """Return whether an entry is the exact reversal of another one, line by line."""
+    """Return whether two accounting entries cancel out: the same unit and lines, but each amount has the other sign."""
     return body.unit == other.unit and body.lines == [(sort, name, -amount) for sort, name, amount in other.lines]
 
 
 def is_household_credited(body: Entry) -> bool:
-    """Return whether an entry increases the balance of a household."""
+    """Return whether an accounting entry (`body`) credits the account of any household (people who pay together)."""
     return any(to == HOUSEHOLD_ACCOUNT and amount > 0 for to, _, amount in body.lines)
 
 

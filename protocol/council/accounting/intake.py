@@ -40,7 +40,10 @@ class Intake:
 
     @property
     def book(self) -> Book:
-        """The council's accounts, with everything that has arrived. Later operations are added at once."""
+        """The council's accounts, with all accounting operations received so far.
+
+        The first access loads the queued operations. From then on, new ones are added as they arrive.
+        """
         later, self._unread_batches = self._unread_batches, None
         for words in later or ():
             self._add_all(words)
@@ -96,7 +99,7 @@ class Intake:
         return None
 
     def add(self, written: SignedEntry[AccountingBody]) -> None:
-        """Add an accounting operation that `judge` found valid."""
+        """Add an operation, such as a payment, to the council's accounts. It must have been validated with `judge`."""
         entries, others = ([written.id], []) if isinstance(written.body, Entry) else ([], [written.id])
         self.put_back(entries, others, lambda: [written])
 
@@ -127,8 +130,9 @@ class Intake:
         return [self.book.word(id) for id in found]
 
     def discard(self, operation: bytes) -> SignedEntry[AccountingBody] | None:
-        """Remove an operation that the log no longer keeps. Return it, so that it can be added again, or None if it is
-        not in the accounts.
+        """Remove an operation, such as a payment, from the council's accounts because the log has dropped it.
+
+        Return it, so that it can be added again, or None if it was not in the accounts.
         """
         if operation not in self._entries and operation not in self._others:
             return None

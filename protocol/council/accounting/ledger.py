@@ -64,7 +64,10 @@ class Ledger:
         return id in self._counting
 
     def missing(self, id: bytes) -> frozenset[Account]:
-        """Return the accounts for which an entry still has to be confirmed."""
+        """Return the accounts for which the accounting entry `id` still lacks a confirmation. Empty if it counts.
+
+        For example, a member confirms for her own account, and a treasurer for the bank account.
+        """
         self._update()
         return _NO_ACCOUNTS if id in self._counting else self._unconfirmed[id].missing
 
@@ -105,7 +108,7 @@ class Ledger:
         )
 
     def closed(self) -> list[ClosedPeriod]:
-        """Return the periods that the council closed, the earliest first."""
+        """Return the accounting periods that the council ended with a `book.close` operation, the earliest first."""
         self._update()
         return self._periods.closed
 

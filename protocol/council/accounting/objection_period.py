@@ -1,4 +1,6 @@
-"""The three days after which an entry counts without a confirmation if no one objects, under the rules `folkmoot/5`.
+"""The three days in which members can object to an accounting entry, under the rules `folkmoot/5`.
+
+If no one objects, the entry then counts towards the balances without a confirmation.
 
 Tellers sign which entries they had at which time. Only the differences between the times of one teller count, so it
 does not matter which date a clock shows. A clock that jumps, or a computer that was off, adds one day at most.
@@ -62,7 +64,7 @@ class SilentTime(NamedTuple):
 
 
 def list_debtors(body: Entry) -> list[bytes]:
-    """Return the members whose balances go down by an entry."""
+    """Return the membership ids of the members from whose accounts an accounting entry deducts hours or money."""
     return [name for sort, name, amount in body.lines if sort == MEMBER_ACCOUNT and amount < 0]
 
 

@@ -24,7 +24,7 @@ _ENDING_EFFECTS: Final = ("leave", "remove", "rekey")
 
 
 def is_treasurer_office(office: str) -> bool:
-    """Return whether this is the treasurers' office."""
+    """Return whether the name of an office is `treasurer`, ignoring case and surrounding spaces."""
     return office.strip().casefold() == TREASURER
 
 
@@ -51,8 +51,10 @@ class AccountingRights:
         return len(self._branch.links) - 1
 
     def prompt(self, epoch: int) -> bool:
-        """Return whether an epoch (a numbered, signed state of the council) was made under the rules `folkmoot/4` or
-        newer ones.
+        """Return whether decisions in an epoch (a numbered, signed state of the council) applied at once.
+
+        This is so if the epoch was made under the rules `folkmoot/4` or newer. A decision, such as to replace the
+        treasurer, then applies to all operations that were signed after it, without waiting for the epoch.
         """
         return epoch > 0 and self._charters[epoch - 1].prompt
 
@@ -76,8 +78,10 @@ class AccountingRights:
         return self._charters[self.epoch if at is None else at].prompt
 
     def lets_silence_count(self, operation: bytes) -> bool:
-        """Return whether an operation was written under the rules `folkmoot/5`, by which an entry counts if no one
-        objects to it in time.
+        """Return whether an operation was written under rules that let silence replace a member's confirmation.
+
+        These are the rules `folkmoot/5`, by which an accounting entry can change the balances if no one objects in
+        time.
         """
         return self._charters[self.epoch_of(operation)].lasting
 
@@ -206,10 +210,10 @@ class AccountingRights:
         return self._dag.absorbed[self._dag.rows[operation]] != NOT_ABSORBED and not (head.history.waiting or head.acts)
 
     def loose(self, operations: Iterable[bytes]) -> set[bytes]:
-        """Return those of these operations that would lose their effect if their author lost the right to sign them
-        now.
+        """Return those of these operations that would become void if their author lost the right to sign them now.
 
-        Operations that an epoch (a numbered, signed state of the council) includes are usually safe.
+        These are the ones that no epoch (a numbered, signed state of the council) includes yet. While there is a
+        backlog of changes that did not fit into the latest epoch, all of `operations` are returned.
         """
         head, dag = self._branch.head, self._dag
         if head.history.waiting or head.acts:

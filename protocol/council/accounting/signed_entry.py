@@ -1,4 +1,7 @@
-"""An accounting operation, in the form that all modules about accounting use."""
+"""`SignedEntry`: an accounting operation, such as a payment or its confirmation, with its id, author and time.
+
+All modules about accounting use this class.
+"""
 
 from typing import Generic, TypeVar
 

@@ -74,13 +74,15 @@ def check_item(item: AgendaItem, rules: AssemblyRules) -> Refusal | None:
 def check_item_terms(
     body: OpenItem, title: ContentRef, item: AgendaItem, begins: int, effect: Any, rules: AssemblyRules
 ) -> Refusal | None:
-    """Return a refusal if a vote differs from what the agenda announced for its item, otherwise None.
+    """Return a refusal if the ballot on an agenda item differs from what the agenda announced, otherwise None.
 
-    Whether an amended text belongs to the same proposal is checked elsewhere.
+    This covers its title, counting rule, effect and deadline. Whether an amended text belongs to the same proposal is
+    checked elsewhere.
 
-    title: the reference to the vote's title in its operation's header.
+    body: the fields of the operation that opens the ballot.
+    title: the reference to the ballot's title in that operation's header.
     begins: when the assembly begins, in ms.
-    effect: the effect of the vote.
+    effect: what the ballot would change, such as adopting a text.
     """
     if (body.text, body.proposal, body.classes, body.committee, body.endorses) != (None,) * 5:
         return _ELSEWHERE
@@ -108,7 +110,10 @@ def check_item_terms(
 
 
 def _is_announced(body: OpenItem, item: AgendaItem, effect: Any) -> bool:
-    """Return whether a vote has exactly the effect that the agenda announced for its item."""
+    """Return whether the ballot on an agenda item would adopt the text, or fill the office, that the agenda names.
+
+    If the item names neither, the ballot must have no effect. A `changeable` item may adopt another version.
+    """
     if item.version is not None:
         return isinstance(effect, Adopt) and not effect.matter and (item.changeable or effect.version == item.version)
     if item.office is not None:

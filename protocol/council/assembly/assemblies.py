@@ -64,7 +64,7 @@ class Assembly:
     """The votes on its items, by the id of their opening."""
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Forget an operation about this assembly, such as its cancellation, once the log no longer keeps it."""
         for found in (self.supports, self.confirmed, self.proxies.kept, self.votes):
             found.pop(operation, None)
         self.cancelled.discard(operation)
@@ -114,7 +114,10 @@ class Assemblies:
         return None if member is None or paper.author not in member.devices else member.membership
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Remove an operation from all assemblies, because the log no longer keeps it.
+
+        If it is the invitation to an assembly, the whole assembly is removed.
+        """
         self.all.pop(operation, None)
         for assembly in self.all.values():
             assembly.discard(operation)
@@ -268,7 +271,10 @@ class Assemblies:
         return ballot
 
     def check_opening(self, paper: BallotOperation, body: OpenItem) -> Refusal | None:
-        """Return why the vote on an item cannot be opened, or None. What applies to every ballot is checked elsewhere."""
+        """Return why an operation may not open the vote on an item of an assembly's agenda, or None if it may.
+
+        For example, its author has to chair the assembly. What applies to every ballot is checked elsewhere.
+        """
         charter, assembly = self._ask.charter(paper.epoch), self.all.get(body.call)
         if charter.assembly is None:
             return _NO_ASSEMBLIES

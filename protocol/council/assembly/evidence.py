@@ -105,10 +105,12 @@ def add_proxies(ballot: ItemBallot, gives: Iterable[bytes], devices: Mapping[byt
 def check_evidence(
     evidence: AssemblyEvidence, opening: Envelope, body: OpenItem, charter: Charter, tellers: list[bytes]
 ) -> EvidenceFindings | Refusal:
-    """Return what the evidence proves about the vote on an agenda item, or a refusal if it was not announced so.
+    """Check the evidence that an assembly's invitation announced the vote on an agenda item, and arrived in time.
 
-    Raises `Malformed` if an envelope breaks the format.
+    Return sentences about what it proves and what it does not. Return a refusal if the evidence is invalid, the
+    invitation was late, or the vote differs from the agenda. Raises `Malformed` if an envelope breaks the format.
 
+    opening: the operation that opened the vote, whose fields are `body`.
     tellers: the keys of the tellers that counted the vote.
     """
     call, rules = decode_envelope(evidence.call).operation, charter.assembly
@@ -141,8 +143,9 @@ def check_evidence(
 
 
 def _check_notice(evidence: AssemblyEvidence, body: OpenItem, latest: int, q: int) -> Refusal | None:
-    """Return a refusal unless enough tellers confirmed in time that they had received the invitation.
+    """Return a refusal unless enough tellers confirmed in time that they had received the invitation to an assembly.
 
+    body: the fields of the operation that opened the vote on an agenda item. It names the confirmations.
     latest: the deadline for the confirmations, in ms.
     q: how many are needed.
     """

@@ -53,7 +53,7 @@ class Proxies:
     """The same, with those that the log no longer keeps, since a teller's list refers to them for ever."""
 
     def add(self, give: CastVote) -> None:
-        """Add a valid proxy appointment."""
+        """Record a valid operation by which a member appoints or revokes her proxy for this assembly."""
         self.kept[give.id] = self.all[give.id] = give
 
     def list_alike(self, voter: Membership, revision: int) -> set[bytes]:
@@ -195,9 +195,11 @@ class ItemBallot(Ballot):
     def group_by_owner(
         self, listed: Iterable[bytes]
     ) -> tuple[dict[Membership, list[CastVote]], dict[Membership, list[CastVote]]]:
-        """Group the operations `listed` by the member whom they represent, into proxy appointments and proxy votes.
+        """Return two mappings: member -> her proxy appointments, and member -> the votes that proxies cast for her.
 
-        In each member's list, the operation that would count comes first.
+        In each list, the operation that would count comes first.
+
+        listed: the ids of the operations to group. Votes that members cast for themselves are ignored.
         """
         assert self.electorate is not None
         given: dict[Membership, list[CastVote]] = {}

@@ -12,9 +12,10 @@ __all__ = ["select_listed_votes"]
 def select_listed_votes(
     ballot: ItemBallot, valid: Set[bytes], asked: Set[Membership]
 ) -> tuple[list[bytes], list[bytes]]:
-    """Return the ids of the votes and of the proxy appointments that fit into a teller's closing list.
+    """Select what a teller lists as on time when an assembly's ballot ends, since that list has a size limit.
 
-    Each voter gets the same space, however many people vote for her. The vote of her appointed proxy comes first.
+    Return the ids of the votes, and those of the proxy appointments. Each voter gets the same space, however many
+    people cast a vote on her behalf. Among those, the vote of her appointed proxy comes first.
 
     valid: the ids of the votes and appointments that were on time.
     asked: the eligible voters.

@@ -103,7 +103,9 @@ class Annotations(Subject[AnnotationBody]):
     def judge(
         self, body: AnnotationBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None
     ) -> Refusal | None:
-        """Return why an annotation would have no effect, or None.
+        """Return why an annotation (a signed remark about a text or ballot) is invalid, or None if it is valid.
+
+        For example, members can only edit their own comments, and have to give a reason for hiding one.
 
         deps: the ids of the operations on which it directly builds.
         owner: the author of the operation that it is about.
@@ -159,7 +161,10 @@ class Annotations(Subject[AnnotationBody]):
         )
 
     def add(self, said: Annotation) -> None:
-        """Add an annotation that `judge` found valid."""
+        """Store an annotation (a signed remark about a text or ballot), and index it by the operation that it is about.
+
+        `judge` must have found it valid.
+        """
         self.said[said.id] = said
         insort(self._about.setdefault(said.body.on, []), (said.time, said.id))
         if (counter := self._counters.get(type(said.body))) is not None:
@@ -168,7 +173,10 @@ class Annotations(Subject[AnnotationBody]):
             self.hides[said.id] = said
 
     def discard(self, operation: bytes) -> None:
-        """Remove an annotation that the log no longer keeps."""
+        """Forget the annotation (a signed remark about a text or ballot) with this id, if there is one.
+
+        This undoes `add` when the log no longer keeps the operation.
+        """
         annotation = self.said.pop(operation, None)
         if annotation is not None:
             self._about[annotation.body.on].remove((annotation.time, operation))
@@ -177,7 +185,9 @@ class Annotations(Subject[AnnotationBody]):
                 counter -= Counter((annotation.body.on,))
 
     def about(self, *on: bytes) -> list[Annotation]:
-        """Return all annotations that refer to any of these operations, in the order of the log.
+        """Return all signed remarks (annotations) about any of these operations, in the order of the log.
+
+        Examples are the edits of a comment, and requests to hide it.
 
         on: the ids of the operations.
         """
@@ -286,7 +296,7 @@ def tally_hides(hides: Iterable[H], author: Membership | None, roll: Collection[
 
 
 def _list_latest(words: Iterator[Annotation]) -> list[Annotation]:
-    """Return the last annotation of each author, in the order of the log."""
+    """Return only each author's last one of these signed remarks (annotations), keeping their order."""
     last: dict[Membership, Annotation] = {}
     for annotation in words:
         last.pop(annotation.author, None)

@@ -68,12 +68,12 @@ class Proposal:
 
 
 class CommentRecord(msgspec.Struct, frozen=True, gc=False):
-    """A comment.
+    """A member's comment in a discussion, without its text, which is an attachment of the comment's operation.
 
-    on: the operation on which it comments.
+    on: the id of the operation on which it comments.
     depth: its own depth in the log.
     time: when it was signed, by its author's clock, ms.
-    text: the position of its text among its attachments.
+    text: the index of its text among its attachments.
     """
 
     on: bytes
@@ -182,7 +182,10 @@ class Discussion:
         return self._timed[bisect_right(self._times, time) :]
 
     def erased(self, operation: bytes) -> set[int]:
-        """Return the positions of the attachments that the operation's author erased."""
+        """Return which attachments (texts and files) of an operation its author erased, as indexes into their list.
+
+        operation: the id of the operation, such as a comment.
+        """
         return {*self._erased.get(operation, ())}
 
     def take(self, operation: bytes, body: Body | None) -> tuple[int, int, Membership, Body] | None:

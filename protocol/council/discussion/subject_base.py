@@ -33,7 +33,9 @@ class Subject(ABC, Generic[B]):
 
     @abstractmethod
     def judge(self, body: B, deps: tuple[bytes, ...], author: Membership, owner: Membership | None) -> Refusal | None:
-        """Return why an operation would have no effect, or None.
+        """Check a new operation against the rules of this topic, such as the rota. Return None if it is valid.
+
+        Otherwise return why it has no effect.
 
         deps: the ids of the operations on which it directly builds.
         owner: the author of the operation to which `body.on` refers, if there is one.
@@ -41,8 +43,14 @@ class Subject(ABC, Generic[B]):
 
     @abstractmethod
     def add(self, said: Any) -> None:
-        """Add an operation about this topic that `judge` found valid."""
+        """Update the state of this topic, such as the rota, with an operation that `judge` found valid.
+
+        said: the operation, as an instance of `record`.
+        """
 
     @abstractmethod
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Undo `add` for the operation with this id, because the council's log no longer keeps it.
+
+        This is also called for operations that were never added to this topic, and must then do nothing.
+        """

@@ -46,7 +46,10 @@ class Threads(Subject[B], Generic[B, W, T]):
         self._note_change(said)
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Remove an operation, such as an answer to a question, from its thread because the log has dropped it.
+
+        operation: its id. An unknown id is ignored.
+        """
         said = self.said.pop(operation, None)
         if said is not None:
             self._about[self._get_thread_id(said)].discard(operation)

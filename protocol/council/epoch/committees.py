@@ -65,11 +65,13 @@ def _apply_overrule(state: EpochState, number: int, effect: Overrule) -> Step:
 
 
 def apply_committee_decision(state: EpochState, ballot: bytes, committee: str, opened: int) -> Step:
-    """Record a committee's decision, whose result the tellers have signed. Return the new state, and how the epoch's
-    record describes the decision.
+    """Record a committee's decision, whose result the tellers have signed, in the council's state.
+
+    Return the new state, and the decision's item in the epoch's record, `{"kind": "decision", "committee": name}`.
+    Raises `LapsedEffect` if the ballot is void, for example because the committee was dissolved.
 
     ballot: the id of the committee's ballot.
-    committee: its name.
+    committee: the committee's name.
     opened: the number of the epoch (a numbered, signed state of the council) on which the ballot was opened.
     """
     why = find_committee_lapse_reason(state.committees, committee, opened)

@@ -77,9 +77,10 @@ class Precedence:
         return self._is_decisive(effect, number, known)
 
     def _is_absorbed_earlier(self, operation: bytes, effect: Mapping[str, Any], number: int) -> bool:
-        """Return whether `operation` is in an earlier epoch (signed council state) than a decision's last step.
+        """Return whether an epoch (signed council state) included `operation` before one included a decision.
 
-        The last step is the operation that completed the decision, such as the last signature that a motion needed.
+        A decision is included with the operation that completed it, such as the last signature that a motion needed. If
+        the result is True, `operation` is taken to be older than the decision.
 
         effect: the decided change, which epoch `number` records.
         """
@@ -89,10 +90,11 @@ class Precedence:
         )
 
     def _is_decisive(self, effect: Mapping[str, Any], number: int, people: set[Membership]) -> bool:
-        """Return whether the support of these people alone would have been enough for a motion that was decided.
+        """Return whether the support of `people` alone would have been enough to pass a motion that was adopted.
 
-        `people` has to be as large as the motion's total support, with one correction: absent members who support a
-        motion raise its threshold, so the increase that is due to absent supporters outside `people` is subtracted.
+        They have to be at least as many as the supporters recorded with the decision. Fewer suffice if some of those
+        supporters were marked as absent and are not among `people`: an absent member's support raises the motion's
+        threshold, so that increase is subtracted.
 
         effect: the decided change, which the signed state (epoch) `number` records.
         """

@@ -138,9 +138,10 @@ class MotionCount:
 
     @property
     def idle(self) -> bool:
-        """True if enough members are in favour, but the motion did not take effect when the last of them signed.
+        """True if enough members are in favour by now, but the motion did not take effect when the last of them signed.
 
-        From version `folkmoot/3` of the rules on, one more signature is then needed to trigger it.
+        This happens, for example, if other members have left since, so that fewer supporters are needed. From version
+        `folkmoot/3` of the rules on, one more signature is then needed to trigger it.
         """
         return not self.met and len(self.yes) >= self.needed
 

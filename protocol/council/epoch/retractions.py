@@ -64,8 +64,10 @@ class Retractions:
         """Apply a decided change (`effect`), such as admitting someone, to the council's state.
 
         The change applies even if its proposal or invitation was withdrawn, provided that those who decided did not
-        know that. Return the new state, and the change's entry for the signed record of epoch `number`.
+        know that. Return the new state, and the description of the change that goes into the record of the council's
+        next signed state (epoch).
 
+        number: the number of that epoch.
         decided: the operation that completed the decision: the last supporter's signature under a motion, or the
             ballot.
         spared: whether the proposed text stayed readable although its author erased it.
@@ -93,10 +95,12 @@ class Retractions:
 def _apply_admission(
     state: EpochState, number: int, effect: Admit, invitation: bytes
 ) -> tuple[EpochState, dict[str, Any]]:
-    """Admit an applicant whose invitation was withdrawn without the knowledge of those who decided.
+    """Admit an applicant whose invitation was withdrawn without the knowledge of the members who decided to admit her.
 
-    It stays withdrawn for everyone else. Return the new state, and the change's entry for the signed record of epoch
-    `number`.
+    The invitation stays withdrawn for everyone else. Return the council's new state, and the description of the
+    admission that goes into the record of its next signed state (epoch).
+
+    number: the number of that epoch.
     """
     held = state.invitations[invitation]
     state = replace(state, invitations={**state.invitations, invitation: replace(held, withdrawn=False)})

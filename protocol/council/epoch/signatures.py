@@ -33,10 +33,10 @@ def sign_epoch(seed: bytes, digest: bytes, round: int = 0) -> bytes:
 
 
 def sign_replacement(seed: bytes, digest: bytes) -> bytes:
-    """Return the signature of a member's device over a record that replaces the tellers, 64 bytes.
+    """Return a member's signature (64 bytes) for replacing the tellers, the nodes that sign the council's states.
 
-    seed: the device's private key.
-    digest: that of the record.
+    seed: the private key of the member's device.
+    digest: that of the record of the new state (epoch), which names the new tellers.
     """
     return sign(seed, REPLACEMENT_DOMAIN, digest)
 
@@ -55,11 +55,11 @@ def is_signed_by_tellers(
 
 
 def is_signed_by_members(digest: bytes, signatures: Signatures, members: Mapping[Membership, Member]) -> bool:
-    """Return whether at least two thirds of all members signed the record with this digest, each with one of her
-    devices.
+    """Return whether at least two thirds of all members signed an epoch (a council state) in place of the tellers.
 
-    Absent members are included.
+    Each member signs with one of her devices. Absent members count towards the total.
 
+    digest: that of the epoch's record.
     signatures: pairs of a device's key and its signature.
     """
     owner = {device: m for m, member in members.items() for device in member.devices}

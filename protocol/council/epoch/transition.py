@@ -262,7 +262,7 @@ def _enrol_key(
 
 
 def _is_key_used(state: EpochState, device: bytes) -> bool:
-    """Return whether a device's key was enrolled before or is a teller's."""
+    """Return whether the key `device` has ever been enrolled for a member of this council, or is a serving teller's."""
     return device in state.devices_ever or device in state.serving()
 
 

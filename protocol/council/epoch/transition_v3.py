@@ -145,9 +145,9 @@ class DecisionSequence:
         self._process_facts([*history.waiting, *facts])
 
     def record(self, basis: Iterable[bytes]) -> ComposedEpoch | None:
-        """Return the record of an epoch (a numbered, signed state of the council) with all these decisions, or None if
-        there are none.
+        """Compose the next epoch (a numbered, signed state of the council) from the decisions made since the last one.
 
+        The result has the record that the tellers sign. None if no decision or urgent change calls for a new epoch.
         Raises `UnknownRules` if a charter that is to be adopted requires rules that this program does not know.
 
         basis: the ids of the operations on which the epoch builds.
@@ -187,9 +187,9 @@ class DecisionSequence:
         return next((("decided", by) for by in settled if self._notice.known(by, [assent])), None)
 
     def state(self) -> EpochState:
-        """Return the council's state after all these decisions.
+        """Return the council's last signed state (epoch), updated with the decisions that were made since.
 
-        It lacks the open motions, and the number and digest that it gets when it is signed as an epoch.
+        The result lacks the open motions, and the number and digest that it gets when it is signed as an epoch.
         """
         self._absorb_passive()
         return self._state

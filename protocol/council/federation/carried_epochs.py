@@ -118,7 +118,7 @@ class SeatBook:
         return carried
 
     def is_application(self, operation: bytes) -> bool:
-        """Return whether an operation is a council's application for a seat in this one that had an effect."""
+        """Return whether an operation is a valid application by another council to become a member of this one."""
         return operation in self.carried and self.carried[operation].seat == operation
 
     def rivals(self, seat: bytes) -> list[tuple[EpochLink, ...]]:
@@ -136,7 +136,10 @@ class SeatBook:
         return [tuple(links[name] for name in sorted(links)) for _, links in sorted(numbered.items()) if len(links) > 1]
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Forget the signed states (epochs) of another council that an operation copied into this log, if any.
+
+        operation: the id of an operation that the log no longer keeps.
+        """
         self.carried.pop(operation, None)
         self.vain.pop(operation, None)
 
@@ -227,7 +230,7 @@ class CarriedEpochPool:
     shown: Mapping[bytes, ShownRoll] = field(default_factory=dict)
 
     def taking(self, operation: bytes, carried: CarriedEpochs) -> "CarriedEpochPool":
-        """Return a copy of this pool with the epochs (signed states of another council) in `carried` added.
+        """Return a copy of this set of another council's signed states (epochs), with those in `carried` added.
 
         operation: the id of the operation that copied them into this council's log.
         """
@@ -262,8 +265,11 @@ class CarriedEpochPool:
             out.append((tip, reason))
 
     def replaces(self, epoch: bytes) -> bool:
-        """Return whether the signed state (epoch) with this digest is one by which the other council's members replaced
-        its tellers on their own.
+        """Return whether the members of another council signed one of its states (epochs) to replace its tellers.
+
+        Normally the tellers sign. False if that state is not among those copied into this log and not applied yet.
+
+        epoch: the digest of that state.
         """
         return epoch in self.links and self.links[epoch][0].by_members
 
@@ -281,8 +287,9 @@ class CarriedEpochPool:
         return CarriedEpochPool(links, {name: seen for name, seen in self.shown.items() if name in links})
 
     def begin(self) -> EpochLink | None:
-        """Return the founding epoch (the first signed state) of a council that asks for a seat, or None if it is not in
-        the pool.
+        """Return the first signed state (epoch 0) of a council that applies to become a member of this one.
+
+        None if it is not among the states that were copied into this log and are not applied yet.
         """
         for link, _ in self.links.values():
             if link.number == 0:

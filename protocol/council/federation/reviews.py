@@ -47,7 +47,9 @@ def get_review_by(state: EpochState, link: EpochLink, subject: bytes) -> TextRev
 
 
 def get_review(state: EpochState, subject: bytes) -> TextReview:
-    """Return the reviewing council's review of a text, with no more questions than the limit allows.
+    """Return the review of an adopted text, such as questions about it, by the council that the charter names for this.
+
+    Questions beyond the number that the charter allows are left out. The review is empty if there is no such council.
 
     subject: the id of the text's version, or a charter's digest.
     """

@@ -229,9 +229,10 @@ class Standpoints:
 
 
 def _get_undivided_instruction(instruction: Instruction | None) -> Instruction | None:
-    """Return a council's voting instruction if it speaks for the whole council, otherwise None.
+    """Return a council's decision on how it votes in its parent's ballot if it is undivided, otherwise None.
 
-    It does if it gives the whole vote to one choice, and the council has asked its own member councils, if it has any.
+    Undivided means that the whole vote goes to one choice. A council that has member councils of its own must also have
+    asked them how to vote.
     """
     whole = (
         instruction is not None

@@ -81,8 +81,8 @@ class IdeaQuestion:
     def find_successors(self, erased: Container[bytes]) -> dict[bytes, list[bytes]]:
         """Return the ideas that were replaced: the id of each -> the ids of the ideas that replace it.
 
-        A new idea replaces the same member's ideas from which it was made. An erased idea replaces nothing, unless it
-        has been replaced in turn.
+        A member can name earlier ideas as the sources of a new one, which then replaces those that she wrote herself.
+        An erased idea replaces nothing, unless it has been replaced in turn.
 
         erased: the ideas whose titles are erased.
         """
@@ -187,16 +187,19 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
         )
 
     def all(self) -> list[IdeaQuestion]:
-        """Return the state of every question, in the order of the log. Do not change the result."""
+        """Return all questions for which members suggest ideas, each with its ideas and their ratings, in log order.
+
+        Do not change the result.
+        """
         return self._every.of((self.changes,), self._list_results)
 
     def question(self, id: bytes) -> IdeaQuestion | None:
-        """Return a question by its id, or None if there is none."""
+        """Return the question with this id, with the ideas that members suggested for it and their ratings, or None."""
         said = self.said.get(id)
         return None if said is None or not isinstance(said.body, TopicAsk) else self._get_result(id)
 
     def idea(self, id: bytes) -> Idea | None:
-        """Return an idea by its id, or None if there is none."""
+        """Return the idea (a member's suggested answer to an open question) with this id, or None if there is none."""
         said = self.said.get(id)
         return (
             None if said is None or not isinstance(said.body, TopicIdea) else self._get_result(said.body.ask).ideas[id]

@@ -116,15 +116,18 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         return None
 
     def add(self, said: OrderOperation) -> None:
-        """Add an operation about a group order that `judge` found valid."""
+        """Apply an operation, such as a member's request for goods, to the group order that it opens or refers to.
+
+        said: the operation, which `judge` must have found valid.
+        """
         super().add(said)
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Remove the operation with this id from its group order, because the council's log no longer keeps it."""
         super().discard(operation)
 
     def all(self) -> list[Order]:
-        """Return the state of every order, in the order of the log. Do not change the result."""
+        """Return all of the council's group orders, in the log's order. Do not change the result."""
         return self._every.of((self.changes,), self._list_results)
 
     def _get_thread_id(self, said: OrderOperation) -> bytes:

@@ -49,8 +49,11 @@ class Postings(Subject[PostingBody]):
     def judge(
         self, body: PostingBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return a refusal if a field of the operation names another operation that is not in `deps`, otherwise None.
+        """Return a refusal if a posting refers to an operation on which it does not directly build, otherwise None.
 
+        A posting is an operation whose meaning the protocol does not know, such as an offer to lend a tool.
+
+        body: the posting's fields. Every `bytes` value in them is read as an operation id.
         deps: the ids of the operations on which it directly builds.
         author, owner: ignored.
         """
@@ -59,17 +62,20 @@ class Postings(Subject[PostingBody]):
         return Refusal("posting", "it names an operation that is not among its deps.")
 
     def add(self, said: Posting[Any]) -> None:
-        """Add an operation that `judge` accepted."""
+        """Add a posting, such as an offer to lend a tool, to the council's state. `judge` must have accepted it."""
         self._postings[said.id] = said
         self.changes += 1
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Remove a posting, such as an offer to lend a tool, from the council's state once the log no longer keeps it.
+
+        operation: the posting's id. An unknown id is ignored.
+        """
         if self._postings.pop(operation, None) is not None:
             self.changes += 1
 
     def list(self, sort: type[B]) -> list[Posting[B]]:
-        """Return the operations of one kind, in the order of the log.
+        """Return the council's postings of one kind, such as all offers to lend a tool, in the order of the log.
 
         sort: the class of their bodies, which stands for the kind.
         """

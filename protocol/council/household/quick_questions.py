@@ -61,7 +61,7 @@ class QuickQuestion:
 
     @property
     def until(self) -> int:
-        """The end of the question, ms: its deadline, or an earlier time if its author ended it."""
+        """When this informal poll ends, in ms since 1970: at its deadline, or earlier if its author ended it."""
         return self.asked.until if self.ended is None else min(self.ended, self.asked.until)
 
 
@@ -106,11 +106,14 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
         return None
 
     def all(self) -> list[QuickQuestion]:
-        """Return the state of every question, in the order of the log. Do not change the result."""
+        """Return all of the council's quick questions (informal polls) with their responses, in the order of the log.
+
+        Do not change the result.
+        """
         return self._every.of((self.changes,), self._list_results)
 
     def question(self, id: bytes) -> QuickQuestion | None:
-        """Return a question by its id, or None if there is none."""
+        """Return the quick question (informal poll) that the operation `id` asked, with its responses, or None."""
         said = self.said.get(id)
         return None if said is None or not isinstance(said.body, QuickAsk) else self._get_result(id)
 

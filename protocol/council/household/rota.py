@@ -153,7 +153,10 @@ class Rota(Subject[RotaBody]):
         self._note_change()
 
     def discard(self, operation: bytes) -> None:
-        """Remove an operation that the log no longer keeps."""
+        """Undo an operation's effect on the rota, such as a swap of shifts, because the council's log has dropped it.
+
+        operation: its id. An unknown id is ignored.
+        """
         if self.said.pop(operation, None) is not None:
             self._note_change()
 
@@ -162,7 +165,10 @@ class Rota(Subject[RotaBody]):
         self._order = None
 
     def _list_operations(self) -> list[RotaOperation]:
-        """Return all operations, in the order of the log."""
+        """Return all operations about the rota, such as new tasks and swaps of shifts, in the order of the log.
+
+        After a change, this also rebuilds `_moves`, the index of swaps by shift list.
+        """
         if self._order is None:
             self._order = sorted(self.said.values(), key=lambda said: (said.depth, said.id))
             self._moves = {}
@@ -180,6 +186,8 @@ class Rota(Subject[RotaBody]):
     def was(self, task: str) -> dict[Membership, TaskType]:
         """Return each member's latest rating of a task: `heavy`, `plain`, `pleasant` or `leading`.
 
+        A `leading` task lets a member decide, teach or speak for the others.
+
         task: its name, such as `cooking`.
         """
         return {
@@ -189,15 +197,19 @@ class Rota(Subject[RotaBody]):
         }
 
     def sort_of(self, task: str) -> TaskType:
-        """Return how most members rate a task: `heavy`, `plain`, `pleasant` or `leading`.
+        """Return the most common of the members' ratings of a task: `heavy`, `plain`, `pleasant` or `leading`.
 
-        A tie goes to the rating that comes first in this list. If no one has rated the task, it is `plain`.
+        A tie goes to the rating that comes first in this list. If no one has rated the task, it is `plain`. A `leading`
+        task lets a member decide, teach or speak for the others.
         """
         words = list(self.was(task).values())
         return max(TASK_TYPES, key=lambda sort: (words.count(sort), -TASK_TYPES.index(sort))) if words else "plain"
 
     def wishes(self) -> dict[Membership, RotaPreferences]:
-        """Return the preferences of all members who stated any."""
+        """Return how much work each member takes on in the rota, when she is available, and which tasks she can do.
+
+        Members who have stated none of this are left out.
+        """
         found: dict[Membership, RotaPreferences] = {}
         for said in self._list_operations():
             if isinstance(said.body, Part):
@@ -213,14 +225,18 @@ class Rota(Subject[RotaBody]):
         return found
 
     def lists(self) -> list[tuple[RotaOperation, ShiftList]]:
-        """Return every shift list, whether it was adopted or not, in the order of the log."""
+        """Return every proposed plan of who does which task on which day (shift list), in the order of the log.
+
+        Each is paired with the operation that contains it. Plans that the council has not adopted are included.
+        """
         return [(said, said.body) for said in self._list_operations() if isinstance(said.body, ShiftList)]
 
     def shifts(self, list_: bytes, roll: Container[Membership]) -> list[Shift]:
-        """Return the shifts of a list, each with the person who does it after all swaps.
+        """Return the shifts (one task on one day) of a proposed rota, each with the person who does it after all swaps.
 
-        list_: the id of the list.
-        roll: the present members. Anyone can offer the shifts of people who are not among them.
+        list_: the id of the operation with that rota's list of shifts.
+        roll: the present members. Only a member herself can offer her shift for others to take over, but anyone can
+            offer that of a person who is no longer a member.
         """
         plan = self.said[list_].body
         assert isinstance(plan, ShiftList)

@@ -1,4 +1,7 @@
-"""Draft the next list of shifts from members' availability and preferences, and check existing lists against them."""
+"""Draft shift lists, which say who does which task (such as cooking) on which day, and check existing ones.
+
+Both use the members' availability and preferences.
+"""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -42,11 +45,12 @@ _NO_PREFERENCES: Final = RotaPreferences()
 
 
 class PromisedWork(NamedTuple):
-    """The work that members promised for the days of a shift list. The list then follows this, and not their usual
-    shares or their past work.
+    """How much work each member promised to do during a shift list, the plan of who does which task on which day.
+
+    Shifts are then divided by these promises, and not by the members' usual shares or their past work.
 
     parts: member -> how much she promised, relative to the others.
-    short: how much work no one has promised, in the same unit. That much stays open.
+    short: how much of the needed work no one has promised, in the same unit. Shifts for that much stay unassigned.
     long: task -> the minutes that it takes. Any other task takes `DEFAULT_TASK_MINUTES`.
     """
 
@@ -57,7 +61,7 @@ class PromisedWork(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class RotaDraft:
-    """A list of shifts that could be proposed.
+    """A computed plan of who does which task (such as cooking) on which day, which a member can propose to the council.
 
     people: each with her share of the work.
     shifts: `(day, task, person)`, as positions in the period and in the lists `tasks` and `people`. The person is None
@@ -71,7 +75,7 @@ class RotaDraft:
     shifts: Sequence[tuple[int, int, int | None]]
 
     def body(self, on: bytes) -> dict[str, Any]:
-        """Return the body of the `rota.list` operation for this draft.
+        """Return the body of the `rota.list` operation that proposes this plan of who does which task on which day.
 
         on: the id of the proposal version whose adoption puts the list into effect.
         """
@@ -103,7 +107,10 @@ class ShiftListIssues(NamedTuple):
 
 
 def list_task_days(task: Task, first: date, days: int) -> Iterator[int]:
-    """Yield the days on which a task is done, as numbers from 0 to `days` - 1, counted from `first`."""
+    """Yield the days on which a recurring task, such as cooking, is due within a period of `days` days.
+
+    Each is a number from 0 (the date `first`) to `days` - 1.
+    """
     since = 1 if task.since is None else date.fromisoformat(task.since).toordinal()
     for day in range(days):
         at = first.toordinal() + day  # day 1 was a Monday
@@ -259,7 +266,7 @@ class _Crew:
         return self._wishes[who].can.get(self._tasks[task][0], "yes")
 
     def is_away(self, who: int, day: int) -> bool:
-        """Return whether a person is away on a day.
+        """Return whether a member has said that she is away on a day of the shift list, and so cannot take a shift.
 
         who: the position in the list of people.
         day: counted from 0 on the first day.
@@ -309,12 +316,13 @@ class _Crew:
 
 
 def _compute_past_surplus(council: Council, first: date, skipped_list: bytes) -> dict[Membership, tuple[int, ...]]:
-    """Return how much more than her share each member did in the half year before the day `first`, by the shift lists
-    in force.
+    """Return how many more shifts (such as cooking) than her share each member had in the half year before `first`.
 
-    Each member has one number for each type of task and one for all together, in units of `1 / SHIFT_UNIT` of a shift.
+    The shifts are read from the lists in force. Each member has one number for each type of task and one for all
+    together, in units of `1 / SHIFT_UNIT` of a shift. It is negative if she had fewer, and at most `_MAX_SURPLUS` in
+    either direction.
 
-    skipped_list: the id of a list to leave out.
+    skipped_list: the id of a shift list to leave out.
     """
     found: defaultdict[Membership, list[int]] = defaultdict(lambda: [0] * (ALL_KINDS_INDEX + 1))
     for one in list_active_shift_lists(council):

@@ -154,12 +154,13 @@ class ShiftDivision:
         return len(self._works) + (ALL_KINDS_INDEX + 1) * who + sort
 
     def _list_arcs(self, length: int) -> tuple[list[tuple[int, int, int]], int]:
-        """Build the graph of possible moves of one shift of this length. Return `(arcs, number of nodes)`.
+        """Build the graph of possible moves of one shift of this length between people. Return `(arcs, node count)`.
 
-        Each arc is `(start, end, cost)`. Moving shifts along a cycle with a negative total cost improves the division.
+        Each arc is `(start, end, cost)`. Its cost is the change in the unfairness score, or in the number of shifts
+        that people would rather not do. Moving shifts along a cycle with a negative total cost improves the division.
 
-        The nodes are, in order: the groups of shifts; for each person, one node per type of task and one for her total;
-        and one that connects all people.
+        The nodes are, in order: one for each `ShiftGroup` (interchangeable shifts); for each person, one per type of
+        task and one for her total; and one that connects all people.
         """
         meet, own = self._get_node(len(self._has), 0), [[False] * (ALL_KINDS_INDEX + 1) for _ in self._has]
         gives, sums, ends, begins, parts, takes = [], [], [], [], [], []
@@ -224,7 +225,10 @@ class ShiftDivision:
         return False
 
     def _list_holders(self, type_index: int, length: int) -> dict[int, list[int]]:
-        """Map the index of each person who has shifts of this type and length to the indices of their `ShiftGroup`s."""
+        """Return who has shifts of this type of task and this length, as a person's index -> indices of groups.
+
+        These are the groups of interchangeable shifts (`ShiftGroup`) of which she has at least one.
+        """
         found: dict[int, list[int]] = {}
         for number, (work, some) in enumerate(zip(self._works, self.given, strict=True)):
             for who, count in some.items() if (work.sort, work.long) == (type_index, length) else ():
@@ -245,7 +249,7 @@ class ShiftDivision:
         return whole + self._compute_cost_change(person, sort, -less) + self._compute_cost_change(person, other, more)
 
     def _can_take_more(self, group_index: int, person_index: int) -> bool:
-        """Return whether a person could have one more shift of a `ShiftGroup`."""
+        """Return whether a person can do the shifts of a `ShiftGroup`, and has fewer than its limit per person."""
         work = self._works[group_index]
         return person_index in work.able and self.given[group_index].get(person_index, 0) < work.each
 

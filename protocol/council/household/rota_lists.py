@@ -32,7 +32,7 @@ class ActiveShiftList:
     """The periods in which a list that was adopted later is in force instead."""
 
     def holds(self, day: date) -> bool:
-        """Return whether this list determines who does what on a day."""
+        """Return whether this shift list applies on a day: it covers the day, and no list adopted later does."""
         return self.first <= day <= self.last and not any(first <= day <= last for first, last in self.instead)
 
 
@@ -98,7 +98,10 @@ def _is_known_at_adoption(council: Council, adoption: Mapping[str, bytes], list_
 
 
 def list_shifts(council: Council) -> list[Shift]:
-    """Return the shifts of all lists in force, day by day, each with whoever does it. Do not change the result."""
+    """Return all shifts (one person's task on one day) from the council's adopted shift lists in force, day by day.
+
+    The result is cached, so do not change it.
+    """
     found: list[Shift] = council.rota.shown.of((council.head, council.rota.changes), lambda: _collect_shifts(council))
     return found
 

@@ -19,7 +19,8 @@ class OpenShift(NamedTuple):
 
     day: counted from 0.
     task: its position in the list of tasks.
-    work: the position of its `ShiftGroup`. A task has one group on each day.
+    work: the position of its `ShiftGroup` (shifts of one type that the same people can do). All shifts of a task on one
+        day are in the same group.
     """
 
     day: int
@@ -28,10 +29,11 @@ class OpenShift(NamedTuple):
 
 
 def assign_shifts(places: Sequence[OpenShift], given: Sequence[Mapping[int, int]], days: int) -> list[int | None]:
-    """Return the person who does each shift, or None if no one is left for it.
+    """Return the index of the person who does each shift in `places`, or None if no one is left for it.
 
-    places: the shifts, ascending.
-    given: for each group of shifts, person -> how many of them she gets.
+    places: the shifts to fill, sorted by day and task.
+    given: for each `ShiftGroup` (shifts of one type that the same people can do), a person's index -> how many of these
+        shifts she gets.
     days: the length of the period.
     """
     left, every = [dict(some) for some in given], Counter[int]()

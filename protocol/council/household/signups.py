@@ -28,9 +28,11 @@ _END_YEAR: Final = 3000
 
 @dataclass(frozen=True, slots=True)
 class SignupOperation:
-    """An operation about a sign-up list.
+    """A signed operation that creates, changes or answers a sign-up list (an offer with limited places).
 
-    author: a membership or, for a confirmation, a teller's key.
+    It can also be a teller's confirmation that it received such answers and changes, which fixes their order.
+
+    author: the member who signed it or, for a confirmation, the teller's key.
     """
 
     id: bytes

@@ -1,4 +1,7 @@
-"""Validate the operation that founds a council, the first in its log. It binds no one who did not sign it."""
+"""Validate the operation that founds a council, the first in its log.
+
+The founder and each teller and node that the operation names must have signed, so none is named without its consent.
+"""
 
 from ...errors import Refusal
 from ...keys import ENROLMENT_DOMAIN, verify

@@ -54,9 +54,10 @@ class Invitations:
         return until is None or self._dag.absorbed[row] <= until
 
     def close(self, ended: Iterable[int]) -> None:
-        """Let the log drop the join requests for invitations whose authors have just lost the right to write to it.
+        """Stop keeping the join requests for invitations whose authors have just lost the right to write to the log.
 
-        This spares invitations that an epoch (a signed state of the council) included before the right ended.
+        Nothing is deleted here: the log may drop these requests later, if no operation that it keeps refers to them.
+        Requests stay if an epoch (a signed state of the council) included their invitation before the right ended.
 
         ended: the `Standing.number` of each right to write that has ended, such as that of a removed member's device.
         """

@@ -79,8 +79,9 @@ class LogAdmission:
 
 
 def _is_chosen(operation: Operation, choice: Choose) -> bool:
-    """Return whether an operation is a valid `council.accept` by the person whom `choice` invites, from one of their
-    devices.
+    """Return whether an operation validly accepts a personal invitation to join the council (`choice`).
+
+    It must be a `council.accept` by the invited person, signed by one of their devices.
     """
     try:
         body = parse_body(operation)

@@ -91,7 +91,7 @@ class Member:
         return replace(self, nodes={**self.nodes, listing.key: listing})
 
     def without_node(self, node: bytes) -> "Member":
-        """Return the same member without this node."""
+        """Return a copy of this member whose `nodes` (the computers that they run) lack the one with the key `node`."""
         return replace(self, nodes={key: listing for key, listing in self.nodes.items() if key != node})
 
     def data(self) -> list[Any]:

@@ -117,7 +117,7 @@ class Close(Body, frozen=True, gc=False):
     on: the id of the version of that proposal.
     balances: the digest of the accounts' balances at the end of the period.
     after: the id of the `book.close` of the previous period.
-    entries: the ids of accounting entries that count from then on without any further confirmation.
+    entries: the ids of accounting entries that are included in the balances even if they lack confirmation.
     """
 
     on: Bytes32

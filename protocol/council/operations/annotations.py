@@ -1,5 +1,7 @@
-"""The bodies (fields) of annotations, which members add to texts and decisions. Nothing that nodes agree on follows
-from them.
+"""The bodies (fields) of annotations: signed remarks that members add to texts and decisions.
+
+Examples are a summary of a proposal, a request to hide a comment, and who carries out a decision. Annotations decide
+nothing, so they do not affect the state on which nodes have to agree.
 """
 
 from datetime import date
@@ -64,9 +66,11 @@ class Hide(Body, frozen=True):
 
 
 class Summarise(Body, frozen=True):
-    """`talk.summary`: the reasons for and against a proposal.
+    """`talk.summary`: a member sums up the reasons for and against a proposal.
 
-    replaces: the summary on which it is based.
+    on: the id of the proposal.
+    text: the index of the attachment with the summary.
+    replaces: the id of the earlier summary that this one revises, if any.
     """
 
     on: Bytes32

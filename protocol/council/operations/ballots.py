@@ -133,7 +133,7 @@ def check_cast_form(body: CastBody, *, hidden: bool, secret: bool) -> Refusal | 
 
 
 class WithdrawBallot(Body, frozen=True):
-    """`ballot.withdraw`: the ballot's opener, or a member whom it asks, wants it to end without a result."""
+    """`ballot.withdraw`: a request to end a ballot without a result, by its opener or a member who may vote in it."""
 
     ballot: Bytes32
 
@@ -162,7 +162,7 @@ class Accept(Body, frozen=True):
 
 
 class Decline(Body, frozen=True):
-    """`teller.decline`: the teller will not count this ballot, because it breaks a rule.
+    """`teller.decline`: a teller refuses to count a ballot, because the ballot breaks a rule.
 
     rule: the short name of that rule, such as `notice` if the ballot arrived too close to its deadline.
     """

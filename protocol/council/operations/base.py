@@ -24,7 +24,7 @@ class Body(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_default
     """
 
     def data(self) -> dict[str, Any]:
-        """Return the body as the plain map that an operation carries."""
+        """Return these fields as a dictionary of plain values, ready to be encoded as the body of an operation."""
         plain = _convert_tuples(msgspec.to_builtins(self, builtin_types=(bytes,)))
         assert isinstance(plain, dict)
         return plain
@@ -39,7 +39,7 @@ class PostingBody(Body, frozen=True):
 
 
 def _convert_tuples(value: Any) -> Any:
-    """Return the value with lists instead of tuples, which the format does not have."""
+    """Return the value with all tuples replaced by lists, since operations are encoded in CBOR, which has no tuples."""
     if isinstance(value, dict):
         return {key: _convert_tuples(item) for key, item in value.items()}
     return [_convert_tuples(item) for item in value] if isinstance(value, list | tuple) else value

@@ -334,7 +334,10 @@ class Adopt(Body, frozen=True, tag="adopt", tag_field="kind"):
 
 
 class Erase(Body, frozen=True, tag="erase", tag_field="kind"):
-    """A decision's effect: an attachment of an operation is erased, even if a decision needs it."""
+    """A decision's effect: an attachment of an operation, such as a comment's text, is erased.
+
+    This also works for what the author alone cannot erase, such as the title of an adopted text.
+    """
 
     operation: Bytes32
     attachment: Index

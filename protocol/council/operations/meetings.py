@@ -1,6 +1,6 @@
 """The bodies (fields) of operations about meetings: time and place, agenda, minutes.
 
-Nothing that nodes agree on follows from them.
+These operations only record information. They change nothing that nodes have to agree on, such as members or decisions.
 """
 
 from typing import Annotated, Final, Literal

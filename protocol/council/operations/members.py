@@ -35,7 +35,8 @@ _RETRACTING: Final = ("proposal.withdraw", "talk.erase")
 class Leave(Body, frozen=True):
     """`member.leave`: the author leaves the council.
 
-    grant: a signature over the id of her membership, made with her person key.
+    grant: a signature over the id of her membership, made with her person key, so that a device's key alone cannot end
+        the membership.
     """
 
     grant: Signature
@@ -68,7 +69,7 @@ class EnrolDevice(Body, frozen=True):
 class RevokeDevice(Body, frozen=True):
     """`device.revoke`: removes a device from a member, so that it can no longer sign for her.
 
-    grant: the person's signature over `[membership, device]`.
+    grant: a signature over `[membership, device]`, made with that member's person key (her main key, not a device's).
     """
 
     membership: Bytes32

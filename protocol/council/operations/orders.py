@@ -52,7 +52,7 @@ class OpenOrder(Body, frozen=True):
 
 
 class Prolong(Body, frozen=True):
-    """`order.longer`: the member who opened the order extends its deadline."""
+    """`order.longer`: the member who opened a group order gives the others until `until` to say what they want."""
 
     order: Bytes32
     until: Time

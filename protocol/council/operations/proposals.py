@@ -45,7 +45,10 @@ class Comment(Body, frozen=True):
 
 
 class Erasure(Body, frozen=True):
-    """`talk.erase`: a member erases attachments of an operation of her own, unless a decision needs them."""
+    """`talk.erase`: a member erases attachments of an operation of her own, such as the text of a comment.
+
+    Those without which a decision could not be read, such as the title of an adopted text, are kept.
+    """
 
     operation: Bytes32
     attachments: Annotated[list[Index], msgspec.Meta(min_length=1, max_length=MAX_CONTENTS)]

@@ -16,7 +16,9 @@ Words = Annotated[str, msgspec.Meta(min_length=1, max_length=MAX_REVIEW_TEXT)]
 
 
 class Ask(Body, frozen=True, tag="ask", tag_field="kind"):
-    """A council's decision to ask its parent council about a text that it reviews, before the text comes into force.
+    """A reviewing council's decision to ask its parent council about a text that the parent has adopted.
+
+    The question is asked before the text comes into force.
 
     parent: the id of the parent council.
     subject: the id of the text's version, or a charter's digest.
@@ -29,7 +31,7 @@ class Ask(Body, frozen=True, tag="ask", tag_field="kind"):
 
 
 class Stay(Body, frozen=True, tag="stay", tag_field="kind"):
-    """A council's decision to send a text that it reviews back to its parent council, to be voted on again.
+    """A reviewing council's decision to send back a text that its parent council has adopted, for another vote there.
 
     parent: the id of the parent council.
     subject: the id of the text's version, or a charter's digest.

@@ -55,7 +55,10 @@ class SignupAnswer(Body, frozen=True):
 
 
 class SignupChange(Body, frozen=True):
-    """`signup.change`: the author of the offer `on` changes its numbers of places, or closes, reopens or cancels it."""
+    """`signup.change`: the author of a sign-up list changes its numbers of places, or closes, reopens or cancels it.
+
+    on: the id of the `signup.offer` that created the list.
+    """
 
     on: Bytes32
     places: _Places | None = None
@@ -63,7 +66,13 @@ class SignupChange(Body, frozen=True):
 
 
 class SignupsSeen(Body, frozen=True):
-    """`teller.signups`: a teller has received these answers and changes for the offer `on`, which fixes their order."""
+    """`teller.signups`: a teller (a node that counts votes) confirms that it has received sign-ups for limited places.
+
+    This fixes their order, and so who gets a place first.
+
+    on: the id of the `signup.offer` that created the sign-up list.
+    seen: the ids of the received `signup.answer` and `signup.change` operations.
+    """
 
     on: Bytes32
     seen: Annotated[list[Bytes32], msgspec.Meta(min_length=1, max_length=MAX_CONFIRMED)]

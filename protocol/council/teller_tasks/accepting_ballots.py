@@ -36,7 +36,7 @@ _COMMITTEE_EFFECTS: Final = frozenset({"form", "reform", "dissolve"})
 
 @dataclass(slots=True)
 class AcceptanceTasks:
-    """Decides which ballots one teller accepts and which it declines.
+    """Decides whether one teller (a node that counts votes) agrees to count a newly opened ballot, or declines it.
 
     key: the teller's key.
     """
@@ -69,7 +69,10 @@ class AcceptanceTasks:
         return self.opening.serves(ballot.votes, now) and not (over and not self.opening.spared(ballot, now))
 
     def fault(self, ballot: Ballot, now: int) -> str:
-        """Return the short name of the rule that a ballot breaks, as far as this teller can tell, or an empty string.
+        """Return why this teller objects to counting a newly opened ballot, as a code. Empty if it has no objection.
+
+        Examples are `notice` if too little time is left to vote, `discussion` if the proposal was not discussed for
+        long enough, and `text` if the question was erased.
 
         now: the teller's clock, ms.
         """
@@ -157,7 +160,7 @@ class AcceptanceTasks:
         )
 
     def _has_outdated_shares(self, ballot: Ballot) -> bool:
-        """Return whether a ballot would give any present member other shares than she has now."""
+        """Return whether a ballot would give any current member a voting weight (shares) other than her current one."""
         usual = ballot.charter.shares
         if usual is None:
             return False
@@ -181,7 +184,10 @@ def is_roll_settled(council: Council, committee: str | None = None) -> bool:
 
 
 def _list_voting_seats(ballot: Ballot, roll: Mapping[Membership, Member]) -> set[Membership]:
-    """Return the member councils in `roll` whose delegates have the right to vote until the ballot's deadline."""
+    """Return the member councils whose delegates have the right to vote until the ballot's deadline.
+
+    roll: the list of members to search, either the ballot's or the current one.
+    """
     return {member for member, one in roll.items() if one.seat is not None and one.seat.speaks(ballot.body.deadline)}
 
 

@@ -1,6 +1,7 @@
-"""One teller's tasks in general assemblies: confirm receiving invitations in time, and accept or decline votes.
+"""One teller's tasks in general assemblies: confirm receiving invitations in time, and accept or decline ballots.
 
-No one else can check these rules. Times such as `now` are in ms.
+No one else can check these decisions, since they depend on what reached this teller's node and when. Times such as
+`now` are in ms.
 """
 
 from collections.abc import Callable, Iterator
@@ -41,7 +42,10 @@ class AssemblyTasks:
     # --- notice -----------------------------------------------------------------------------------
 
     def deed(self, now: int, sleep_until: Callable[[int], None]) -> TellerAction | None:
-        """Return the operation by which this teller confirms the next invitation to an assembly, or None.
+        """Return the next operation by which this teller confirms that it got an assembly's invitation early enough.
+
+        The invitation and its texts must be here before the charter's notice period begins. None if there is no
+        invitation to confirm now.
 
         now: the teller's clock, ms.
         sleep_until: a callback that schedules another call of this method at the given time, ms.
@@ -102,8 +106,12 @@ class AssemblyTasks:
     def fault(self, ballot: ItemBallot) -> str:
         """Return why this teller declines a ballot on an assembly's agenda item, or an empty string.
 
-        The reason is the short name of a rule: `epoch`, `text`, `called off` or `item`. The rules that apply to every
-        ballot are checked elsewhere.
+        The reason is the short name of a rule. The rules that apply to every ballot are checked elsewhere.
+
+        `epoch`: the device that opened the ballot is no longer a member's, or the council has member councils.
+        `text`: the title or the text to adopt has not arrived, or the ballot would not replace the version in force.
+        `called off`: the assembly was cancelled in time.
+        `item`: the agenda item is already decided, or has another open ballot that this teller accepted.
         """
         members, effect = self.council.head.members.values(), read_effect(ballot.body.effect)
         if not any(ballot.device in one.devices for one in members) or any(one.seat for one in members):
@@ -130,7 +138,10 @@ class AssemblyTasks:
         return any(at is not None and at < until for at in times)
 
     def _is_busy(self, assembly: Assembly, ballot: ItemBallot) -> bool:
-        """Return whether a ballot's item is already decided, or has another open vote that this teller accepted."""
+        """Return whether the agenda item that `ballot` is about is already decided, or is being voted on.
+
+        Only open ballots that this teller has accepted are considered.
+        """
         if self.council.box.assemblies.list_results(assembly, ballot.item, self.council.head.number):
             return True
         return any(

@@ -250,8 +250,9 @@ class BallotTasks:
         return now < until
 
     def _get_first_deadline(self, ballot: Ballot) -> int:
-        """Return when the first attempt to close a ballot ends for this teller, ms. Later attempts only follow if the
-        ballot is extended.
+        """Return when voting in a ballot ends for this teller, ignoring any extension, ms.
+
+        That is the original deadline, or earlier if the ballot was withdrawn or ended early because all had voted.
         """
         return self._time.deadline(ballot, ballot.instances[0])
 
@@ -390,10 +391,13 @@ class BallotTasks:
         return TellerAction(f"teller.{intent.sort}", body, (best.get(self.key) or min(best.values()), *intent.needs))
 
     def _has_objection(self, status: CloseStatus, value: bytes, now: int) -> bool:
-        """Return whether this teller rejects a proposal of which closes (tellers' lists of timely votes) to count.
+        """Return whether this teller rejects a proposed set of closes as the basis for counting a ballot.
 
-        It does if the proposal omits a close that arrived more than the grace period ago. It also does if too few of
-        the closes are from tellers that were online at the deadline, although more are available or may still arrive.
+        A close is one teller's list of the votes that arrived on time. The set is rejected in two cases:
+
+        - It has no close from a teller whose close arrived here more than the grace period ago.
+        - Too few of its closes are from tellers that were online at the deadline, although enough such closes are
+          available or may still arrive.
 
         value: the hash that stands for the proposed closes.
         now: the teller's clock, ms.

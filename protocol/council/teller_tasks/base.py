@@ -29,10 +29,10 @@ class TellerEnvironment(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class TellerAction:
-    """An operation that a teller has to publish.
+    """An operation that a teller has to sign and add to the log next, such as its acceptance of a new ballot.
 
-    needs: the operations that it has to name as deps, which are those on which it directly builds.
-    parts: its contents, in order.
+    needs: the ids of the operations that it has to name as deps, which are those on which it directly builds.
+    parts: the byte strings to attach to the operation, such as a list of votes, in order.
     alone: whether it may name no other deps, as for an epoch (a numbered, signed state of the council).
     """
 

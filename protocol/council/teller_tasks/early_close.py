@@ -35,10 +35,11 @@ class EarlyCloseTasks:
     surroundings: TellerEnvironment
 
     def wish(self, ballot: Ballot) -> bytes | None:
-        """Return the id of the request to end `ballot` early, if this teller should publish its agreement to it now.
+        """Return the id of the request to end `ballot` early, if this teller should publish its agreement now.
 
         The member who opened a ballot can request that it ends once everyone has voted. Return None if there is no such
-        request, if the teller has already agreed, or if it first received a vote by a member who had not seen it.
+        request, or if the teller has already agreed. Also return None if another member voted without having seen the
+        request, and that vote reached the teller no later than the request did.
         """
         if not ballot.early or self.key in ballot.heeding.values():
             return None

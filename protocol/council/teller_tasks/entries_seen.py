@@ -58,9 +58,10 @@ class EntryTasks:
     _online_since: int = 0
 
     def deed(self, now: int) -> TellerAction | None:
-        """Return the `teller.entries` operation to publish now, or None.
+        """Return this teller's next statement that no one has objected to some accounting entries, or None.
 
-        It lists accounting entries to which no one has objected.
+        The statement is a `teller.entries` operation to publish now. One is due about a minute after an unconfirmed
+        entry arrives, and then every 12 hours until the time for objections is over.
 
         now: the teller's clock, ms.
         """
@@ -85,7 +86,8 @@ class EntryTasks:
     def _list_due(self, now: int) -> tuple[list[bytes], int | None]:
         """Return `(ids, time)`: the accounting entries to report as undisputed now, or else when to check again (ms).
 
-        If one entry is due, all others are included, so that they share later reports.
+        An unconfirmed entry is due if this teller has not reported it yet, 12 hours after the last report, and when the
+        time for objections ends. If one is due, all others are included, so that they share later reports.
         """
         book, counts, times = self.council.book, Counter[bytes](), dict[bytes, int]()
         for entry in book.waiting():

@@ -156,11 +156,11 @@ class EpochTasks:
         return not self._is_premature(follows, now)
 
     def _is_premature(self, record: ComposedEpoch, now: int) -> bool:
-        """Return whether a proposed epoch (signed state) would replace tellers before it records which ballots they
-        accepted.
+        """Return whether a proposed epoch (signed state) would replace the tellers too early for a running ballot.
 
-        They could then not finish these ballots. This teller waits no longer than the charter's `grace`, so that no
-        teller can keep its place by accepting again and again.
+        That is the case until their promises to count its votes (`teller.accept`) are recorded, since they could not
+        finish the ballot otherwise. This teller waits no longer than the charter's `grace`, so that no teller can keep
+        its place by accepting ballots again and again.
 
         record: the proposed epoch.
         now: ms.
@@ -179,10 +179,10 @@ class EpochTasks:
         return True
 
     def _is_acceptance_included(self, ballot: Ballot, record: ComposedEpoch, now: int) -> bool:
-        """Return whether a proposed epoch (signed state) records all tellers that have accepted a ballot.
+        """Return whether a proposed epoch (signed state) records all tellers' promises to count a ballot's votes.
 
-        Also True if that does not matter: this teller has not accepted the ballot, or it can no longer get enough
-        acceptances.
+        False while fewer than a quorum of tellers have promised (`teller.accept`). But always True if the promises do
+        not matter: this teller has made none, or the ballot can no longer get enough of them.
 
         record: the proposed epoch.
         now: ms.

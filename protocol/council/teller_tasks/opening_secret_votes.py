@@ -70,10 +70,13 @@ class BallotKeys(Protocol):
     """
 
     def keep(self, key: bytes, secret: int) -> None:
-        """Store a new key's secret on the disk, before the key is published."""
+        """Store the private half (`secret`) of a new key pair for secret ballots on the disk.
+
+        Call this before publishing the public half, `key`.
+        """
 
     def secret(self, key: bytes) -> int | None:
-        """Return a key's secret, or None if it is lost or was deleted."""
+        """Return the private key for votes encrypted to the public `key`, or None if it is lost or was deleted."""
 
     def forget(self, key: bytes, ballots: Iterable[bytes]) -> None:
         """Permanently delete the secret of a key for secret ballots, and the record of which votes it decrypted.
@@ -169,7 +172,7 @@ class OpeningTasks:
         return not ballot.accepted() and now >= compute_latest_end(ballot)
 
     def _list_accepted(self, named: Iterable[bytes]) -> list[Ballot]:
-        """Return those of these ballots that this teller has accepted and will open.
+        """Return those of the given secret ballots that this teller has agreed to count, and so to help decrypt.
 
         named: the ids of the ballots.
         """
@@ -205,8 +208,10 @@ class OpeningTasks:
     # --- opening --------------------------------------------------------------------------------
 
     def deed(self, ballot: Ballot, now: int) -> TellerAction | DeferredWork | None:
-        """Return the operation that this teller has to publish now to open the votes of a ballot that is closed, or
-        work to complete first, or None.
+        """Return this teller's next step in decrypting the votes of a closed secret ballot, or None if none is due.
+
+        The step is either an operation to publish (its shuffle of the votes, its signature of the result, or the
+        certificate), or a slow computation to run before calling again, such as verifying another teller's shuffle.
 
         now: the teller's clock, ms.
         """
@@ -330,10 +335,11 @@ class _CheckedTurns:
         """The turn with which a quorum of tellers finished opening the votes, or None."""
 
     def check_turn(self, id: bytes, seen_at: int) -> DeferredWork | None:
-        """Check a teller's turn in opening the votes (its shuffle of them), and add it if it is valid.
+        """Verify a teller's turn in decrypting secret votes (its shuffle of them), and record the turn if it is valid.
 
-        Only the first valid turn counts for each position in a quorum, and none by a teller whose turn was invalid
-        before. If a computation is needed first, return it. The caller then runs it and checks all turns again.
+        The tellers of a quorum take their turns one after another. Only the first valid turn counts for each step of
+        that sequence, and none by a teller whose turn was invalid before. If a computation is needed first, return it.
+        The caller then runs it and checks all turns again.
 
         id: the operation with the turn.
         seen_at: when this teller first saw it, ms.

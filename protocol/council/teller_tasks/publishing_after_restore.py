@@ -1,4 +1,8 @@
-"""Decide whether a teller may publish again after its disk was restored from an old copy."""
+"""Decide whether a teller may sign and publish operations again after its disk was restored from an old copy.
+
+It has forgotten what it signed since the copy was made, and could contradict that. So it first has to get those
+operations back from enough peers.
+"""
 
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -11,9 +15,10 @@ __all__ = ["MissingPeers", "find_missing_peers", "is_recovered"]
 
 @dataclass(frozen=True, slots=True)
 class MissingPeers:
-    """The peers whose data a teller still needs before it can publish.
+    """The peers with which a teller that was restored from a backup has to sync before it publishes operations again.
 
-    It needs the data of `count` more of the peers in `nodes`, and of `tellers` more of those in `teller_nodes`.
+    They may have operations that it signed after the backup. It needs the data of `count` more of the peers in `nodes`,
+    and of `tellers` more of those in `teller_nodes`.
     """
 
     count: int

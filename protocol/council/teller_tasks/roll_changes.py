@@ -95,10 +95,10 @@ class RollChangeTasks:
         return (roll | came, min(most, ballot.share)) if most and fits else (roll, ballot.share)
 
     def people(self, ballot: Ballot, end: int, *, late: bool) -> list[bytes]:
-        """Return the memberships that this teller reports as having joined or left, when a ballot ends.
+        """Return the memberships whose joining or leaving changes who counts as a voter in a ballot that has ended.
 
-        These are the members who joined after the ballot was opened but before the tellers accepted it, and those who
-        had left by its end.
+        This teller signs them together with its list of timely votes. They are the members who joined after the ballot
+        was opened but before the tellers accepted it, and those who had left by its end.
 
         end: when the ballot ended, ms.
         late: whether this teller was offline then, and therefore relies on the members' own timestamps.

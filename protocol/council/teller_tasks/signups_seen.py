@@ -10,7 +10,8 @@ __all__ = ["find_signup_confirmation"]
 def find_signup_confirmation(council: Council, key: bytes) -> TellerAction | None:
     """Return the next operation with which the teller `key` confirms that it has received members' sign-ups.
 
-    None if it has confirmed all of them, or is not one of the council's tellers.
+    Members sign up for something with limited places, and these confirmations fix who came first. None if the teller
+    has confirmed all sign-ups, or is not one of the council's tellers.
     """
     if key not in {teller.key for teller in council.head.tellers}:
         return None

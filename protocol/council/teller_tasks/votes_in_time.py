@@ -70,13 +70,14 @@ class VotesInTime:
         return instance.deadline if at is None else at
 
     def end(self, ballot: Ballot, instance: CloseAttempt, now: int) -> int:
-        """Return when an attempt to close the ballot ends for this teller, ms.
+        """Return when this teller should end the voting in a ballot and publish its list of votes, ms.
 
-        This is what `deadline` returns, unless a wrong clock has set the deadline too late. It is final once this
-        teller has closed the ballot in this attempt.
+        This is the deadline, or earlier if the ballot was withdrawn or all had voted. Unlike `deadline`, this method
+        corrects an extension that a wrong clock has set too late. The time is final once this teller has closed the
+        ballot in this attempt.
 
-        instance: that attempt.
-        now: ms.
+        instance: the attempt to close the ballot. Each extension starts a new one.
+        now: this teller's clock, ms.
         """
         closed = [close.at for close in instance.closes.values() if close.teller == self.key]
         return min(self.deadline(ballot, instance), ballot.get_end(instance, min([now, *closed])))

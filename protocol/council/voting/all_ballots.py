@@ -176,7 +176,8 @@ class BallotBox:
         """Return the ids of the closes that decided a ballot, and how many of its tellers may be dishonest.
 
         A close is one teller's list of the votes that arrived in time. Only those of tellers that were online and in
-        contact with the others at the deadline are returned, or all if there was no such teller.
+        contact with the others at the deadline are returned, or all if there was no such teller. An operation provably
+        preceded the decision if the closes that build on it outnumber the tellers that may be dishonest.
 
         effect: the change that the ballot made, as the signed record of the council's changes describes it.
         """
@@ -205,7 +206,9 @@ class BallotBox:
             self.revocations[operation], self.revoked[operation] = body, time
 
     def discard(self, operation: bytes, about: bytes = b"") -> None:
-        """Remove an operation that the log no longer keeps.
+        """Remove an operation, such as a vote, from the state of the ballots, because the log no longer keeps it.
+
+        If it opened a ballot, the whole ballot is removed.
 
         about: the id of the ballot to which it belongs.
         """
@@ -241,10 +244,12 @@ class BallotBox:
         return partial(self.supports.__setitem__, paper.id, (body.proposal, member))
 
     def _check_opening_basis(self, paper: BallotOperation, body: OpenBallot) -> Refusal | None:
-        """Return why a ballot cannot be opened on the epoch (a numbered, signed state of the council) and the texts
-        that the operation names, or None if it can.
+        """Return why a new ballot's references are invalid or the council has too few members to open it, or None.
 
-        paper, body: the operation, and its body.
+        The ballot has to name the epoch (a numbered, signed state of the council) on which it builds. It also has to
+        build directly on its proposal, its supporters' operations, and the versions of the texts that are voted on.
+
+        paper, body: the operation that opens the ballot, and its body.
         """
         link, charter = self._ask.link(paper.epoch), self._ask.charter(paper.epoch)
         if body.epoch != link.digest:

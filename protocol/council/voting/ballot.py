@@ -1,7 +1,9 @@
 """One ballot: the question, who was asked, who voted, and the result that the tellers signed.
 
 Its state follows from the operations in the log. The tellers agree on which votes count. Every node computes the result
-from that agreed value in the same way. As `bytes`, `operation` and `cast` are ids, `teller` and `device` keys.
+from that agreed value in the same way.
+
+Among the arguments of type `bytes`, `operation` and `cast` are ids of operations, and `teller` and `device` are keys.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Set
@@ -152,7 +154,10 @@ class Ballot(BallotRoll):
 
     @property
     def current(self) -> CloseAttempt:
-        """The latest attempt to close the ballot."""
+        """The tellers' latest attempt to end the voting and agree on which votes count.
+
+        There is one attempt for the original deadline, and another for each extension.
+        """
         return self.instances[-1]
 
     @property
@@ -176,17 +181,17 @@ class Ballot(BallotRoll):
         return self.tellers if self.votes is None else self.votes.tellers
 
     def get_end(self, instance: CloseAttempt, now: int) -> int:
-        """Return when an attempt to close the ballot (`instance`) ends, in ms.
+        """Return when voting ends in one of the tellers' attempts to close the ballot (`instance`), in ms.
 
-        This is its deadline, unless that is so far after `now` that a wrong clock must have set it. Then it is one
-        extension after the first deadline.
+        This is the attempt's deadline, unless the ballot was extended so far beyond `now` that a clock must have been
+        wrong. Then it is the original deadline plus the length of one extension, which the charter sets.
         """
         if instance.is_misdated(now):
             return self.body.deadline + self.charter.durations.extension * 1000
         return instance.deadline
 
     def accepted(self) -> bool:
-        """Return whether enough tellers accepted the ballot for it to have an effect."""
+        """Return whether a quorum of tellers promised to count the votes. Without that, the ballot has no effect."""
         return len({teller for teller, _ in self.accepts.values()}) >= self.profile.q
 
     def left(self) -> bool:
@@ -194,7 +199,10 @@ class Ballot(BallotRoll):
         return len(self.serving() & set(self.counting)) < self.profile.q
 
     def declined(self) -> bool:
-        """Return whether so many tellers declined the ballot that it can have no effect."""
+        """Return whether so many tellers refused to count the votes that the others cannot form a quorum.
+
+        A teller refuses if the ballot breaks a rule, for example by arriving too close to its deadline.
+        """
         accepting = {teller for teller, _ in self.accepts.values()}
         return len(self.declines.keys() - accepting) > len(self.counting) - self.profile.q
 
@@ -276,7 +284,11 @@ class Ballot(BallotRoll):
         return judge_revision(body, mine, deps) or self.judge_choice(body)
 
     def judge_choice(self, body: CastBody) -> Refusal | None:
-        """Return why a vote's choice does not fit the question or the form of this ballot's votes, or None."""
+        """Return why a vote's choice is invalid, or None.
+
+        In an open ballot it has to be a valid answer to the question. In a hidden or secret ballot it cannot be read
+        yet, so this only checks that the vote has the fields for a concealed choice, and no readable one.
+        """
         secret = self.votes is not None
         misfit = check_cast_form(body, hidden=self.body.hidden, secret=secret)
         if misfit is not None or self.body.hidden or secret:
@@ -431,9 +443,10 @@ class Ballot(BallotRoll):
     # --- operations by tellers ------------------------------------------------------------------
 
     def add_accept(self, operation: bytes, teller: bytes, body: Accept, epoch: int = 0) -> None:
-        """Record that a teller accepted the ballot.
+        """Record a teller's promise to count this ballot's votes (`teller.accept`).
 
         operation: the id of the teller's operation.
+        body: its fields, with the hash that commits the teller to its random numbers for drawing lots.
         epoch: the number of the latest epoch (a numbered, signed state of the council) on which that operation builds.
         """
         self.accepts[operation] = (teller, body.commitment)
@@ -561,10 +574,13 @@ class Ballot(BallotRoll):
     # --- results --------------------------------------------------------------------------------
 
     def counted(self, instance: CloseAttempt, value: bytes) -> list[CastVote]:
-        """Return the vote that counts for each voter once the tellers have agreed on their lists, sorted by voter.
+        """Return the one vote that counts for each voter, sorted by voter.
+
+        Each teller publishes a list of the votes that reached it on time (its close), and the tellers agree on which of
+        these lists to use. The votes are chosen from those lists.
 
         instance: the attempt to close the ballot.
-        value: the hash of the agreed closes (tellers' lists of votes).
+        value: the hash of the agreed lists.
         """
         place = (instance.number, value)
         if place not in self._counted:
@@ -676,8 +692,9 @@ class Ballot(BallotRoll):
         return None
 
     def signed(self, record: bytes, round: int, signatures: list[tuple[bytes, bytes]]) -> bool:
-        """Return whether a quorum of the tellers signed a record in this round of their agreement, and no one else did.
+        """Return whether a quorum of the tellers signed the ballot's encoded result (`record`), and no one else did.
 
+        round: the round of the tellers' agreement in which they signed.
         signatures: pairs of a teller's key and its signature.
         """
         message = decision_message(record, round)

@@ -167,9 +167,11 @@ class BallotTerms:
         return {who: Fraction(self.whole[who].shares if who in self.whole else usual) for who in self.roll}
 
     def quorate(self, voters: Collection[bytes]) -> bool:
-        """Return whether enough people voted for a result.
+        """Return whether the ballot's turnout meets its quorum, in people, voting shares or both, as the charter says.
 
-        voters: those whose votes count.
+        Always true for drawing lots, and for asking councils whether they agree to an adopted text.
+
+        voters: the memberships of those whose votes count.
         """
         # An endorsement's threshold refers to everyone asked, so it needs no separate quorum.
         if self.drawn or self.endorsing:
@@ -207,7 +209,10 @@ class BallotTerms:
         return get_notice_period(read_effect(self.body.effect), self.charter)
 
     def weight(self, voter: Membership) -> Fraction:
-        """Return the weight of a voter's vote."""
+        """Return the factor by which a member's vote is multiplied in the count: 1 unless the ballot has weights.
+
+        Weights are set by the ballot's opener, or follow from classes of members, voting shares or councils' sizes.
+        """
         return self.weights.get(voter, Fraction(1))
 
 
@@ -233,9 +238,10 @@ def _get_charter_classes(charter: Charter, voters: frozenset[Membership] | None)
 
 
 def compute_keys_digest(profile: str, tellers: tuple[bytes, ...]) -> Digest:
-    """Return the SHA-256 of the tellers' sorted keys and of their profile, as it appears in a decision's record.
+    """Return the SHA-256 by which a ballot's signed result names its tellers and how many of them must agree.
 
-    profile: its name, a key of `TELLER_PROFILES`.
+    profile: a key of `TELLER_PROFILES`, such as `4` for four tellers of which three must agree.
+    tellers: their public keys, sorted.
     """
     return digest(encode([profile, list(tellers)]))
 

@@ -64,7 +64,7 @@ class Certificate(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_
     assembly: AssemblyEvidence | None = None
 
     def encode(self) -> bytes:
-        """Return the canonical bytes of the file."""
+        """Return this proof of a ballot's result as the contents of a certificate file, in canonical CBOR."""
         return encode(convert_tuples(msgspec.to_builtins(self, builtin_types=(bytes,))))
 
     def fields(self) -> dict[str, Any]:

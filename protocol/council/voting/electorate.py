@@ -33,9 +33,10 @@ class Electorate:
         return {self._persons.first(member): member for member in self._whole}
 
     def place(self, who: Membership) -> Membership:
-        """Return the membership under which a ballot asks a person, whichever membership she has now.
+        """Return the membership under which a person is listed as a voter in this ballot.
 
-        That is the membership that she had when the ballot was opened, or else the first one that she had afterwards.
+        A person gets a new membership each time that she joins. The ballot uses the one that she had when it was
+        opened, or else the first one that she had afterwards.
 
         who: any membership of hers.
         """

@@ -42,8 +42,13 @@ def find_unproven_votes(ballot: Ballot, instance: CloseAttempt, value: bytes) ->
 
 
 def find_needed_proof(ballots: Mapping[bytes, Ballot], envelope: Envelope) -> DeferredWork | None:
-    """Return the next cryptographic check to make so that an operation about a secret ballot can be applied without
-    delay, or None if none is left.
+    """Return the next slow cryptographic check that a teller's operation about a secret ballot needs, or None.
+
+    An example is verifying the proofs of the encrypted votes. The caller can run the check in another thread first, so
+    that applying the operation does not block the node.
+
+    ballots: the council's ballots, by id.
+    envelope: the operation, which is not applied yet.
     """
     if envelope.operation.kind not in ("teller.precommit", "teller.unseal", "teller.certify"):
         return None

@@ -18,7 +18,7 @@ class RollChanges(Electorate):
     """Tracks who was admitted or left while a ballot ran, from the council's signed states (epochs).
 
     link: returns an epoch by its number, -1 for the latest.
-    welcome: returns whether the ballot may ask a member whom an epoch admitted.
+    welcome: takes a new member and the epoch that admitted her, and returns whether she may join the ballot's voters.
     """
 
     def __init__(
@@ -55,9 +55,9 @@ class RollChanges(Electorate):
         return {self.place(member) for member in members if self._is_new(member) and self._may_join(self.place(member))}
 
     def gone(self, members: Iterable[Membership]) -> set[Membership]:
-        """Return the people who were asked when the ballot was opened and have left since.
+        """Return the people who could vote in the ballot when it was opened, and have left the council since.
 
-        members: the present members.
+        members: the council's present members.
         """
         here = {self._persons.first(member) for member in members}
         return {member for member in self.roll if self._persons.first(member) not in here}

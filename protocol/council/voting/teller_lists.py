@@ -14,7 +14,10 @@ __all__ = ["unpack_ids", "unpack_lists", "unpack_openings"]
 
 
 def unpack_ids(part: bytes) -> list[bytes]:
-    """Return the ids in an attachment. Raises `Malformed` unless they are sorted and unique."""
+    """Parse the attachment (`part`) in which a teller lists the ids of the votes that it has received.
+
+    Raises `Malformed` unless they are sorted and unique.
+    """
     return _check_ids(decode(part, MAX_PARTS))
 
 
@@ -46,9 +49,12 @@ def unpack_lists(part: bytes, *, prompt: bool, proxies: bool = False) -> tuple[l
 
 
 def unpack_openings(part: bytes) -> list[tuple[bytes, bytes, Any]]:
-    """Return the hidden votes that a teller opened, as (id of the vote, salt, choice).
+    """Parse the list in which a teller reveals the choices of hidden votes when a ballot ends.
 
-    part: the attachment with the list. Raises `Malformed` unless it is sorted by vote and each vote is unique.
+    Return `(id of the vote, salt, choice)` for each vote. Raises `Malformed` unless the list is sorted by vote and each
+    vote is unique.
+
+    part: the attachment of `teller.close` that contains the list.
     """
     value = decode(part, MAX_PARTS)
     out: list[tuple[bytes, bytes, Any]] = []

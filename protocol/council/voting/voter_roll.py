@@ -85,10 +85,11 @@ class BallotRoll(BallotTerms):
     def terms(self, instance: CloseAttempt, value: bytes) -> BallotTerms:
         """Return the question and the final list of voters with which to count a ballot.
 
-        The list includes the admissions and departures that the tellers reported.
+        When a ballot ends, each teller publishes a list of the votes that were on time and of the people who joined or
+        left meanwhile. The voters follow from the lists on which the tellers then agree.
 
-        instance: the attempt to close the ballot.
-        value: the hash of the agreed closes (tellers' lists of votes).
+        instance: the tellers' attempt to agree on these lists.
+        value: the hash of the agreed lists.
         """
         if self.electorate is None:
             return self
@@ -121,7 +122,10 @@ class BallotRoll(BallotTerms):
         return who in self._opening_roll and device in self._opening_roll[who].devices
 
     def voter(self, who: Membership, members: Mapping[Membership, Member]) -> Member | None:
-        """Return the member `who` if she can vote in the ballot, or may turn out to be eligible, otherwise None.
+        """Return the member `who` if a vote of hers can be accepted for now, otherwise None.
+
+        Under the rules `folkmoot/4` this includes members who were admitted after the ballot was opened, unless it asks
+        only selected members. Whether their votes count is determined when it ends.
 
         members: all members in the council's signed state (epoch) on which her vote builds.
         """
@@ -139,5 +143,8 @@ class BallotRoll(BallotTerms):
         return who if self.electorate is None else self.electorate.place(who)
 
     def now(self, who: Membership) -> Membership:
-        """Return the latest membership of a person, given any of her memberships."""
+        """Return the id of a person's latest membership, given any of hers. She gets a new one each time she rejoins.
+
+        If this ballot does not track who joins and leaves, return `who` unchanged.
+        """
         return who if self.comings is None else self.comings.memberships(who)[0]

@@ -38,12 +38,12 @@ class Withdrawal:
 
 
 def find_withdrawer(said: Iterable[Withdrawal], people: int) -> Literal["opener", "council"] | None:
-    """Return who has withdrawn a ballot, or None if there are too few requests.
+    """Return who has withdrawn a ballot, or None if too few members have asked to withdraw it.
 
-    `opener` is the member who opened it, before anyone else voted. `council` is more than half of those whom it asks.
+    `opener`: the member who opened the ballot, before anyone else voted. `council`: more than half of its voters.
 
-    said: the requests to end it without a result.
-    people: how many it asks.
+    said: the requests to end the ballot without a result.
+    people: how many members may vote in it.
     """
     said = list(said)
     if any(one.first for one in said):
