@@ -1,4 +1,4 @@
-"""Find out what an accounting entry means for the common fund: purchases, payments, money set aside."""
+"""Classify accounting entries that change the common fund, such as purchases, and add up the money set aside."""
 
 from collections.abc import Iterable
 from typing import Final, Literal, NamedTuple

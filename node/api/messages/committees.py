@@ -85,4 +85,4 @@ def describe_committee_effect(
     if kind == "dissolve":
         return language.gettext("%(committee)s was dissolved", committee=named)
     vote = describe_ballot(service, council, council.box.ballots.get(effect["decided"]))
-    return language.gettext("what %(committee)s decided in %(vote)s was overturned", committee=named, vote=vote)
+    return language.gettext("the council overturned what %(committee)s decided in %(vote)s", committee=named, vote=vote)

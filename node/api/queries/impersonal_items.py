@@ -88,7 +88,12 @@ def list_impersonal_decisions(
 
 
 def is_impersonal_item(council: Council, names: PeopleNames, id: bytes) -> bool:
-    """Return whether an id is that of a vote, a proposal or a version of its text that is not about a single member."""
+    """Return whether the ballot or proposal with this id may be shown to people outside the council.
+
+    False for those about individual members, such as elections, pledges and financial reports, and for other ids.
+
+    id: of a ballot, a proposal, or a version of a proposal's text.
+    """
     ballot, proposal = council.box.ballots.get(id), council.talk.proposals.get(council.talk.proposal_of.get(id, id))
     if ballot is not None:
         return is_impersonal_ballot(names, ballot)

@@ -61,7 +61,7 @@ _REVIEW: Final = (
     (
         "review-time",
         "SPAN",
-        "The minimum time, such as 14d, that member councils get to reconsider a text if the reviewer asks them to.",
+        "The reviewer can ask the member councils to reconsider a text. They then have at least this much time, such as 14d.",
     ),
 )
 _DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {

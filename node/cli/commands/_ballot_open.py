@@ -65,13 +65,13 @@ from node.errors import Refused
     "--need",
     multiple=True,
     metavar="AMOUNT",
-    help="Collect pledges of money or hours towards a total of AMOUNT. Each member enters three amounts: an easy one, a higher one in case more is needed, and their maximum. To collect several things at once, repeat this option with a name for each, as in Hours=40.",
+    help="Collect pledges of money or hours towards a total of AMOUNT. Each member enters three amounts: one that they can easily afford, a higher one in case more is needed, and their maximum. To collect several things at once, repeat this option with a name for each, as in Hours=40.",
 )
 @click.option(
     "--parts",
     type=click.IntRange(1, 100_000),
     metavar="N",
-    help="If the amount in --need buys several equal things, say how many. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. Members then also see the average price of one box. Each member makes a single pledge, even if they take several boxes.",
+    help="If the amount in --need buys several equal things, say how many. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. Members then also see the average price of one box. A member who takes two boxes enters the amounts for both together.",
 )
 @click.option("--openly", is_flag=True, help="With --need, show each pledge to everyone as soon as it is entered.")
 @click.option("--text", metavar="TEXT", help="An explanation that members see before they vote.")

@@ -16,7 +16,7 @@ def command(caller: CommandContext, file: str) -> None:
     Folkmoot can keep running during the backup. Keep the file in a safe place, because anyone who has it can read
     everything in your councils. To restore the backup, type `moot restore FILE`.
 
-    If this computer serves a council's web pages, the backup leaves out some of their data: unused invitation codes,
+    If this computer serves a council's web pages, the backup leaves out some of the data for these pages: unused invitation codes,
     members' email addresses, and members' links to the council's calendar.
 
     You can use the same file each time, and the new backup replaces the old one. The exception is an old backup from

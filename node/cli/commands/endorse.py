@@ -114,7 +114,7 @@ def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
     - A higher council has asked your common council to endorse a text. You want
       to pass this question on to your member councils.
 
-    In the last case, your member councils have to answer before the larger council's deadline. By default, they get two
+    In the last case, your member councils have to answer before the higher council's deadline. By default, they get two
     thirds of the remaining time, such as six days out of nine. They always get at least the time that your charter
     requires.
 

@@ -93,12 +93,12 @@ def take_back(caller: CommandContext, /, matter: str, **asked: Any) -> None:
     _decide(caller, matter, asked, handed=False)
 
 
-@command.command("certify", short_help="Propose to state formally that your council decides on a subject itself.")
+@command.command("certify", short_help="Propose a formal statement that only your council may decide on a subject.")
 @click.argument("matter")
 @_deciding
 @pass_command_context
 def certify(caller: CommandContext, /, matter: str, **asked: Any) -> None:
-    """Propose to state formally that your council decides on a subject itself.
+    """Propose a formal statement that only your council may decide on a subject.
 
     Use this if the common council wrongly claims that it may decide on the subject for your council. Once enough of
     your members have agreed, the signed statement is sent to the common council.

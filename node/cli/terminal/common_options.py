@@ -17,7 +17,7 @@ may_be_off_option = click.option(
     "--may-be-off",
     type=click.IntRange(min=0),
     metavar="N",
-    help="If there are three counting computers, say how many may be switched off: 0 or 1. 0 is safer: all three have to be on, so no single one can falsify a result. 1 is more convenient: any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0. When you replace three counting computers with three others, the default is the current setting.",
+    help="If there are three counting computers, say how many may be switched off: 0 or 1. Choosing 0 is safer: all three have to be on, so no single one can falsify a result. Choosing 1 is more convenient: any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0. When you replace three counting computers with three others, the default is the current setting.",
 )
 
 parent_option = click.option(

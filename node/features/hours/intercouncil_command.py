@@ -151,12 +151,12 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help="Say which of your members an entry from another council is about.")
+@click.command("whose", short_help="Assign an entry from another council to one of your members.")
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council
 def whose(caller: CommandContext, entry: str, member: str) -> None:
-    """Say which of your members an entry from another council is about.
+    """Assign an entry from another council to one of your members.
 
     For example, the council Mill reports that someone from your council helped there for two hours. You know that the
     helper was Cleo, so you type:

@@ -1,6 +1,6 @@
-"""Show quick questions, which members answer with one press, on other pages.
+"""Show quick questions, which members answer with one press, on the council's home page.
 
-Members answer today's questions on the home page, and their results are used in the forms for ballots and proposals.
+A question's result can also prefill the form for a new ballot or proposal.
 """
 
 from collections.abc import Iterator

@@ -206,13 +206,13 @@ class Annotations(Subject[AnnotationBody]):
     def folding(
         self, on: bytes, author: Membership | None, roll: Collection[Membership]
     ) -> tuple[list[Annotation], bool]:
-        """Return the last annotation of each present member about hiding a text, and whether the text is hidden.
+        """Return each member's latest request to hide or show a text, and whether the text is hidden.
 
-        It is hidden if more than half of these members want that.
+        It is hidden if more of these requests are to hide it than to show it.
 
         on: the operation with the text.
         author: the author of the text, whose own annotation is an appeal to the others and does not count.
-        roll: the present members.
+        roll: the council's current members. The requests of other people are ignored.
         """
         return tally_hides(_list_latest(one for one in self.about(on) if isinstance(one.body, Hide)), author, roll)
 

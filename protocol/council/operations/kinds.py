@@ -218,8 +218,9 @@ class Choose(Body, frozen=True):
 class Accept(Request, frozen=True, kw_only=True):
     """`council.accept`: a request to join in answer to a personal invitation (`council.choose`), signed by a device.
 
-    context: the value to which `grant` is bound. `grant` is the signature by which the person enrolled the device in
-        another council. Reusing it means that no one has to type their recovery words again.
+    context: the 32 bytes that the person signed, together with their key and the device's, when they enrolled the
+        device in another council, such as the id of their invitation there. `grant` repeats that signature, so that no
+        one has to type their recovery words again.
     """
 
     context: Bytes32

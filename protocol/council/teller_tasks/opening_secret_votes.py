@@ -1,10 +1,12 @@
 """A teller's tasks in decrypting (opening) secret ballots.
 
-It publishes spare keys, takes its turn (shuffles the votes and removes its layer of encryption), and signs the result.
+It publishes unused public keys, with which voters will encrypt their votes in future ballots. After a ballot, it takes
+its turn (shuffles the votes and removes its layer of encryption), and signs the result.
 
-The teller follows three rules: it decrypts only one set of votes per ballot, it waits for a while after learning that a
-quorum agreed on that set, and it builds only on steps that it has verified itself. Other nodes cannot check most of
-this, and a missing check would go unnoticed as long as everyone is honest.
+The teller follows three rules. It decrypts only one set of votes per ballot. After a quorum agreed on that set, it
+waits for the charter's `grace` period, in which it could learn of a rival set. And it builds only on steps that it has
+verified itself. Other nodes cannot check most of this, and a missing check would go unnoticed as long as everyone is
+honest.
 
 Times such as `now` are in ms.
 """

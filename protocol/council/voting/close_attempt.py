@@ -79,9 +79,9 @@ class CloseAttempt:
         return close.at < self.deadline and not self.is_misdated(close.at)
 
     def closes_of(self, value: bytes) -> list[TellerClose]:
-        """Return the closes (tellers' lists of votes) for which a value stands, sorted by id.
+        """Return the closes (tellers' lists of votes) that a teller proposed to count, sorted by id.
 
-        value: a hash that a teller proposed.
+        value: the hash of the closes' ids, by which the tellers name this set while they agree on it.
         """
         return [self.closes[id] for id in self.values[value]]
 

@@ -121,7 +121,7 @@ def test_the_council_overrules_changes_and_dissolves(hall: Hall, gravel: str) ->
     for words in (
         "the committee 'Roads' was formed: ana and ben (2 agreed)",
         "the vote 'Gravel for the lane?' was decided by the committee 'Roads'",
-        "what the committee 'Roads' decided in the vote 'Gravel for the lane?' was overturned",
+        "the council overturned what the committee 'Roads' decided in the vote 'Gravel for the lane?'",
         "the committee 'Roads' was changed: ben and cleo",
         "the committee 'Roads' was dissolved",
     ):
