@@ -190,6 +190,7 @@ def test_earlier_and_current_programs_share_a_council_for_all_commands(
     hold_the_same(*both)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("ben", FIRST)], indirect=True)
@@ -271,7 +272,9 @@ def test_a_commune_with_an_older_program_is_named_before_it_gets_a_seat(both: tu
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize("both", [("ana", FIRST), ("ana", SECOND)], indirect=True)
+@pytest.mark.parametrize(
+    "both", [("ana", FIRST), pytest.param(("ana", SECOND), marks=pytest.mark.exhaustive)], indirect=True
+)
 def test_older_program_forwards_accounts_and_reads_them_after_its_update(both: tuple[Household, Household]) -> None:
     ana, ben = both  # ana's node is the teller
     ben.sign("join", found(ana))
@@ -301,6 +304,7 @@ def test_older_program_forwards_accounts_and_reads_them_after_its_update(both: t
     hold_the_same(ana, ben)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("nobody", FIRST)], indirect=True)

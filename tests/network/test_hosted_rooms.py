@@ -93,6 +93,7 @@ async def test_each_room_answers_by_its_own_name_and_sleeps_though_a_page_is_ope
         assert ada.ask(pages[0])[0] == 200, "she is still signed in"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_a_room_without_a_council_is_deleted_after_an_hour(
     tmp_path: Path, warm_moot: Warm, village_clock: Clock

@@ -136,6 +136,7 @@ def test_people_decide_on_the_system_that_built_the_package(package: Path, trixi
         decide_at_a_terminal(there)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("system", [None, *SYSTEMS], ids=lambda one: "here" if one is None else one.name)
 def test_a_council_outlives_its_program(package: Path, tmp_path: Path, system: Path | None) -> None:
     with computer(tmp_path, system) as there:

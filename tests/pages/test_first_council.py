@@ -145,6 +145,7 @@ def test_three_neighbours_begin_and_decide(evening: Phones) -> None:
     expect(ana.get_by_text("We decided this")).to_be_visible()
 
 
+@pytest.mark.exhaustive
 def test_a_second_computer_keeps_a_copy(evening: Phones, browser: Browser, tmp_path: Path) -> None:
     assert Here(int(evening.url.rpartition(":")[2])).begins(ANA).status == 200
     ana = evening.of(ANA, council="Mill Street")

@@ -69,6 +69,7 @@ def starts(phones: Phones, group: str) -> Page:
     return ana
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
     ana = starts(phones, "Larch House")

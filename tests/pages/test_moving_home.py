@@ -49,6 +49,7 @@ def answer_for_group(phone: Page, url: str, name: str, button: str) -> None:
     expect(card).to_have_count(0)
 
 
+@pytest.mark.exhaustive
 def test_a_group_moves_its_council(browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
     admitted(world, BEN, [ADA])

@@ -232,6 +232,7 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             expect(ana.get_by_role("heading", name="You are away.")).to_be_visible()
 
 
+@pytest.mark.exhaustive
 def test_phones_hand_in_again_what_was_recorded_after_the_backup(browser: Browser, tmp_path: Path) -> None:
     """Since the backup, the computer that counts the votes had signed a change of the council, which no phone has."""
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)

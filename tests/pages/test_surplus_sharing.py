@@ -32,6 +32,7 @@ def phones(browser: Browser, hall: Street) -> Iterator[Phones]:
         yield made
 
 
+@pytest.mark.exhaustive
 def test_a_surplus_is_shared_out_by_hours_and_how_heavy_they_were(phones: Phones, hall: Street) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
     for phone, task in ((ada, "stove"), (ben, "roof")):

@@ -107,6 +107,7 @@ def house(tmp_path: Path) -> Iterator[Street]:
         yield made
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_everyday_actions_take_few_presses(house: Street, browser: Browser) -> None:
     found = dict[str, int]()

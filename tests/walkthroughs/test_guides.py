@@ -74,6 +74,15 @@ WALKED_TWICE = {
     "rota.md",
     "without-a-line.md",
 }
+
+
+def list_marks(page: str) -> list[pytest.MarkDecorator]:
+    """Return the marks that decide which test runs follow a guide. Two guides take over a minute together."""
+    if page in ("giving.md", "kitchen.md"):
+        return [pytest.mark.long, pytest.mark.exhaustive]
+    return [pytest.mark.long] if page in WALKED_TWICE else []
+
+
 """Guides whose commands are also covered by other tests."""
 
 
@@ -127,9 +136,7 @@ def hears_of(one: Terminal, other: Terminal, clock: Clock) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "page", [pytest.param(page, marks=[pytest.mark.long] if page in WALKED_TWICE else []) for page in BEFORE]
-)
+@pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in BEFORE])
 def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: Warm) -> None:
     for who, command in BEFORE[page]:
         village[who].run(Step(command))

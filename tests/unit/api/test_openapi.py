@@ -101,4 +101,5 @@ def test_whatever_is_asked_is_answered(home: Running) -> None:
 
 @pytest.mark.long
 def test_whatever_is_asked_of_any_council_is_answered(home: Running) -> None:
-    _ask_all(home, [file.name for file in sorted((*FOLDER.glob("council-*"), *FOLDER.glob("federation*")))], 25, 2)
+    files = sorted((*FOLDER.glob("council-*.json"), *FOLDER.glob("federation*.json")))
+    _ask_all(home, [file.name for file in files], 25, 2)

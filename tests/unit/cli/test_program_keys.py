@@ -51,6 +51,7 @@ def test_program_comments_in_its_owners_name_and_cannot_vote(hall: Hall, tmp_pat
         Program(tmp_path / "bot.key", hall.home)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.long
 def test_program_that_may_do_everything_votes(hall: Hall, tmp_path: Path) -> None:
     make(hall, tmp_path / "clerk.key", "everything", name="Clerk")

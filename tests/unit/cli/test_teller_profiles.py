@@ -73,6 +73,7 @@ def decided(homes: dict[str, Home], motion: str) -> None:
     look(homes["ana"], "motion", "show", motion, *WAIT)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_secret_vote_is_opened_while_one_of_three_is_off(
