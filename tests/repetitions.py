@@ -15,7 +15,7 @@ def repetitions(values: Iterable[int], *, quick: int, long: int) -> list[Any]:
     long: how many more CI runs. Only `make test-all` runs the rest.
     """
     marks = [()] * quick + [(pytest.mark.long,)] * long
-    rest = (pytest.mark.long, pytest.mark.exhaustive)
+    rest = (pytest.mark.exhaustive,)
     return [
         pytest.param(value, marks=marks[place] if place < len(marks) else rest) for place, value in enumerate(values)
     ]

@@ -114,7 +114,7 @@ def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
 SEEDS = [
     pytest.param(range(1), id="one"),
     pytest.param(range(1, 6), id="few", marks=pytest.mark.long),
-    pytest.param(range(6, 20), id="many", marks=[pytest.mark.long, pytest.mark.exhaustive]),
+    pytest.param(range(6, 20), id="many", marks=pytest.mark.exhaustive),
 ]
 
 

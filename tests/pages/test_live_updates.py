@@ -120,7 +120,7 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Street)
     ben.get_by_text("Does this strongly affect you?").click()
     mine = ben.get_by_role("button", name="This strongly affects me")
     expect(mine).to_be_enabled()
-    ben.clock.pause_at(ben.evaluate("Date.now() + 5000"))
+    ben.clock.pause_at(ben.evaluate("Date.now() + 60_000") / 1000)
     touched = {"on": parse_operation_id(version), "touched": True, "text": 0}
     hall.node.say(ADA, hall.world.council.id, "talk.touch", touched, ["I sleep below it."], [version])
     expect(ben.get_by_text("I sleep below it.")).to_be_visible()

@@ -79,7 +79,7 @@ WALKED_TWICE = {
 def list_marks(page: str) -> list[pytest.MarkDecorator]:
     """Return the marks that decide which test runs follow a guide. Two guides take over a minute together."""
     if page in ("giving.md", "kitchen.md"):
-        return [pytest.mark.long, pytest.mark.exhaustive]
+        return [pytest.mark.exhaustive]
     return [pytest.mark.long] if page in WALKED_TWICE else []
 
 

@@ -68,7 +68,7 @@ def list_plays() -> Iterator[Any]:
     """Yield each story with each number of tellers. The quick tests play it once, and only `make test-all` again."""
     for number, story in enumerate(STORIES):
         for place, profile in enumerate(story.profiles):
-            marks = () if place == number % len(story.profiles) else (pytest.mark.long, pytest.mark.exhaustive)
+            marks = () if place == number % len(story.profiles) else pytest.mark.exhaustive
             yield pytest.param(story, profile, number + place, marks=marks, id=f"{story.title} ({profile})")
 
 

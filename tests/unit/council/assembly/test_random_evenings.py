@@ -68,7 +68,7 @@ def count_every_value(ballot: ItemBallot) -> list[dict[str, Any]]:
     return found
 
 
-@pytest.mark.parametrize("first", repetitions(range(0, 102, 3), quick=1, long=2))
+@pytest.mark.parametrize("first", repetitions(range(0, 105, 3), quick=1, long=2))
 def test_a_liar_and_a_sleeper_change_no_result(first: int) -> None:
     counted = 0
     for seed in range(first, first + 3):
