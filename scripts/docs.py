@@ -63,19 +63,17 @@ def reference() -> str:
         "stderr), 2 wrong usage.\nWith `--json`, a command prints one JSON object on stdout. Its keys are at the end of the command's help, and "
         "[explained here](json.md).\n"
     ]
-    for path, _, context in _commands("moot", cli.moot, None):
+    for path, context in _commands("moot", cli.moot, None):
         mark = "#" * min(1 + len(path.split()), 4)
         parts.append(f"{mark} {path}\n\n```text\n{context.get_help()}\n```\n")
     return "\n".join(parts)
 
 
-def _commands(
-    path: str, command: click.Command, parent: click.Context | None
-) -> Iterator[tuple[str, click.Command, click.Context]]:
+def _commands(path: str, command: click.Command, parent: click.Context | None) -> Iterator[tuple[str, click.Context]]:
     # The file must not depend on a terminal's width, and click only passes its groups' settings to contexts that parse.
     settings = {**command.context_settings, "terminal_width": _WIDTH, "max_content_width": _WIDTH}
     context = command.context_class(command, info_name=path.split()[-1], parent=parent, **settings)
-    yield path, command, context
+    yield path, context
     if isinstance(command, click.Group):
         for name in command.list_commands(context):
             inner = command.get_command(context, name)

@@ -189,17 +189,18 @@ def measure_balance_fit(grid: PaymentGrid, way: AmountLayout) -> float:
 
     way: the columns that have the amounts.
     """
-    return min(max(_measure_columns(grid, way).values(), default=0.0), 1.0)
+    return min(max(_measure_columns(grid, way, compute_amounts(grid, way)).values(), default=0.0), 1.0)
 
 
-def _measure_columns(grid: PaymentGrid, way: AmountLayout) -> dict[int, float]:
+def _measure_columns(grid: PaymentGrid, way: AmountLayout, values: Sequence[int]) -> dict[int, float]:
     """Map each column that could hold the running balance to how well it matches the payments, from 0 to about 1.
 
     The score is the fraction of payments whose amount is the difference between their row's balance and another row's.
 
     way: the columns that have the amounts.
+    values: the amount of each row.
     """
-    values, fits = compute_amounts(grid, way), {}
+    fits = {}
     for balance, sums in grid.figures.items():
         rows = _list_balance_rows(grid, balance)
         if balance not in (way.amount, way.outgoing, way.fee) and len(rows) > 2:
@@ -220,7 +221,7 @@ def find_closing_balance(grid: PaymentGrid, way: AmountLayout, rows: Sequence[in
     rows: the indexes of the payments.
     """
     values, payments = compute_amounts(grid, way), set(rows)
-    for balance, fit in sorted(_measure_columns(grid, way).items(), key=lambda column: -column[1]):
+    for balance, fit in sorted(_measure_columns(grid, way, values).items(), key=lambda column: -column[1]):
         sums = grid.figures[balance]
         told = [place for place in _list_balance_rows(grid, balance) if place in payments]
         if len(told) < 4 or fit < _MIN_BALANCE_FIT:
