@@ -257,7 +257,7 @@ class GivenLine(Answer, frozen=True):
 
 
 class HereLine(Answer, frozen=True):
-    """What remains of a ballot's pledges (offers of money, hours or the like) after some who pledged have left."""
+    """A ballot's pledges (offers of money, hours or the like), without those of members who have left since."""
 
     gone: list[PersonAnswer]
     """The people who pledged something and have left the council since."""

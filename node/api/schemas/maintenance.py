@@ -41,7 +41,7 @@ class BundleTaken(Answer, frozen=True):
 
 
 class HealthAnswer(Answer, frozen=True):
-    """Whether the node works, for monitoring programs. It does not if reading or writing its disk has failed."""
+    """The node's health, for monitoring programs. A node is unhealthy once reading or writing its disk has failed."""
 
     ok: bool
     rule: str | None
