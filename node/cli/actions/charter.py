@@ -19,36 +19,32 @@ _BOUND: Final = re.compile(r"Expected `(?:int|(str))`(?: of length)? (<=|>=) (\d
 _UNUSUAL: Final = re.compile(r"councils have (\d+) to (\d+) members; for (\d+) to (\d+) give a reason")
 _FIELDS: Final = {"size.min": "smallest size", "size.max": "largest size", "size.reason": "reason for its size"}
 _SPANS: Final = {
-    "notice": "The minimum length of a vote, such as 1d. For no minimum, enter 0.",
-    "discussion": "How long a proposal has to be discussed before a vote on it can start, such as 3d. For no minimum, enter 0.",
-    "extension": "How much time each extension adds to a vote, such as 1d. A vote is extended if the counting computer is off at the deadline.",
+    "notice": "The minimum time, such as 1d, that a vote stays open. For no minimum, enter 0.",
+    "discussion": "The minimum time, such as 3d, for discussing a proposal before the council can vote on it. For no minimum, enter 0.",
+    "extension": "The length of each extension (see --extensions), such as 1d.",
     "grace": "How long the counting computers wait for delayed data after a vote has ended, such as 1m. The minimum is 1s.",
 }
 
 _MANDATES: Final = (
-    (
-        "mandate-term",
-        "SPAN",
-        "The longest term of the council's delegate in a common council, such as 180d. For no limit, enter 0.",
-    ),
+    ("mandate-term", "SPAN", "The maximum length of a delegate's term of office, such as 180d. For no limit, enter 0."),
     ("mandate-terms", "N", "How many terms in a row the same person can be the council's delegate."),
     (
         "petition",
         "SHARE",
-        "The share of members who have to ask for a vote on dismissing the delegate, such as at_least:1/5 for a fifth.",
+        "A vote to dismiss the delegate can start only if this share of the members asks for it. For a fifth, enter at_least:1/5.",
     ),
-    ("recall-notice", "SPAN", "The minimum length of a vote on dismissing the delegate, such as 1h."),
+    ("recall-notice", "SPAN", "The minimum time, such as 1h, that a vote to dismiss the delegate stays open."),
 )
 _ENDORSEMENT: Final = (
     (
         "endorsement",
         "SHARE",
-        "The share of member councils that have to approve a common council's text before it comes into force, such as at_least:2/3. To let texts come into force without their approval, enter 'none'.",
+        "A common council's text comes into force only if this share of the member councils approves it. For two thirds, enter at_least:2/3. If no approval should be needed, enter 'none'.",
     ),
     (
         "endorsement-notice",
         "SPAN",
-        "The minimum time that member councils get to approve or refuse a text, such as 14d.",
+        "The minimum time, such as 14d, that is allowed for approving or rejecting a common council's text.",
     ),
 )
 _REVIEW: Final = (
@@ -61,7 +57,7 @@ _REVIEW: Final = (
     (
         "review-time",
         "SPAN",
-        "The reviewer can ask the member councils to reconsider a text. They then have at least this much time, such as 14d.",
+        "The minimum time, such as 14d, that is allowed for reconsidering a text. This applies when the reviewer asks the member councils to think again.",
     ),
 )
 _DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {
@@ -81,7 +77,7 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
 
     reason: the name of a further option, such as `--size-reason`, with which the user explains an unusual size.
     """
-    unless = " If you use --people, you do not need to give one." if reason == "--reason" else ""
+    unless = " With --people, no reason is needed." if reason == "--reason" else ""
     options = (
         click.option(
             "--min",
@@ -95,19 +91,19 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
         ),
         click.option(
             reason,
-            help=f"A few words that explain the size of the council. You have to give this reason if you set --min below 25, or --max above 50.{unless}",
+            help=f"A short reason why the council should be smaller or larger than the standard size of 25 to 50 members. You need a reason if you set --min below 25, or --max above 50.{unless}",
         ),
         click.option(
             "--visibility",
             type=click.Choice(("members", "public", "seats"), case_sensitive=False),
-            help="Who can read the council's discussions and decisions. Choose 'members' for its members only, or 'public' for everyone. For a common council, you can also choose 'seats', which means all the people in its member councils.",
+            help="Who can read the council's discussions and decisions. Choose 'members' for its members only, or 'public' for everyone. A common council can also choose 'seats', which gives access to everyone in its member councils.",
         ),
         click.option(
             "--threshold",
             "thresholds",
             multiple=True,
             metavar="KIND=SHARE",
-            help="The share of members who have to agree to one kind of decision. For example, adoption=at_least:2/3 means that adopting a text needs at least two thirds. For more than half, write more_than:1/2. KIND is admission (of a member), adoption (of a text), charter (a change of rules), erasure (of someone's text), rekey (a new key for a member), removal (of a member) or tellers (new counting computers). Can be repeated.",
+            help="Set how many members must agree to a given kind of decision. For example, with adoption=at_least:2/3, a text is adopted only if at least two thirds of the members agree. For more than half, write more_than:1/2. The kinds are 'admission' (admit a member), 'adoption' (adopt a text), 'charter' (change the rules), 'erasure' (delete someone's text), 'rekey' (replace a member's key), 'removal' (remove a member) and 'tellers' (replace the counting computers). You can use this option more than once.",
         ),
     )
     return lambda function: reduce(lambda made, option: option(made), reversed(options), function)
@@ -125,25 +121,25 @@ def ballot_terms_options(function: _F) -> _F:
         "--extensions",
         type=click.IntRange(0, 10),
         metavar="N",
-        help="How many times a vote can be extended because the counting computer is off at the deadline.",
+        help="A vote is extended if the counting computer is switched off at the deadline. N is the maximum number of extensions.",
     )(function)
     function = click.option(
         "--supporters",
         type=click.IntRange(1, 41),
         metavar="N",
-        help="How many members have to ask for a vote before it can start. The member who starts the vote counts as one of them. If N is 2 or more, every vote has to be about a written proposal.",
+        help="A vote can start only when N members have asked for it, including the member who starts it. If N is 2 or more, members can vote only on proposals made with `moot propose`.",
     )(function)
     function = click.option(
         "--openers",
         metavar="OFFICE",
-        help='Allow only members with this role, such as Chair, to start votes. To allow everyone, enter an empty text ("").',
+        help='The role (office) that a member needs in order to start a vote, such as Chair. To allow everyone, write --openers "".',
     )(function)
     for name, metavar, said in reversed((*_MANDATES, *_ENDORSEMENT, *_REVIEW)):
         function = click.option(f"--{name}", metavar=metavar, help=said)(function)
     return click.option(
         "--quorum",
         metavar="SHARE",
-        help="The share of members who have to take part in a vote, such as at_least:1/2 for at least half.",
+        help="A vote is valid only if this share of the members takes part. For half, enter at_least:1/2.",
     )(function)
 
 
@@ -154,14 +150,14 @@ def class_options(function: _F) -> _F:
         "shares",
         multiple=True,
         metavar="CLASS=FRACTION",
-        help="The share of the total vote that one class gets, such as workers=1/3. Repeat this option for each class that you define with --class.",
+        help="One class's share of the voting power, such as workers=1/3. Repeat this option for each class that you define with --class.",
     )(function)
     return click.option(
         "--class",
         "classes",
         multiple=True,
         metavar="CLASS=MEMBERS",
-        help="Define a class of members, such as workers=ana,ben. Repeat this option for each class. For the last class, enter only its name, such as users. That class then contains all the remaining members.",
+        help="Define a class of members, such as workers=ana,ben. Repeat this option for each class. For the last class, enter only its name, as in `--class customers`. That class then contains all the remaining members.",
     )(function)
 
 

@@ -37,7 +37,7 @@ def alone_option(function: _F) -> _F:
         is_flag=True,
         expose_value=False,
         callback=_note_alone,
-        help="Confirm that you want to decide this alone, because the other members are away or have no say. You need this option only if the command asks for it. That can happen only in councils that use the old rules folkmoot/1.",
+        help="Confirm that you want to make this decision by yourself, without the other members. Use this option only if the command asks for it. The command asks only in councils that use the oldest version of the Folkmoot protocol.",
     )(function)
 
 

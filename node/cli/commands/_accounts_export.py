@@ -15,9 +15,9 @@ from node.cli.terminal.output_files import check_new_file, force_option, write_f
 from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import pick_council
 
-_HELP = """Save the entries about {sort} in a spreadsheet or an accounting file.
+_HELP = """Export the {sort} entries to a spreadsheet or an accounting file.
 
-The file contains only the entries that count, and not those that still have to be confirmed.
+The file leaves out entries that are still waiting for confirmation.
 
 Arguments:
     FILE: The file to create. The end of its name selects the format: .xlsx for a spreadsheet, .csv for a plain table,

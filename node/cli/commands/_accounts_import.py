@@ -30,16 +30,16 @@ _HELP = """Import existing debts from a spreadsheet or another app.
 
 Use this command if you have so far kept track of {sort} somewhere else.
 
-At first, the command only shows who owes how much. To record these debts, add --write. Everyone who owes something is
+By default, the command only shows who owes how much. To record these debts, add --write. Everyone who owes something is
 then asked to confirm their debt.
 
 Arguments:
-    FILE: A spreadsheet or table that says who {did}. You can also enter a file from Splitwise, Tricount, Cospend,
-        ihatemoney or Settle Up.
+    FILE: A spreadsheet or table that says who {did}. You can also use a file exported from Splitwise, Tricount,
+        Cospend, ihatemoney or Settle Up.
 
 JSON:
-    owed: The debts, each with the keys who, whom, amount and unit.
-    everybody: The names of the people among whom an entry for "everyone" is divided.
+    owed: The debts, each with the fields `who`, `whom`, `amount` and `unit`.
+    everybody: The people who share the amounts that apply to the whole group.
     entries: The ids of the new entries. The list is empty without --write.
 """
 
@@ -63,20 +63,20 @@ def build_import_command(sort: Literal["hours", "money"]) -> click.Command:
         "who",
         metavar="NAME=MEMBER",
         multiple=True,
-        help="Say which member a name in the file refers to, as in Annie=ana. Can be repeated.",
+        help="Match a name in the file to a member, as in Annie=ana. You can use this option more than once.",
     )
     @click.option(
         "--gone",
         metavar="NAME",
         multiple=True,
-        help="Say that a person in the file is not a member of the council. Can be repeated.",
+        help="Say that a person in the file is not a member of the council. You can use this option more than once.",
     )
     @click.option(
         "--with",
         "others",
         metavar="NAME",
         multiple=True,
-        help="Add a person whom the file does not mention. If a row in the file is for the whole group, its amount is then divided among everyone, including this person. Can be repeated.",
+        help="Add a person whom the file does not mention. This person gets a share of every amount that the file divides among the whole group. You can use this option more than once.",
     )
     @click.option("--write", is_flag=True, help="Record the debts, instead of only showing them.")
     @signs_in_council

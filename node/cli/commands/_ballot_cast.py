@@ -33,7 +33,7 @@ from node.errors import Refused
 _YOURS: Final = "Your vote"
 
 
-@click.command("cast", short_help="Vote, or change your answer.")
+@click.command("cast", short_help="Cast your vote, or change it.")
 @click.argument("ballot")
 @click.argument("choice", required=False)
 @reason_option
@@ -45,7 +45,7 @@ _YOURS: Final = "Your vote"
 def cast(
     caller: CommandContext, ballot: str, choice: str | None, reason: str | None, wait: bool, seconds: float | None
 ) -> None:
-    """Vote, or change your answer.
+    """Cast your vote, or change it.
 
     For example:
 
@@ -54,11 +54,11 @@ def cast(
 
     Your last answer before the deadline is the one that counts.
 
-    In a secret vote, leave out CHOICE. The command then asks for your answer, so the answer does not end up in your
-    shell's history.
+    In a secret vote, leave out CHOICE. You then type your answer at a prompt, which keeps it out of your shell's
+    history.
 
     Arguments:
-        BALLOT: The title of the vote, or the start of its id.
+        BALLOT: The title of the vote, or the first characters of its id.
         CHOICE: Your answer. Depending on the question, this can be yes or no, a ranking such as "B > A = C", a list
             such as "A, B", or grades such as "A=5, B=3". `moot ballot show` gives an example that fits the question.
 

@@ -37,14 +37,14 @@ from node.errors import Refused
 @click.option(
     "--rule",
     metavar="RULE",
-    help="The method by which the votes are counted. docs/reference/counting.md lists the methods. By default, a question passes with more yes than no answers. If you use --option, the default is 'approval': members name all the options that they accept.",
+    help="The method by which the votes are counted. For a list of methods, see docs/reference/counting.md. By default, the vote passes if more members answer 'yes' than 'no'. If you use --option, the default method is 'approval', in which members select every answer they find acceptable.",
 )
 @click.option(
     "--option",
     "options",
     multiple=True,
     metavar="TEXT",
-    help="An answer that members can choose. Repeat this option for each answer. If the vote shares out a budget between projects, add each project's cost, as in Bench=300.",
+    help="An answer that members can choose. Use --option once for each answer. If members are dividing a budget among projects, put each project's cost after its name, as in Bench=300.",
 )
 @click.option(
     "--seats",
@@ -52,37 +52,33 @@ from node.errors import Refused
     metavar="N",
     default=1,
     show_default=True,
-    help="How many of the options win, such as 3 to elect three people.",
+    help="The number of winners. For example, enter 3 to elect three people.",
 )
 @click.option(
     "--setting",
     "settings",
     multiple=True,
     metavar="NAME=VALUE",
-    help="A setting for the counting method, such as threshold=at_least:2/3, best=5 or budget=1000. docs/reference/counting.md explains the settings. Can be repeated.",
+    help="A setting for the counting method, such as threshold=at_least:2/3, best=5 or budget=1000. For a list of settings, see docs/reference/counting.md. You can use this option more than once.",
 )
 @click.option(
     "--need",
     multiple=True,
     metavar="AMOUNT",
-    help="Collect pledges of money or hours towards a total of AMOUNT. Each member enters three amounts: one that they can easily afford, a higher one in case more is needed, and their maximum. To collect several things at once, repeat this option with a name for each, as in Hours=40.",
+    help="Collect pledges of money or hours towards a total of AMOUNT. Each member pledges at three levels: what they can easily afford, what they could give if more is needed, and their maximum. To collect more than one kind of pledge, repeat --need and label each total, as in --need Money=500 --need Hours=40.",
 )
 @click.option(
     "--parts",
     type=click.IntRange(1, 100_000),
     metavar="N",
-    help="If the amount in --need buys several equal things, say how many. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. Members then also see the average price of one box. A member who takes two boxes enters the amounts for both together.",
+    help="If the total that you set with --need pays for several identical items, enter the number of items. For example, if 55 vegetable boxes cost 3500 in total, write --need 3500 --parts 55. Members then also see the average price of one box. A member who takes two boxes makes a single pledge that covers both.",
 )
 @click.option("--openly", is_flag=True, help="With --need, show each pledge to everyone as soon as it is entered.")
 @click.option("--text", metavar="TEXT", help="An explanation that members see before they vote.")
 @click.option(
     "--proposal", metavar="PROPOSAL", help="Vote on the latest version of a proposal. PROPOSAL is the proposal's title."
 )
-@click.option(
-    "--adopt",
-    is_flag=True,
-    help="If the vote passes, adopt the text that you named with --proposal. The text then applies.",
-)
+@click.option("--adopt", is_flag=True, help="If the vote passes, adopt the proposal that you named with --proposal.")
 @click.option(
     "--admit",
     metavar="WHO",
@@ -92,17 +88,13 @@ from node.errors import Refused
 @click.option(
     "--motion",
     metavar="MOTION",
-    help="If the vote passes, put a motion into effect. MOTION is the start of the motion's id.",
+    help="If the vote passes, put a motion into effect. MOTION is the first characters of the motion's id.",
 )
 @click.option(
     "--elect", metavar="OFFICE", help="Elect someone to a role, such as Treasurer. Add each candidate with --option."
 )
-@click.option(
-    "--everybody",
-    is_flag=True,
-    help="Add every member's name as an option, for example to draw lots among all members.",
-)
-@click.option("--committee", metavar="NAME", help="Let only the members of the committee NAME vote.")
+@click.option("--everybody", is_flag=True, help="Make every member a candidate, for example to choose one by lot.")
+@click.option("--committee", metavar="NAME", help="Restrict voting to the members of the committee called NAME.")
 @click.option("--hidden", is_flag=True, help="Hide the answers from the members until the vote has ended.")
 @click.option(
     "--early",
@@ -117,7 +109,7 @@ from node.errors import Refused
     "weights",
     multiple=True,
     metavar="MEMBER=WEIGHT",
-    help="Give one member's answer another weight. For example, with ana=2, Ana's answer counts twice. Can be repeated.",
+    help="Change how much one member's answer counts. For example, with ana=2, Ana's answer counts double. Repeat this option for other members.",
 )
 @class_options
 @council_option
@@ -130,24 +122,24 @@ def open_(
 ) -> None:
     """Start a vote.
 
-    To let members answer yes, no or abstain within three days:
+    To give members three days to answer 'yes', 'no' or 'abstain':
 
     \b
       moot ballot open "Buy a stove?" --in 3d
 
-    To offer several options, of which each member can pick any number:
+    To offer several answers, and let members pick as many as they like:
 
     \b
       moot ballot open "Which colour?" --option Red --option Green --option Blue
 
     Without --in or --deadline, the vote ends on a Sunday evening.
 
-    For other kinds of vote, such as a ranking, use --rule. For example, `--rule sortition` draws lots at the deadline,
-    and no one votes. docs/guides/ballots.md has a table of the kinds.
+    For other kinds of vote, such as a ranking, use --rule. To draw lots instead of voting, use `--rule sortition`. For
+    more examples, see docs/guides/ballots.md.
 
-    You can divide the members into classes, such as workers and users, with --class. A vote then has to pass within
-    each class, as well as overall. With --share, a vote only has to pass overall, and each class gets a fixed share of
-    the total vote. If the charter already defines classes, leave out --class and --share.
+    Use --class to divide the members into classes, such as workers and customers. A vote then has to pass within each
+    class, as well as overall. If you also use --share, each class gets a fixed share of the voting power, and only the
+    overall result matters. If the charter already defines classes, leave out --class and --share.
 
     Arguments:
         TITLE: The question to vote on.
@@ -199,7 +191,7 @@ def open_(
         print_lines(f"{quoted_title(option)} costs more than the whole budget, so it cannot be chosen.")
     if answer.effect_words:
         print_lines(
-            f"{'If it passes' if answer.question.answers else 'Afterwards'}: {clean_text(answer.effect_words)}."
+            f"{'Effect if it passes' if answer.question.answers else 'Effect of the result'}: {clean_text(answer.effect_words)}."
         )
     print_lines(_describe_voting_start(answer, called))
 

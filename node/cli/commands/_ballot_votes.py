@@ -13,18 +13,18 @@ from node.cli.terminal.selection import pick_council
 from node.errors import Refused
 
 
-@click.command("votes", short_help="Save the answers of a finished vote to a file, without names.")
+@click.command("votes", short_help="Save the answers to a file after a vote has ended.")
 @click.argument("ballot")
 @click.argument("file", type=click.Path(dir_okay=False))
 @force_option
 @in_council
 def votes(caller: CommandContext, ballot: str, file: str) -> None:
-    """Save the answers of a finished vote to a file, without the voters' names.
+    """Save the answers to a file after a vote has ended. The voters' names are left out.
 
     You can count the saved answers again with `moot count`.
 
     Arguments:
-        BALLOT: The title of the vote, or the start of its id.
+        BALLOT: The title of the vote, or the first characters of its id.
         FILE: The file to create. Its name has to end in .csv, .abif or .blt. The .blt format is only for rankings.
 
     JSON:

@@ -15,11 +15,11 @@ from node.client import Client
 from node.errors import Refused
 
 
-@click.command("branch", short_help="Repair a council that has split into conflicting versions.")
+@click.command("branch", short_help="Repair a council's history if it has split into conflicting versions.")
 @click.option(
     "--choose",
     metavar="BRANCH",
-    help="Switch to another branch. BRANCH is the start of that branch's id, as shown in the list.",
+    help="Switch to another branch. BRANCH is the first characters of that branch's id, as shown in the list.",
 )
 @click.option("--stay", is_flag=True, help="Stay on the current branch, and stop the warnings about other branches.")
 @click.option(
@@ -29,13 +29,13 @@ from node.errors import Refused
 )
 @in_council
 def branch(caller: CommandContext, choose: str | None, stay: bool, rejoin: bool) -> None:
-    """Repair a council that has split into conflicting versions.
+    """Repair a council's history if it has split into conflicting versions.
 
-    A council has split if its computers disagree about what it has decided. Each version is called a branch. Without
-    options, this command lists the branches.
+    In a split, the council's computers have different records of its decisions. Each version of the history is called a
+    branch. Without options, this command lists the branches.
 
-    The usual cause is that the counting computer was restored from a backup, or that two copies of it were running. In
-    that case, type this on the counting computer:
+    A split usually happens because the counting computer was restored from a backup, or because two computers were
+    running with the same data folder. In either case, type this on the counting computer:
 
     \b
       moot council branch --rejoin
@@ -44,11 +44,11 @@ def branch(caller: CommandContext, choose: str | None, stay: bool, rejoin: bool)
     decisions no longer apply, and how to switch back. Nothing is deleted, and the other members do not have to do
     anything.
 
-    If the split has another cause, first agree with the other members which branch to keep. Each member who has to
+    If the split has another cause, first decide together which branch to keep. Each member who has to
     switch then uses --choose, and restarts their node.
 
     JSON:
-        epoch: The number of the latest step in the current branch.
+        epoch: The position of the latest signed update (epoch) in the current branch.
         digest: The id of the current branch.
         rivals: The other branches, as a list of RivalAnswer objects.
     """

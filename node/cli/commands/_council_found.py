@@ -32,7 +32,7 @@ _TEMPLATES = ("commune", "working-group", "federation")
 @click.option(
     "--template",
     type=click.Choice(_TEMPLATES, case_sensitive=False),
-    help="The kind of council to start. Choose 'federation' for a common council. Choose 'working-group' for a group of 3 to 24 people, which can decide as soon as three have joined. Choose 'commune' for any other group.  [default: commune]",
+    help="The kind of council to start. Choose 'federation' for a common council. Choose 'working-group' for 3 to 24 people. Such a group can make decisions as soon as three people have joined. Choose 'commune' for any other group.  [default: commune]",
 )
 @click.option("--name", help="The council's name.")
 @click.option("--purpose", help="The council's purpose, in one sentence.")
@@ -40,7 +40,7 @@ _TEMPLATES = ("commune", "working-group", "federation")
     "--from",
     "old",
     metavar="COUNCIL",
-    help="Start the new council as a replacement for an old one. COUNCIL is the old council's name or id. Use this if too few people joined the old council, or if it has split into versions that cannot be repaired. The new council has the same charter, but none of the old discussions. The command prints an invitation for each old member.",
+    help="Start the new council as a replacement for an old one. COUNCIL is the old council's name or id. Use this if too few people joined the old council, or if its history has split into conflicting versions that cannot be repaired. The new council has the same charter, but none of the old discussions. The command prints an invitation for each member of the old council.",
 )
 @click.option(
     "--tickets",
@@ -53,12 +53,12 @@ _TEMPLATES = ("commune", "working-group", "federation")
     "--people",
     type=click.IntRange(min=1),
     metavar="NUMBER",
-    help="Roughly how many people you expect to join. If you leave out this option, the command asks you.",
+    help="Roughly how many members the council will have. If you leave out this option, the command asks you.",
 )
 @size_and_threshold_options("--reason")
 @ballot_terms_options
 @rules_option(
-    "The version of Folkmoot's rules that the council uses. Choose an older version only if some members have an old release of Folkmoot.  [default: folkmoot/5]"
+    "The version of the Folkmoot protocol that the council uses. Choose an older version only if some members have an old release of Folkmoot.  [default: folkmoot/5]"
 )
 @click.option(
     "--nonce",
@@ -70,7 +70,7 @@ _TEMPLATES = ("commune", "working-group", "federation")
     "tellers",
     multiple=True,
     metavar="OFFER",
-    help="Let another computer count the votes. OFFER is the text that `moot node teller` printed on that computer. Can be repeated.",
+    help="Let another computer count the votes. OFFER is the text that `moot node teller` printed on that computer. You can use this option more than once.",
 )
 @may_be_off_option
 @click.option(
@@ -114,13 +114,13 @@ def found(
       7 to 12             half of the people, rounded up
       13 or more          7
 
-    If the first members are all at this computer, you can name them instead:
+    If the first members are all here with you, you can list their names instead of inviting them:
 
     \b
       moot council found --name "Mill Street" ana ben
 
-    Most of the options set rules in the council's charter. The council can change these rules later, with `moot motion
-    charter`.
+    Most of the options below define the council's rules (its charter). The council can change these rules later, with
+    `moot motion charter`.
 
     Arguments:
         WHO: The names of the first members, if they are all at this computer. Put your own name first. Each person
@@ -132,7 +132,8 @@ def found(
         forming: Whether the council still has too few members to decide.
         smallest: How many members the council needs before it can decide.
         members: How many members the council has now.
-        tickets: The invitations, each with the keys name, person and ticket. Present only with --from.
+        tickets: The invitations, each with the fields `name`, `person` and `ticket`. This field appears only with
+            --from.
     """
 
     if old is None and asked["name"] is None:
@@ -204,7 +205,7 @@ def found(
 def nonce(caller: CommandContext) -> None:
     """Print a random code (a nonce) that lets another computer count the votes of a new council.
 
-    You need the code before you start the council. Follow these steps:
+    If you want another computer to count the votes, get the code before you start the council:
 
     \b
     1. On this computer, type `moot council nonce`. It prints the NONCE.

@@ -18,9 +18,9 @@ from node.errors import Refused
 @click.group(
     "tellers",
     invoke_without_command=True,
-    short_help="Show or replace the computers that count the council's votes (tellers).",
+    short_help="Show or replace the tellers: the computers that count the votes.",
 )
-@wait_for_options("proposals to replace the counting computers are open")
+@wait_for_options("replacements have been proposed and are still undecided")
 @details_option
 @in_council
 @click.pass_context
@@ -34,7 +34,7 @@ def tellers(
     \b
     - If they still work, use `moot motion tellers`.
     - If they are gone for good, use `moot council tellers replace`.
-      Two thirds of all members then have to agree.
+      This way needs the agreement of two thirds of all members.
 
     JSON:
         tellers: A list of TellerAnswer objects.
@@ -82,14 +82,15 @@ def tellers(
 def replace(caller: CommandContext, offers: tuple[str, ...], may_be_off: int | None) -> None:
     """Propose new counting computers when the old ones are gone for good.
 
-    If the old computers ever come back, the council may split into conflicting versions. So first check with the other
-    members that the old computers are really gone. Then follow these steps:
+    If the old computers ever come back, the council's history may split into conflicting versions. So first check with
+    the other members that the old computers are really gone. Then follow these steps:
 
     \b
     1. On each new counting computer, type `moot node teller COUNCIL-ID`.
-       It prints a text, the OFFER.
-    2. Type this command with all the offers. This also records your agreement.
-    3. Ask the other members to agree with `moot council tellers sign`.
+       That command prints a block of text called the OFFER.
+    2. Type `moot council tellers replace`, followed by all the offers.
+       This proposes the replacement, and records that you agree to it.
+    3. Ask the other members to type `moot council tellers sign` if they agree.
 
     JSON: the ReplacementAnswer.
     """

@@ -17,7 +17,7 @@ from node.errors import Refused
 @json_option
 @pass_command_context
 def add(caller: CommandContext, address: str, digits: tuple[str, ...]) -> None:
-    """Let a phone act in your name, without typing your 24 recovery words on the phone.
+    """Let a phone act in your name. You do not need your 24 recovery words for this.
 
     \b
     1. On the phone, open the council's web pages.

@@ -31,7 +31,7 @@ EVERYTHING: Final = "everything"
     multiple=True,
     required=True,
     metavar="ACTION",
-    help="What the program may do: 'comment', 'propose', 'minutes' (write notes and agenda points for meetings), 'ask' (ask quick questions) or 'everything'. With 'everything', the program can also vote and decide for you. Programmers can also enter a kind of operation from docs/protocol.md, such as app.say. Can be repeated.",
+    help="What the program may do: 'comment', 'propose', 'minutes' (write notes and agenda items for meetings), 'ask' (start informal polls) or 'everything'. With 'everything', the program can also vote and decide for you. Programmers can also enter any action type that docs/protocol.md lists, such as 'app.say'. You can use this option more than once.",
 )
 @click.option(
     "--key", "path", type=click.Path(path_type=Path), help="The file in which to save the key.  [default: NAME.key]"
@@ -49,8 +49,8 @@ def program(
     The command creates a key for the program, and saves the key in a file. Everything that the program writes counts as
     written by you. Keep the file private, because anyone who has it can do what the program can do.
 
-    To stop the program, type `moot device revoke FILE`. Instead of the file, you can enter the start of the program's
-    public key.
+    To withdraw the program's permission, type `moot device revoke FILE`. Instead of the file, you can enter the first
+    characters of the program's public key.
 
     Arguments:
         NAME: A name for the program, such as "Reminder bot".
@@ -58,8 +58,8 @@ def program(
     JSON:
         device: The program's public key.
         file: The path of the key file.
-        kinds: The kinds of operation that the program may sign, or null if it may do everything.
-        operation: The id of the signed record of this action.
+        kinds: The action types that the program may sign, or null if it may do everything.
+        operation: The id under which this action was recorded.
     """
     import json
     import secrets

@@ -26,16 +26,16 @@ from node.parsing.durations import parse_deadline
 def command(caller: CommandContext, back: bool, until: str | None, wait: bool, seconds: float | None) -> None:
     """Tell your council that you are away, or that you are back.
 
-    While you are away, decisions need the agreement of fewer members, so the others do not have to wait for you. You
+    While you are away, fewer members are needed for a decision, so the council does not have to wait for you. You
     can still vote and agree if you want to.
 
     After your return, type `moot absent --back`. If you know the day of your return in advance, you can announce your
-    absence with `moot absent --until DAY`. It then ends automatically on that day.
+    absence with `moot absent --until DAY`. Your absence then ends automatically on that day.
 
     This command does not free you from tasks in the rota. For that, use `moot rota away`.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
         effective: True if you used --wait, and the change has taken effect.
     """
     if back and until is not None:

@@ -43,17 +43,17 @@ def command(
     To see the requests, type `moot admit`. To agree to Ben's request, type `moot admit ben`. A person becomes a member
     once enough members have agreed.
 
-    In a new council, you are the only member, so your agreement is enough. Wait until all the founding members have
-    asked to join. Then let them in together, with `moot admit --all`.
+    While you are the only member of a new council, you can let people in by yourself. Wait until everyone you invited
+    has asked to join. Then let them in together, with `moot admit --all`.
 
     Arguments:
-        WHO: The name of a person who has asked to join. You can also enter the start of the request's id, or of the
-            person's id.
+        WHO: The name of a person who has asked to join. Instead of a name, you can enter the first characters of the
+            request's id or the person's id.
 
     JSON:
-    When the command lists requests, one object with this key:
+    When the command lists requests, one object with this field:
         requests: A list of RequestAnswer objects.
-    When you agree to requests, one object with this key:
+    When you agree to requests, one object with this field:
         motions: A list of MotionAnswer objects.
     """
     client = connect_to_node(caller)

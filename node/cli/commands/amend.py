@@ -22,7 +22,12 @@ from node.errors import Refused
 @click.option("--title", metavar="TITLE", help="A new title for the proposal.")
 @click.option("--note", metavar="TEXT", help="A note that says what you changed, and why.")
 @click.option(
-    "--attach", "files", multiple=True, metavar="FILE", type=click.Path(), help="Attach a file. Can be repeated."
+    "--attach",
+    "files",
+    multiple=True,
+    metavar="FILE",
+    type=click.Path(),
+    help="Attach a file. You can use this option more than once.",
 )
 @click.option("--without-files", is_flag=True, help="Do not keep the files that were attached to the previous version.")
 @click.option(
@@ -30,7 +35,7 @@ from node.errors import Refused
     is_flag=True,
     help="Withdraw the proposal, instead of changing it. Only the proposal's author can do this.",
 )
-@yes_option("Do not ask for confirmation, even if --withdraw cancels a vote on the proposal.")
+@yes_option("Do not ask for confirmation, even if withdrawing the proposal would stop a vote that is in progress.")
 @signs_in_council
 def command(
     caller: CommandContext,
@@ -46,22 +51,22 @@ def command(
 ) -> None:
     """Suggest a new version of a proposal.
 
-    Enter the whole new text with --text or --file. Your version replaces the latest one. Members who agreed to an
-    earlier version have to agree again.
+    Enter the whole new text with --text or --file. Your version becomes the one under discussion. Members who agreed to
+    an earlier version have to agree again.
 
     The proposal keeps its attached files. If you attach a file with the same name as an old one, the new file replaces
     the old one.
 
     Arguments:
-        PROPOSAL: The title of the proposal, or the start of its id.
+        PROPOSAL: The title of the proposal, or the first characters of its id.
 
     JSON:
         proposal: The id of the proposal.
         version: The id of the new version.
         number: The number of the new version.
-    With --withdraw, the keys are:
+    With --withdraw, the fields are:
         proposal: The id of the proposal.
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     written = None if withdraw else read_text_option(text, file)
     attachments = [read_attachment(path) for path in files]

@@ -14,7 +14,7 @@ from node.cli.terminal.selection import PROPOSAL_KINDS, council_option, pick_ope
 from node.errors import Refused
 
 
-@click.command("assent", short_help="Agree to a proposal, a motion or a request to join.")
+@click.command("assent", short_help="Agree to a proposal, a motion or someone's request to join.")
 @click.argument("what", metavar="ITEM")
 @click.option(
     "--withdraw",
@@ -28,13 +28,13 @@ from node.errors import Refused
 @json_option
 @pass_command_context
 def command(caller: CommandContext, what: str, withdraw: bool, wait: bool, seconds: float | None) -> None:
-    """Agree to a proposal, a motion or a request to join.
+    """Agree to a proposal, a motion or someone's request to join.
 
     The decision takes effect once enough members have agreed.
 
     Arguments:
-        ITEM: The title of a proposal, or the start of an id that `moot show` or `moot admit` prints. To agree to the
-            latest motion, enter the word `last`.
+        ITEM: The title of a proposal, or the first characters of an id that `moot show` or `moot admit` prints. To
+            agree to the latest motion, enter the word `last`.
 
     JSON: the MotionAnswer.
     """

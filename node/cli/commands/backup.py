@@ -6,22 +6,22 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.cli.terminal.formatting import clean_text, now_ms, print_json, print_lines
 
 
-@click.command("backup", short_help="Back up your councils and keys to one file.")
+@click.command("backup", short_help="Save all your data, including your secret keys, in a backup file.")
 @click.argument("file", type=click.Path(dir_okay=False))
 @json_option
 @pass_command_context
 def command(caller: CommandContext, file: str) -> None:
-    """Back up this computer's councils and keys to one file.
+    """Save all your data, including your secret keys, in a backup file.
 
     Folkmoot can keep running during the backup. Keep the file in a safe place, because anyone who has it can read
     everything in your councils. To restore the backup, type `moot restore FILE`.
 
-    If this computer serves a council's web pages, the backup leaves out some of the data for these pages: unused invitation codes,
-    members' email addresses, and members' links to the council's calendar.
+    If this computer serves a council's web pages, the backup leaves out some of the data for these pages: unused
+    invitation codes, members' email addresses, and members' links to the council's calendar.
 
-    You can use the same file each time, and the new backup replaces the old one. The exception is an old backup from
-    before a `moot repair`. That backup may contain data that has since been lost, so the command keeps it under another
-    name.
+    If you use the same file each time, the new backup normally replaces the old one. But if you have used `moot repair`
+    since the last backup, the old backup may hold the only copy of some data. In that case, the old file is renamed
+    instead of being replaced.
 
     Arguments:
         FILE: The file in which to save the backup.
@@ -30,7 +30,7 @@ def command(caller: CommandContext, file: str) -> None:
         file: The path of the file.
         bytes: The size of the file.
         made: When the backup was made, in milliseconds since 1970.
-        people: The people whose keys are in the backup.
+        people: The people whose secret keys are in the backup.
         councils: How many councils the backup contains.
         operations: How many signed records the backup contains.
         earlier: The new path of an old backup that was kept, or null.

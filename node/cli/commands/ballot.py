@@ -55,7 +55,7 @@ command.add_command(_hidden_remind, "remind")
 def list_(caller: CommandContext, everything: bool) -> None:
     """List the open votes, starting with the one that ends first.
 
-    If your council belongs to a common council, the common council's open votes follow at the end.
+    If your council belongs to a common council, the list ends with the votes that are in progress there.
 
     JSON:
         ballots: Your council's votes, as a list of BallotLine objects.
@@ -93,7 +93,7 @@ def list_(caller: CommandContext, everything: bool) -> None:
     "--wait",
     "until",
     type=click.Choice(("here", "accepted", "certified", "final"), case_sensitive=False),
-    help="Wait until the vote reaches a stage. 'here' means that the question has arrived on this computer. 'accepted' means that members can vote. 'certified' means that the answers have been counted. 'final' means that the result has taken effect, and can no longer change.",
+    help="Wait until the vote reaches the stage that you name. The stage 'here' means that this computer has received the question. 'accepted' means that members can vote. 'certified' means that the answers have been counted. 'final' means that the result has taken effect, and can no longer change.",
 )
 @click.option(
     "--seconds",
@@ -110,7 +110,8 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
     which answers were counted.
 
     Arguments:
-        BALLOT: The title of the vote, or the start of its id. If only one vote is open, you can leave this out.
+        BALLOT: The title of the vote, or the first characters of its id. If only one vote is open, you can leave this
+            out.
 
     JSON: the BallotAnswer.
     """
@@ -142,7 +143,7 @@ def _wait_for_arrival(client: Any, council: str, ballot: str, seconds: float | N
     wait_until(client, council, look, seconds, "no vote with that name has arrived here yet")
 
 
-@command.command("withdraw", short_help="Withdraw a vote that was started by mistake.")
+@command.command("withdraw", short_help="Cancel a vote that was started by mistake.")
 @click.argument("ballot")
 @council_option
 @wait_options("the vote has ended")
@@ -150,13 +151,13 @@ def _wait_for_arrival(client: Any, council: str, ballot: str, seconds: float | N
 @json_option
 @pass_command_context
 def withdraw_(caller: CommandContext, ballot: str, wait: bool, seconds: float | None) -> None:
-    """Withdraw a vote that was started by mistake, so that it ends without a result.
+    """Cancel a vote that was started by mistake. The vote ends without a result.
 
-    If you started the vote and no one else has voted yet, you can withdraw it alone. Otherwise, more than half of the
-    members who can vote have to type this command.
+    If you started the vote and no one else has answered yet, you do not need anyone's agreement. Otherwise, more than
+    half of the eligible voters must type this command.
 
     Arguments:
-        BALLOT: The title of the vote, or the start of its id.
+        BALLOT: The title of the vote, or the first characters of its id.
 
     JSON: the BallotAnswer.
     """
@@ -181,7 +182,7 @@ def support(caller: CommandContext, proposal: str) -> None:
     of them can start the vote with `moot ballot open`.
 
     Arguments:
-        PROPOSAL: The title of the proposal, or the start of its id.
+        PROPOSAL: The title of the proposal, or the first characters of its id.
 
     JSON:
         proposal: The id of the proposal.

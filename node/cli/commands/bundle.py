@@ -17,9 +17,9 @@ from node.cli.terminal.selection import pick_council
 from node.errors import Refused
 
 
-@click.group("bundle", short_help="Carry a council's data to another computer in a file.")
+@click.group("bundle", short_help="Use a file to carry a council's data to another computer.")
 def command() -> None:
-    """Carry a council's data to another computer in a file (a bundle).
+    """Use a file (a bundle) to carry a council's data to another computer.
 
     Use a bundle if the two computers cannot connect to each other:
 
@@ -28,8 +28,8 @@ def command() -> None:
     2. Take the file to the other computer.
     3. On the other computer, type `moot bundle read FILE`.
 
-    The other computer must already have an older copy of the council's data, or its user must have asked to join the
-    council.
+    This works only if the receiving computer already has an older copy of the council's data, or if someone has asked
+    to join the council from that computer.
 
     Anyone who has the file can read everything in it, so give it only to members.
     """
@@ -38,10 +38,11 @@ def command() -> None:
 @command.command("have", short_help="Print a text that sums up which data this computer already has.")
 @in_council
 def have(caller: CommandContext) -> None:
-    """Print a short text that sums up which of a council's data this computer already has.
+    """Print a short summary of the council data that is already on this computer.
 
-    Use this when another member is going to bring you the council's data in a file. Send them the text, and ask them to
-    type `moot bundle write FILE --for TEXT`. Their file then contains only the data that you lack.
+    Use this when another member is going to bring you the council's data in a file. Send them the summary, and ask them
+    to type `moot bundle write FILE --for TEXT`, with the summary in place of TEXT. Their file then contains only the
+    data that you lack.
 
     JSON: the HeadsAnswer.
     """
@@ -114,7 +115,8 @@ def write(caller: CommandContext, file: str, have: str | None) -> None:
 def read(caller: CommandContext, file: str) -> None:
     """Import a council's data from a file.
 
-    This computer must already have an older copy of the council's data, or you must have asked to join the council.
+    This works only if this computer already has an older copy of the council's data, or if you have asked to join the
+    council.
 
     Arguments:
         FILE: A file that `moot bundle write` created on another computer.
@@ -124,7 +126,7 @@ def read(caller: CommandContext, file: str) -> None:
         operations: How many signed records the file contains.
         accepted: How many records were new.
         known: How many records this computer already had.
-        waiting: How many records depend on others that are still missing.
+        waiting: How many records are waiting for earlier records that have not arrived.
         attachments: How many large attachments were imported.
         refused: The rejected records, as a list of Outcome objects.
         in_vain: The records that had no effect, as a list of Outcome objects.
@@ -141,17 +143,17 @@ def read(caller: CommandContext, file: str) -> None:
 def show(caller: CommandContext, file: str, details: bool) -> None:
     """Show what a file of council data contains, without importing it.
 
-    The command can show the names of the authors only while the node is running.
+    To see who wrote each record in the file, start the node first.
 
     Arguments:
-        FILE: A file that `moot bundle write` or the option --offline created, or that `moot doctor` mentions. You can
-            also enter the text of a QR code, which starts with mootslip1.
+        FILE: A file created by `moot bundle write` or by the option --offline. FILE can also be a file named in the
+            output of `moot doctor`. You can also enter the text of a QR code, which starts with mootslip1.
 
     JSON:
         council: The council's id.
         name: The council's name, or null if it is not known here.
-        operations: The signed records in the file, as a list of objects with the keys below.
-    Each object in operations has these keys:
+        operations: The signed records in the file, as a list of objects with the fields below.
+    Each object in the list `operations` has these fields:
         operation, kind, time: The record's id, its kind, and when it was signed.
         device: The public key of the device that signed the record.
         name: The author's name, or null if it is not known here.

@@ -29,7 +29,7 @@ def command() -> None:
 
 @command.command("get", short_help="Save or print the certificate that proves a vote's result.")
 @click.argument("ballot")
-@click.option("--with-casts", is_flag=True, help="Include everyone's answers, so that anyone can count them again.")
+@click.option("--with-casts", is_flag=True, help="Include how everyone voted, so that anyone can do a recount.")
 @click.option(
     "-o",
     "--output",
@@ -42,16 +42,16 @@ def command() -> None:
 def get(caller: CommandContext, ballot: str, with_casts: bool, output: str | None) -> None:
     """Save or print the certificate that proves a vote's result.
 
-    To save the certificate in a file, add `-o FILE`. Otherwise, the command prints it as readable JSON.
+    To save the certificate in a file, add `-o FILE`. Without -o, the command prints the certificate as readable JSON.
 
     Arguments:
-        BALLOT: The title of the vote, or the start of its id.
+        BALLOT: The title of the vote, or the first characters of its id.
 
     JSON:
         format: The name of the certificate's format.
         reads: The content of the certificate, in readable form.
         cbor: The certificate itself, as base64.
-    With -o, the keys are:
+    With -o, the fields are:
         ballot: The id of the vote.
         file: The path of the file.
         bytes: The size of the file.
@@ -92,7 +92,7 @@ def get(caller: CommandContext, ballot: str, with_casts: bool, output: str | Non
     "--tellers",
     multiple=True,
     metavar="KEY",
-    help="The public keys of the council's counting computers, separated by commas. Get the keys from a member whom you trust, who can look them up with `moot council tellers --details`.",
+    help="The public keys of the council's counting computers, separated by commas. Ask a member you trust for the keys. That member can look them up with `moot council tellers --details`.",
 )
 @json_option
 @pass_command_context
@@ -100,9 +100,9 @@ def verify(caller: CommandContext, file: str, tellers: tuple[str, ...]) -> None:
     """Check a certificate that proves a vote's result.
 
     The command shows what the certificate proves, and what it does not prove. If anything is wrong, the exit code is 1.
-    You do not need a connection, and Folkmoot does not have to be running.
+    You do not need a connection, and Folkmoot does not have to be running in the background.
 
-    You can also check a file that contains all the votes of a formal members' meeting (an assembly). See
+    You can also check a file that contains all the results of an assembly (a formal meeting of the members). See
     docs/guides/assembly.md.
 
     Arguments:
@@ -110,16 +110,17 @@ def verify(caller: CommandContext, file: str, tellers: tuple[str, ...]) -> None:
 
     JSON:
         ok: Whether the certificate is valid.
-        refusal: Why the certificate is not valid, as an object with the keys rule and message. For a valid certificate,
-            the value is null.
+        refusal: The reason why the certificate is invalid. This is an object with the fields `rule` and `message`. For
+            a valid certificate, the value is null.
         proved: What the certificate proves.
         unproved: What the certificate does not prove.
         reads: The content of the certificate, in readable form.
-    For an assembly, the keys are:
+    For an assembly, the fields are:
         ok: Whether the file has no problems.
         problems: The problems that were found.
-        votes: One object for each vote, with the same fields as the output for a single certificate. It also has the
-            fields `item` (the vote's place on the agenda) and `lapsed` (for a vote without effect, the reason).
+        votes: One object for each vote, with the same fields as the output for a single certificate. Each object also
+            has the fields `item` (the vote's place on the agenda) and `lapsed` (the reason why the vote had no effect,
+            or null).
     """
     from node.documents.certificate_file import describe_certificate, read_certificate_file
     from protocol.council.assembly.assembly_file import is_assembly_file

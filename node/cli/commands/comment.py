@@ -18,7 +18,7 @@ _TITLED = ("proposal.open", "proposal.amend", "motion.move", "comment.write")
 @text_options
 @signs_in_council
 def command(caller: CommandContext, on: str, text: str | None, file: str | None) -> None:
-    """Comment on a proposal, a motion or a vote, or reply to a comment.
+    """Comment on a proposal, a motion, a vote or another comment.
 
     For example:
 
@@ -27,7 +27,7 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None)
 
     Arguments:
         ITEM: What you are commenting on. For a proposal, enter its title. For a motion, a vote or a comment, enter the
-            start of its id, which `moot show` prints.
+            first characters of its id, which `moot show` prints.
 
     JSON:
         comment: The id of your comment.

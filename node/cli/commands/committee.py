@@ -27,9 +27,9 @@ from node.cli.terminal.selection import pick_council, pick_member
 from node.errors import Refused
 
 
-@click.group("committee", short_help="Let a few members (a committee) decide on a subject for the council.")
+@click.group("committee", short_help="Let a few members (a committee) decide on the council's behalf.")
 def command() -> None:
-    """Let a few members (a committee) decide on a subject for the council.
+    """Let a few members (a committee) decide on the council's behalf.
 
     Each committee has a remit: a sentence that says what the committee may decide. The committee's members vote among
     themselves, with `moot ballot open --committee NAME`. The council can overrule a committee's decisions, or dissolve
@@ -44,7 +44,7 @@ def command() -> None:
 @reason_option
 @moves_in_council
 def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked: Any) -> None:
-    """Propose a new committee: a few members who decide on a subject for the council.
+    """Propose a new committee: a few members who make certain decisions on the council's behalf.
 
     For example:
 
@@ -53,7 +53,7 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked
 
     Arguments:
         NAME: A name for the committee.
-        MEMBER: The name of a member who should be in the committee.
+        MEMBER: The name of a member who should be on the committee.
 
     JSON: the MotionAnswer.
     """
@@ -70,11 +70,21 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked
     propose_or_assent(signer, Form(fresh, _remit(asked["remit"]), _chosen(signer, members)), (), asked)
 
 
-@command.command("change", short_help="Propose to change a committee's members, or what it may decide.")
+@command.command("change", short_help="Propose a change to a committee's members or powers.")
 @click.argument("name")
-@click.option("--add", "added", multiple=True, metavar="MEMBER", help="Add MEMBER to the committee. Can be repeated.")
 @click.option(
-    "--without", "left", multiple=True, metavar="MEMBER", help="Remove MEMBER from the committee. Can be repeated."
+    "--add",
+    "added",
+    multiple=True,
+    metavar="MEMBER",
+    help="Add MEMBER to the committee. You can use this option more than once.",
+)
+@click.option(
+    "--without",
+    "left",
+    multiple=True,
+    metavar="MEMBER",
+    help="Remove MEMBER from the committee. You can use this option more than once.",
 )
 @click.option("--remit", metavar="TEXT", help="The new remit: a sentence that says what the committee may decide.")
 @reason_option
@@ -82,7 +92,7 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **asked
 def change(
     caller: CommandContext, /, name: str, added: tuple[str, ...], left: tuple[str, ...], remit: str | None, **asked: Any
 ) -> None:
-    """Propose to change a committee's members, or what it may decide (its remit).
+    """Propose a change to a committee's members or to its powers (its remit).
 
     If the remit changes, the committee's open votes end without a result.
 
@@ -119,10 +129,10 @@ def change(
 @reason_option
 @moves_in_council
 def dissolve(caller: CommandContext, /, name: str, **asked: Any) -> None:
-    """Propose to dissolve a committee.
+    """Propose dissolving a committee.
 
-    The committee's open votes then end without a result. Its earlier decisions still apply, unless the council
-    overrules them.
+    If the council agrees, any votes in progress in the committee end without a result. Its earlier decisions still
+    apply, unless the council overrules them.
 
     Arguments:
         NAME: The name of the committee.
@@ -142,10 +152,10 @@ def dissolve(caller: CommandContext, /, name: str, **asked: Any) -> None:
 @reason_option
 @moves_in_council
 def overrule(caller: CommandContext, /, ballot: str, **asked: Any) -> None:
-    """Propose to overrule a committee's decision.
+    """Propose overruling a committee's decision.
 
     Arguments:
-        BALLOT: The title of the vote in which the committee decided, or the start of that vote's id.
+        BALLOT: The title of the committee's vote, or the first characters of that vote's id.
 
     JSON: the MotionAnswer.
     """

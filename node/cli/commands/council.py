@@ -55,8 +55,8 @@ def command() -> None:
 
     A council is a group that discusses and decides together, such as a co-op, a village or a club.
 
-    If this computer has several councils, add `-c COUNCIL` to a command to say which one you mean. COUNCIL is the
-    council's name, or the start of its id.
+    If you use several councils on this computer, add `-c COUNCIL` to a command to say which one you mean. COUNCIL is
+    the council's name, or the first characters of its id.
     """
 
 
@@ -159,10 +159,10 @@ def put_away(caller: CommandContext, council: str, back: bool) -> None:
 
     The council is hidden only on this computer. Other commands then ignore it, unless you name it with `-c COUNCIL`.
 
-    The council itself does not change, and you stay a member. To leave it, use `moot leave`.
+    Hiding a council does not change it, and does not end your membership. To leave a council, use `moot leave`.
 
     Arguments:
-        COUNCIL: The council's name, or the start of its id.
+        COUNCIL: The council's name, or the first characters of its id.
     """
     client = connect_to_node(caller)
     line = pick_council(client, council)
@@ -184,7 +184,7 @@ def show(caller: CommandContext, details: bool) -> None:
     """Show a council, with its open votes, proposals, motions and requests to join.
 
     JSON:
-    One CouncilAnswer object, with these extra keys:
+    One CouncilAnswer object, with these extra fields:
         proposals: A list of ProposalLine objects.
         motions: A list of MotionAnswer objects.
         requests: A list of RequestAnswer objects.
@@ -295,16 +295,16 @@ def roll(caller: CommandContext) -> None:
 def petname(caller: CommandContext, member: str, name: str | None) -> None:
     """Give a member a nickname that appears only on this computer.
 
-    For example, to see Ana as "Mum":
+    For example, to display Ana's name as "Mum":
 
     \b
       moot council petname ana Mum
 
-    If Ben now calls himself "Mum", you could mistake him for Ana. To prevent this, Folkmoot shows part of his key
-    beside that name.
+    If another member then takes the name "Mum", Folkmoot adds part of that member's public key to the name. This keeps
+    you from mistaking them for Ana.
 
     Arguments:
-        MEMBER: The member's name, or the start of their id.
+        MEMBER: The member's name, or the first characters of their id.
         NICKNAME: The name to show. To remove a nickname, leave out NICKNAME.
     """
 

@@ -26,7 +26,7 @@ _SHOWN = 12
     "name",
     required=True,
     metavar="RULE",
-    help="The method by which the votes are counted, such as stv-scottish. docs/reference/counting.md lists the methods.",
+    help="The method by which the votes are counted, such as stv-scottish. For a list of methods, see docs/reference/counting.md.",
 )
 @click.option(
     "--seats",
@@ -37,7 +37,7 @@ _SHOWN = 12
 @click.option(
     "--question",
     metavar="TEXT",
-    help="If a spreadsheet has several questions, count the one whose heading contains TEXT.",
+    help="If a spreadsheet has several questions, count the answers to the one whose heading contains TEXT.",
 )
 @click.option(
     "--ballots",
@@ -83,20 +83,22 @@ def command(
       ABIF                            .abif
       Pabulib                         .pb
 
-    If the counting method cannot break a tie, the candidate who comes first in the file wins. The output tells you when
-    this has happened.
+    If the counting method cannot break a tie, the tie goes to the candidate who is listed first in the file. The output
+    tells you when this has happened.
 
     Arguments:
         FILE: The file that contains the votes.
 
     JSON:
         rule: The counting method.
-        elected: The winners, in the order of their election. Candidates are numbered from 0. Projects appear with their
-            ids.
-        ranking: One list of names for each place. Tied candidates share a list.
-        rounds: The rounds of the count. With stv-scottish/1, each round lists the votes of every candidate.
-        ties: An object with the keys outcomes (the possible results), complete (whether all results are listed) and
-            decided (how each tie was broken). If there were no ties and you did not use --all-ties, the value is null.
+        elected: The winners, in the order of their election. Each winner is shown as a number: the candidate's position
+            in the file, counting from 0. In a vote on which projects to fund, each winner is shown as a project's id.
+        ranking: One list of names for first place, one for second place, and so on. Tied candidates share a list.
+        rounds: The rounds of the count. With the method stv-scottish, each round shows how many votes each candidate
+            has.
+        ties: An object with the fields `outcomes` (the possible results), `complete` (whether all results are listed)
+            and `decided` (how each tie was broken). If there were no ties and you did not use --all-ties, the value is
+            null.
     """
     if plot and caller.as_json:
         raise click.UsageError("Use either --plot or --json, not both.")

@@ -34,12 +34,12 @@ _NONE = "none"
 @click.option(
     "--by",
     metavar="DAY",
-    help="The day by which the work should be done, such as '1 March', Friday, or 14d for 14 days from now. To remove the day, enter 'none'.",
+    help="The day by which the work should be done, such as '1 March', Friday, or 14d for 14 days from now. To clear the date, enter 'none'.",
 )
 @click.option(
     "--again",
     metavar="DAY",
-    help="The day on which everyone is asked whether the decision is still right, such as 30d for 30 days from now. To remove the day, enter 'none'.",
+    help="When to ask everyone whether the decision is still right. For example, 30d means 30 days from now. To clear the date, enter 'none'.",
 )
 @click.option(
     "--stands",
@@ -64,23 +64,23 @@ def command(
     text: str | None,
     rule: bool | None,
 ) -> None:
-    """Record who will carry out a decision, by when, and how the work is going.
+    """Record who will carry out a decision, when the work is due, and how it is going.
 
     For example, to promise that you will paint the fence by 1 March:
 
     \b
       moot deed "Paint the fence" --mine --by "1 March"
 
-    You can make such a promise only for yourself.
+    You cannot make a promise on someone else's behalf.
 
     Arguments:
         DECISION: The title of the proposal or vote. Without DECISION, the command lists everything that still has to be
             done.
 
     JSON:
-        deed: The id of the signed record of this action.
+        deed: The id under which this action was recorded.
         on: The id of the decision.
-    Without DECISION, the only key is:
+    Without DECISION, the only field is:
         decided: A list of DecidedAnswer objects.
     """
     told = (by, again, stands, text) != (None,) * 4

@@ -24,12 +24,12 @@ if TYPE_CHECKING:
     "--hall",
     "hall",
     is_flag=True,
-    help="Run the demo of the members' web pages, with a street of 24 neighbours. Open the printed address in a browser on this computer, and press the button on the page. You are then Nina, one of the neighbours. Press Ctrl+C to stop.",
+    help="Run the demo of a council's web pages, with 24 simulated neighbours. The demo prints a link. Open the link in a browser on this computer, and press the button that appears. You are then Nina, one of the neighbours. Press Ctrl+C to stop.",
 )
 @click.option(
     "--host",
     is_flag=True,
-    help="Run the demo of a server that hosts councils. The demo prints two addresses. Open the first to join a group of eight simulated people, or the second to start your own group. Press Ctrl+C to stop.",
+    help="Run the demo of a server that hosts councils. The demo prints two links. To join a group of eight simulated people, open the first link. To start your own group, open the second. Press Ctrl+C to stop.",
 )
 @click.option(
     "--keep",
@@ -44,21 +44,22 @@ def command(caller: CommandContext, street: bool, hall: bool, host: bool, keep: 
 
     The demo runs entirely on this computer, and does not touch your own data.
 
-    In the demo, three councils form a common council, and one of them proposes a text there. Each council tells its
-    delegate how to vote. The text comes into force once two of the three councils have agreed to it.
+    In the demo, three councils form a common council. One of the three makes a proposal to the common council. Each
+    council tells its delegate how to vote. The proposal comes into force when two of the three councils have agreed to
+    it.
 
     There are three other demos. To run one of them, add --street, --hall or --host.
 
     JSON:
-    One object, whose main keys are:
-        nodes: The simulated computers, each with the keys name, council, operations and state_digest.
+    One object, whose main fields are:
+        nodes: The simulated computers, each with the fields `name`, `council`, `operations` and `state_digest`.
         decided: Whether all computers reached the same decision.
         seconds: How long the demo took.
-    With --hall, the keys are:
+    With --hall, the fields are:
         url: The address to open.
         council: The id of the demo's council.
         seconds: How long the demo took to start.
-    With --host, the keys are:
+    With --host, the fields are:
         join: The address for joining the simulated group.
         start: The address for starting your own group.
         seconds: How long the demo took to start.

@@ -32,20 +32,20 @@ from node.errors import Refused
 def command() -> None:
     """Choose which computers and phones can act in your name.
 
-    Each computer, phone or browser that you use is called a device, and has a key of its own. However many devices you
-    use, you have one vote in a council.
+    Each computer, phone or browser that you use is called a device, and has a key of its own. You have one vote in a
+    council, no matter how many devices you use.
 
     To add a phone, use `moot device add`. To add a second computer:
 
     \b
     1. On your first computer, type `moot device list`.
-       It shows the id of your MEMBERSHIP.
+       It shows your membership id. Use this id as MEMBERSHIP in step 3.
     2. On the new computer, type `moot key import NAME`.
        It asks for your 24 recovery words.
     3. On the new computer, type `moot device offer MEMBERSHIP`.
-       It prints a text, the OFFER.
+       That command prints a block of text called the OFFER.
     4. On your first computer, type `moot device enrol OFFER --wait`.
-       It prints another text, the PASS.
+       That command prints a block of text called the PASS.
     5. On the new computer, type `moot join PASS`.
     """
 
@@ -66,7 +66,8 @@ def list_(caller: CommandContext, member: str | None) -> None:
     JSON:
         membership: The id of the membership.
         name: The member's name.
-        devices: A list of objects with the keys device (a public key) and here (whether the key is on this computer).
+        devices: One object for each device. Its fields are `device` (a public key) and `here` (true if that key is on
+            this computer).
         nodes: The ids of the member's nodes.
         programs: An object that maps each program's public key to what the program may write.
     """
@@ -94,22 +95,23 @@ def list_(caller: CommandContext, member: str | None) -> None:
         print_lines(f"  node {node}")
 
 
-@command.command("offer", short_help="Print a text (an offer) with which this computer can be added to a council.")
+@command.command("offer", short_help="Print an offer: the text that is needed to add this computer to a council.")
 @click.argument("membership")
 @click.option("--no-node", is_flag=True, help="Do not keep a copy of the council's data on this computer.")
 @passphrase_option
 @json_option
 @pass_command_context
 def offer(caller: CommandContext, membership: str, no_node: bool) -> None:
-    """Print a text (an offer) with which this computer can be added to a council.
+    """Print an offer: the text that is needed to add this computer to a council.
 
     Type this command on your new computer. You have to be a member of the council already.
 
-    The offer is not secret. What you do with it depends on the key that you have here:
+    The offer is not secret. Your next step depends on how your key came to this computer:
 
     \b
     - If you restored your key from its 24 recovery words, type
-      `moot device enrol OFFER` on your other computer, or ask a member to do so.
+      `moot device enrol OFFER` on your other computer.
+      Or ask another member to type it on theirs.
     - If you lost your key and made a new one, ask a member to type
       `moot motion rekey OFFER`.
 
@@ -144,15 +146,17 @@ def offer(caller: CommandContext, membership: str, no_node: bool) -> None:
     return caller.print_answer({"offer": made}, made)
 
 
-@command.command("pass", short_help="Print a text (a pass) with which a new computer can copy a council's data.")
+@command.command(
+    "pass", short_help="Print a pass: the text that a new computer needs in order to copy a council's data."
+)
 @click.argument("offer")
 @in_council
 def pass_(caller: CommandContext, offer: str) -> None:
-    """Print a text (a pass) with which a new computer can copy a council's data.
+    """Print a pass: the text that a new computer needs in order to copy a council's data.
 
     \b
     1. Add the new computer to the council, with `moot device enrol OFFER`.
-       If its owner has lost their key, use `moot motion rekey OFFER` instead.
+       If the computer's owner has lost their key, use `moot motion rekey OFFER` instead.
     2. Type `moot device pass OFFER`. It prints the PASS.
     3. On the new computer, type `moot join PASS`.
 
@@ -180,13 +184,13 @@ def pass_(caller: CommandContext, offer: str) -> None:
 @json_option
 @pass_command_context
 def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None) -> None:
-    """Add another computer to a council, so that it can act in its owner's name.
+    """Add another computer to a council, so that the computer can act in its owner's name.
 
     The new computer can be your own, or belong to a member who has asked you for help. Type this command on a computer
     that is already in the council.
 
-    Afterwards, the new computer needs a pass, a text with which it can copy the council's data. If you add --wait, this
-    command prints the pass. Otherwise, get the pass later with `moot device pass OFFER`.
+    Afterwards, the new computer needs a pass. This is a block of text that lets the computer copy the council's data.
+    If you add --wait, this command prints the pass. Otherwise, get the pass later with `moot device pass OFFER`.
 
     Arguments:
         OFFER: The text that `moot device offer` printed on the new computer.
@@ -194,7 +198,7 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
     JSON:
         device: The new computer's public key.
         node: The id of the new computer's node, or null if no node was added.
-        operations: The ids of the signed records of this action.
+        operations: The ids under which this action was recorded.
     """
     from node.serialization.key_offers import DeviceOffer
     from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_did_key
@@ -259,7 +263,7 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
     "--again/--drop",
     "again",
     default=None,
-    help="Repeat the cancelled answers from this computer (--again), or leave them cancelled (--drop). If you use neither option, the command asks you.",
+    help="Send the cancelled answers again from this computer (--again), or leave them cancelled (--drop). If you use neither option, the command asks you.",
 )
 @council_option
 @wait_options("the device can no longer sign for you")
@@ -269,19 +273,19 @@ def enrol(caller: CommandContext, offer: str, wait: bool, seconds: float | None)
 def revoke(caller: CommandContext, device: str, again: bool | None, wait: bool, seconds: float | None) -> None:
     """Stop a lost or sold device from acting in your name.
 
-    Revoking a device also cancels the answers that it gave to open votes and motions. The command lists these answers,
-    and offers to repeat them from this computer. Read the list first, because someone else may have used the lost
-    device.
+    If the device was used to answer a vote or a motion that is still undecided, that answer is cancelled. The command
+    lists the cancelled answers, and asks whether you want to send them again from this computer. Read the list first,
+    because someone else may have used the lost device.
 
     Arguments:
-        DEVICE: The start of the device's key, which `moot device list` shows. To stop a program, you can also enter the
-            path of its key file.
+        DEVICE: The first characters of the device's key, which `moot device list` shows. For a program, you can enter
+            the path of its key file instead.
 
     JSON:
         device: The device's public key.
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
         effective: True if you used --wait, and the change has taken effect.
-        again: The ids of the votes and motions in which your answer was repeated.
+        again: The ids of the votes and motions in which your answer was sent again.
         lost: The ids of the votes and motions in which your answer no longer counts.
     """
     from protocol.council.epoch.transition import revocation_message

@@ -24,8 +24,8 @@ _MARKS = {"ok": "  ", "note": "- ", "bad": "! "}
 def command(caller: CommandContext) -> None:
     """Find problems, and explain how to fix them.
 
-    The command checks everything that Folkmoot needs on this computer. This includes the settings, the keys, the disk,
-    the clock, the connections, and the address of the council's web pages.
+    The command checks everything that Folkmoot needs on this computer. This includes the settings, the secret keys, the
+    disk, the clock, the connections, and the address of the council's web pages.
 
     The command does not change anything. If there is a problem to fix, the exit code is 1.
 

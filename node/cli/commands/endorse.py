@@ -35,9 +35,9 @@ class _Endorse(click.Group):
         return super().parse_args(ctx, args)
 
 
-@click.group("endorse", cls=_Endorse, short_help="Approve or refuse a text that your common council has adopted.")
+@click.group("endorse", cls=_Endorse, short_help="Approve or reject a common council's decision before it applies.")
 def command() -> None:
-    """Approve (endorse) or refuse a text that your common council has adopted.
+    """Approve (endorse) or reject a common council's decision before it applies.
 
     In some common councils, the member councils have the last word. The delegates first adopt a text. The text then
     comes into force only if enough member councils endorse it.
@@ -48,7 +48,7 @@ def command() -> None:
       moot endorse                 List the texts that are waiting.
       moot endorse "A ferry"       Show how the councils have answered.
       moot endorse "A ferry" yes   Propose that your council endorse the text.
-      moot endorse "A ferry" no    Propose that your council refuse the text.
+      moot endorse "A ferry" no    Propose that your council reject the text.
     """
 
 
@@ -61,7 +61,7 @@ def list_(caller: CommandContext) -> None:
 
     JSON:
         waits: The texts that are waiting, as a list of EndorsementAnswer objects.
-        asked: The questions from common councils, as a list of AskedAnswer objects.
+        asked: The requests for approval that common councils have sent, as a list of AskedAnswer objects.
     """
 
     found = list_endorsements(connect_to_node(caller), caller.council)
@@ -72,14 +72,14 @@ def list_(caller: CommandContext) -> None:
 @click.argument("text", metavar="TITLE")
 @in_council
 def show(caller: CommandContext, text: str) -> None:
-    """Show which councils have approved (endorsed) or refused a text.
+    """Show which councils have approved (endorsed) or rejected a text.
 
-    You also see the reasons for refusals, and which councils are still deciding.
+    You also see the reasons for any rejections, and which councils are still deciding.
 
     You can leave out the word `show`, and type `moot endorse TITLE`.
 
     Arguments:
-        TITLE: The title of the text, or the start of its id.
+        TITLE: The title of the text, or the first characters of its id.
 
     JSON: the EndorsementAnswer.
     """
@@ -90,11 +90,13 @@ def show(caller: CommandContext, text: str) -> None:
 
 @command.command("ask", short_help="Ask the member councils to approve a text of your common council.")
 @click.argument("text", metavar="TITLE")
-@click.option("--in", "within", metavar="SPAN", help="How long the member councils have to answer, such as 14d.")
+@click.option(
+    "--in", "within", metavar="SPAN", help="The time that is allowed for the member councils' answers, such as 14d."
+)
 @click.option(
     "--deadline",
     metavar="TIME",
-    help='The local time by which the member councils have to answer, such as "Friday 8pm".',
+    help='The deadline for the member councils\' answers, in your local time, such as "Friday 8pm".',
 )
 @click.option("--reason", metavar="TEXT", help="A message that the member councils see with the question.")
 @deciding_options
@@ -102,24 +104,24 @@ def show(caller: CommandContext, text: str) -> None:
 def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
     """Ask the member councils to approve (endorse) a text that your common council has adopted.
 
-    Usually, you do not need this command. As soon as a text is adopted, the member councils are asked automatically,
-    with a deadline that you cannot change.
+    Usually, you do not need this command. As soon as a text is adopted, the member councils are automatically asked to
+    approve it. You cannot change the deadline of that automatic request.
 
-    Any member of the common council can use this command in these cases:
+    Any delegate can use this command in the following cases:
 
     \b
-    - The councils were not asked automatically, because the charter does not say
-      how long they have to answer. Set the time with --in or --deadline.
+    - The charter sets no time limit for answers, so the councils were not asked
+      automatically. Set the time with --in or --deadline.
     - The councils did not endorse the text, and you want to ask them again.
-    - A higher council has asked your common council to endorse a text. You want
-      to pass this question on to your member councils.
+    - Your common council belongs to a larger one, which has asked it to endorse
+      a text. You want to pass this question on to your member councils.
 
-    In the last case, your member councils have to answer before the higher council's deadline. By default, they get two
-    thirds of the remaining time, such as six days out of nine. They always get at least the time that your charter
-    requires.
+    If you pass a question on, your member councils must answer before the larger council's deadline. By default, they
+    get two thirds of the remaining time, such as six days out of nine. They always get at least the time that your
+    charter requires.
 
     Arguments:
-        TITLE: The title of the text, or the start of its id.
+        TITLE: The title of the text, or the first characters of its id.
 
     JSON: the BallotAnswer.
     """
@@ -136,18 +138,18 @@ def ask(caller: CommandContext, /, text: str, **asked: Any) -> None:
 @deciding_options
 @pass_command_context
 def answer(caller: CommandContext, /, text: str, answer: str, **asked: Any) -> None:
-    """Propose that your council approve (endorse) or refuse a text that its common council has adopted.
+    """Propose that your council approve (endorse) or reject a common council's text.
 
-    If another member has already proposed this, the command adds your agreement to their proposal. Once enough members
+    If another member has already made the same proposal, the command records that you agree. Once enough members
     have agreed, the answer is sent to the common council automatically. To let all members vote on the answer instead,
     add --in or --deadline.
 
-    If your council has member councils of its own, they are asked first.
+    If your council has member councils of its own, they are asked to approve the text before your council answers.
 
     You can leave out the word `answer`, and type `moot endorse TITLE yes`.
 
     Arguments:
-        TITLE: The title of the text, or the start of its id.
+        TITLE: The title of the text, or the first characters of its id.
 
     JSON:
     One MotionAnswer object. If the command starts a vote, one BallotAnswer object.

@@ -25,25 +25,25 @@ from protocol.ids import parse_operation_id
     type=click.IntRange(min=0),
     multiple=True,
     metavar="NUMBER",
-    help="Delete only the attached file with this number. To see the numbers, type `moot show ITEM --raw`. Can be repeated.",
+    help="Delete only the attached file with this number. Repeat this option to delete several files. To see the numbers, type `moot show ITEM --raw`.",
 )
-@yes_option("Do not ask for confirmation, even if this cancels a vote on the text.")
+@yes_option("Do not ask for confirmation, even if deleting the text would stop a vote that is in progress.")
 @signs_in_council
 def command(caller: CommandContext, operation: str, attachments: tuple[int, ...], yes: bool) -> None:
     """Delete something that you wrote, such as a comment, an attached file or a proposal's text.
 
-    All of the council's computers delete the content, but everyone can still see that you wrote something. Receipts for
-    purchases are an exception: the treasurers' computers keep a copy.
+    All of the council's computers delete the content, but everyone can still see that you wrote something. If you
+    delete a receipt for a purchase, the treasurers' computers still keep a copy.
 
-    You cannot delete a text that the council has adopted, or the question of a vote that has a result. Only the council
-    can delete these. To propose that, use `moot motion erase`.
+    You cannot delete a text that the council has adopted. Nor can you delete a question after the vote on it has been
+    counted. To ask the council to delete either of these, use `moot motion erase`.
 
     Arguments:
-        ITEM: What to delete. For a proposal, enter its title. For anything else, such as a comment, enter the start of
-            the id that `moot show` prints beside it.
+        ITEM: What to delete. For a proposal, enter its title. For anything else, such as a comment, enter the first
+            characters of the id that `moot show` prints beside it.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
         erased: The numbers of the attachments that were deleted.
     """
     signer = unlock_signer(caller, about=operation)

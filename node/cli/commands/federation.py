@@ -20,7 +20,7 @@ def command() -> None:
 @json_option
 @pass_command_context
 def show(caller: CommandContext) -> None:
-    """Show a tree of all the councils that this computer knows.
+    """Show a tree of all the councils that this computer knows about.
 
     Each member council appears below its common council. If this computer does not have a council's data, you see what
     that council last reported about itself.

@@ -33,10 +33,11 @@ def command() -> None:
     A council's web pages are called its hall. One computer serves these pages, but phones often cannot reach that
     computer from the internet. A gate is a public server that connects the phones to that computer.
 
-    If you look after the hall's computer, you need only `moot gate use` and `moot gate leave`.
+    If you look after the computer that serves the hall, the only commands you need are `moot gate use` and `moot gate
+    leave`.
 
-    All the other commands are for the administrator of a gate. Some of them concern hosted councils, which run on the
-    gate's server because they have no computer of their own.
+    All the other commands are for the administrator of a gate. Some of these commands are for hosted councils. A hosted
+    council has no computer of its own, so it runs on the gate itself.
     """
 
 
@@ -46,16 +47,16 @@ def command() -> None:
 @json_option
 @pass_command_context
 def use(caller: CommandContext, invitation: tuple[str, ...], instead: bool) -> None:
-    """Connect your hall to a gate, so that phones can open it from anywhere.
+    """Connect your hall to a gate, so that phones can reach the hall from anywhere.
 
     The hall gets a web address, and an HTTPS certificate from Let's Encrypt. By using this command, you accept the
-    terms of Let's Encrypt. You can safely repeat the command.
+    Let's Encrypt terms of service. You can safely repeat the command.
 
-    If the invitation is for your own domain name, the command shows the DNS records that you have to set.
+    If you use your own domain name, the command shows which DNS records you need to create.
 
     If the hall already has an address that you want to replace, add --instead. At first, both addresses work. A phone
-    that opens the old address is taken to the new one, and keeps its key. Once all phones have moved, type `moot gate
-    leave`.
+    that opens the old address is redirected to the new one, and does not have to be set up again. Once all phones are
+    using the new address, type `moot gate leave`.
 
     Arguments:
         INVITATION: The text that the gate's administrator sent you.
@@ -101,14 +102,14 @@ def use(caller: CommandContext, invitation: tuple[str, ...], instead: bool) -> N
 def leave(caller: CommandContext, last: bool) -> None:
     """Give up your hall's old web address, after the hall has got a new one.
 
-    Any phone that still uses the old address then has to be set up again. For that, its owner needs their 24 recovery
-    words.
+    Any phone that still uses the old address then has to be set up again. To set up a phone again, a member needs the
+    24 recovery words that they wrote down when they joined.
 
-    If your hall has its own domain name, its address stays the same when you change gates. The command then only
-    disconnects the hall from the old gate.
+    If your hall has its own domain name, moving to another gate does not change the address. In that case, this command
+    only disconnects the hall from the old gate.
 
     JSON:
-        name: The name that the hall no longer uses.
+        name: The host name that the hall no longer uses.
     """
     from node.maintenance.shared_home import use_shared_home as find
 
@@ -117,22 +118,24 @@ def leave(caller: CommandContext, last: bool) -> None:
     return caller.print_answer(answer, f"The hall no longer uses {answer.name}.")
 
 
-@command.command("invite", short_help="Invite a hall to use this gate.")
+@command.command("invite", short_help="Create an invitation for connecting a hall to this gate.")
 @click.argument("name")
 @click.option(
-    "--move", is_flag=True, help="Invite a hall that is moving to another computer, and wants to keep its name."
+    "--move",
+    is_flag=True,
+    help="Use this option if the hall is moving to another computer and should keep the same name.",
 )
 @json_option
 @pass_command_context
 def invite(caller: CommandContext, name: str, move: bool) -> None:
-    """Invite a hall to use this gate.
+    """Create an invitation for connecting a hall to this gate.
 
     The command prints an invitation. Send it to the person who looks after the hall's computer.
 
     Arguments:
         NAME: The name for the hall, usually one word. For example, on a gate with the domain example.org, the name
-            millstreet gives the address millstreet.example.org. If the group has its own domain name, enter that whole
-            domain name.
+            millstreet gives the address millstreet.example.org. If the council has its own domain name, enter it in
+            full.
 
     JSON:
         text: The text of the invitation.
@@ -159,8 +162,8 @@ def names(caller: CommandContext) -> None:
 
     For each hall, you see how much data has passed through the gate since the gate was last started.
 
-    For each council that this server hosts, you see its address, and the day on which a member last used it. You also
-    see any problems with hosting, and the link for starting a new council.
+    For each hosted council, you see the council's address and the date on which a member was last active. You also see
+    the link for starting a new council, and any hosting problems.
 
     JSON:
         gate: Whether this computer is a gate.
@@ -189,15 +192,15 @@ def names(caller: CommandContext) -> None:
     return None
 
 
-@command.command("end", short_help="Stop a hall from using this gate.")
+@command.command("end", short_help="End a hall's connection to this gate.")
 @click.argument("name")
 @json_option
 @pass_command_context
 def end(caller: CommandContext, name: str) -> None:
-    """Stop a hall from using this gate.
+    """End a hall's connection to this gate.
 
-    Phones that are using the hall are disconnected at once. The hall's name stays reserved, so no other hall can ever
-    get it. With a new invitation, the same hall can use the gate again.
+    Phones that are using the hall are disconnected at once. The hall's name (the first part of its web address) stays
+    reserved, and is never given to another hall. With a new invitation, the same hall can use the gate again.
 
     Arguments:
         NAME: The hall's name, which `moot gate list` shows.
@@ -227,14 +230,14 @@ def _print_host(host: HostAnswer) -> None:
         print_lines(f"{council.address}  since {_format_day(council.since)}, {used}{state}")
 
 
-@command.command("link", short_help="Show the link with which people can start a council on this server.")
+@command.command("link", short_help="Show the link that people use to start a council on this server.")
 @click.option("--new", is_flag=True, help="Create a new link. The old link then stops working.")
 @json_option
 @pass_command_context
 def link(caller: CommandContext, new: bool) -> None:
-    """Show the link with which people can start a council on this server.
+    """Show the link that people use to start a council on this server.
 
-    If strangers have got hold of the link, replace it by adding --new. Existing councils are not affected.
+    If strangers have got hold of the link, use --new to replace it. Existing councils are not affected.
 
     JSON:
         link: The link.
@@ -258,8 +261,8 @@ _reason_option = click.option("--reason", required=True, help="Why you are closi
 def close(caller: CommandContext, name: str, reason: str) -> None:
     """Close a council that this server hosts.
 
-    The council's web pages close at once. Its members see your reason, and have 30 days to download their data. After
-    that, the council is deleted.
+    The council's web pages close at once. Members then see only the reason that you gave, and can still download their
+    data for 30 days. After 30 days, the council is deleted.
 
     Arguments:
         NAME: The council's web address, which `moot gate list` shows.
@@ -283,11 +286,11 @@ def close(caller: CommandContext, name: str, reason: str) -> None:
 def block(caller: CommandContext, name: str, reason: str) -> None:
     """Close a council that this server hosts, and let no one read or download its data.
 
-    Use this command if the council's content must not be passed on. The members do not see your reason, which appears
-    only in `moot gate list`.
+    Use this command if the council has posted material that must not be distributed. The text that you give with
+    --reason is hidden from the members, and appears only in `moot gate list`.
 
-    The council's files stay on this server for six months, in case the authorities ask for them. After that, the
-    council is deleted.
+    The council's files stay on this server for six months, in case the authorities ask for them. After six months, the
+    files are deleted.
 
     Arguments:
         NAME: The council's web address, which `moot gate list` shows.
@@ -322,23 +325,23 @@ def reopen(caller: CommandContext, name: str) -> None:
     return caller.print_answer(answer, f"{answer.address} is open again.")
 
 
-@command.command("move", short_help="Allow a hosted council to move to its own computer.")
+@command.command("move", short_help="Allow a hosted council to move to a member's computer.")
 @click.argument("name")
 @click.option(
     "--done",
     is_flag=True,
-    help="Record that the council has already moved. You need this option if you restored the server from a backup that is older than the move.",
+    help="Record that the council has already moved. You need this option if you restored the server from a backup made before the council moved.",
 )
 @json_option
 @pass_command_context
 def move(caller: CommandContext, name: str, done: bool) -> None:
-    """Allow a hosted council to move from this server to its own computer.
+    """Allow a hosted council to leave this server and run on a member's computer.
 
     The permission is valid for a week, and the council's members decide whether to move. After the move, the council
     keeps its web address, and this gate connects phones to the council's own computer.
 
-    The owner of that computer could then show any page at this address. So give the permission only to people whom you
-    know.
+    The owner of that computer could then publish anything they like at the council's address. So give the permission
+    only to people whom you know.
 
     Arguments:
         NAME: The council's web address, which `moot gate list` shows.
@@ -362,8 +365,8 @@ def move(caller: CommandContext, name: str, done: bool) -> None:
 def restored(caller: CommandContext, yes: bool) -> None:
     """Start the hosted councils again after you have restored this server from a backup.
 
-    First switch off the old server for good. If both servers were running, each would count different answers, and one
-    vote could get two results.
+    If this server replaces another one, switch off the old server permanently before you use this command. If both
+    servers were running, each would receive only some of the votes cast, and they could announce different results.
 
     JSON:
     An empty object.
@@ -378,17 +381,18 @@ def restored(caller: CommandContext, yes: bool) -> None:
     )
 
 
-@command.command("clock", short_help="Confirm that this server's clock is right.")
+@command.command("clock", short_help="Tell Folkmoot that this server's clock is right.")
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 @json_option
 @pass_command_context
 def clock(caller: CommandContext, yes: bool) -> None:
-    """Confirm that this server's clock is right.
+    """Tell Folkmoot that this server's clock is right.
 
-    If someone changes the server's clock, all councils on the server stop counting votes. This command lets them count
-    again.
+    If someone changes the server's clock, all councils on the server stop counting votes. This command lets the
+    councils resume counting.
 
-    You do not need this command if the clock is set automatically. To turn that on, type `timedatectl set-ntp true`.
+    You do not need this command if the clock is set automatically. To have the clock set automatically, type
+    `timedatectl set-ntp true`.
 
     JSON:
     An empty object.
@@ -411,13 +415,13 @@ def backup(caller: CommandContext, folder: str) -> None:
     FOLDER`.
 
     Arguments:
-        FOLDER: The folder in which to save the backup. Use the same folder each time. The command then saves only the
-            councils that have been used since the last backup.
+        FOLDER: The folder in which to save the backup. Use the same folder each time. The command then updates the
+            backup only for councils that have been active since last time.
 
     JSON:
         written: How many councils were saved.
         unchanged: How many councils had not changed.
-        failed: The councils that could not be saved, as an object of names and reasons.
+        failed: The councils that could not be backed up. The object maps each council's name to the reason.
     """
     from pathlib import Path
 

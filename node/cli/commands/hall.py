@@ -34,8 +34,8 @@ def command(caller: CommandContext, no_browser: bool, council: str | None) -> No
     On these pages, you can read, write and vote without a terminal.
 
     The first time, you have to allow the browser to act in your name. Press the button on the page, and then type your
-    passphrase in this terminal. The browser then has a key of its own, which `moot device list` shows. To withdraw the
-    permission, use `moot device revoke`.
+    passphrase in this terminal. The browser then gets a key of its own, and appears in the output of `moot device
+    list`. To withdraw the permission, use `moot device revoke`.
 
     JSON:
         url: The address of the pages.

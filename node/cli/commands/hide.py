@@ -11,27 +11,29 @@ from node.cli.terminal.selection import pick_operation
 _WORDS = ("comment.write", "talk.touch", "talk.summary", "talk.deed", "topic.idea")
 
 
-@click.command("hide", short_help="Ask to hide a comment.")
+@click.command("hide", short_help="Ask for a comment to be hidden.")
 @click.argument("words", metavar="COMMENT")
 @click.option("--reason", metavar="TEXT", help="Why you want to hide the comment. Everyone can read this.")
 @click.option(
-    "--show", is_flag=True, help="Ask to show a hidden comment again. You can do this for your own comments too."
+    "--show",
+    is_flag=True,
+    help="Ask for a hidden comment to be made visible. You can do this for your own comments too.",
 )
 @signs_in_council
 def command(caller: CommandContext, words: str, reason: str | None, show: bool) -> None:
-    """Ask to hide a comment, or an idea that someone added with `moot ideas`.
+    """Ask for a comment to be hidden. This also works for ideas added with `moot ideas`.
 
     Give your reason with --reason. One request is enough to hide a comment, but other members can ask to show it again.
-    The comment stays hidden only while more members want to hide it than to show it.
+    The comment stays hidden as long as requests to hide it outnumber requests to show it.
 
     Everyone can still open a hidden comment, and read why it was hidden. To delete your own comment, use `moot erase`.
 
     Arguments:
-        COMMENT: The id of the comment or idea. The first characters are enough. `moot show` prints the id beside each
+        COMMENT: The id of the comment or idea. The beginning of the id is enough. `moot show` prints the id beside each
             comment.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
         on: The id of the comment or idea.
         hidden: True if you asked to hide it, and false if you asked to show it.
     """

@@ -58,11 +58,11 @@ def command(
 ) -> None:
     """Invite people to your council.
 
-    The command prints an invitation, as a text and as a QR code. Send the text to the people whom you want to invite,
-    or let them scan the QR code.
+    The command prints an invitation, both as text and as a QR code. Send the text to the people whom you want to
+    invite, or let them scan the QR code.
 
-    Anyone who has the invitation can ask to join, with `moot join`. Your council then decides whom to let in. Some
-    commands call an invitation a ticket.
+    Anyone who has the invitation can type `moot join` to ask for membership. Your council then decides whom to let in.
+    An invitation is also known as a ticket.
 
     JSON:
         invitation: The id of the invitation.
@@ -118,7 +118,7 @@ def _draw(made: "Ticket", picture: str) -> None:
 def list_(caller: CommandContext) -> None:
     """List the council's invitations.
 
-    The list does not contain the secret texts with which people join.
+    The list does not show the text of each invitation, because anyone who has that text can ask to join.
 
     JSON:
         invitations: A list of InvitationAnswer objects.
@@ -151,7 +151,7 @@ def list_(caller: CommandContext) -> None:
 
 @command.command("withdraw", short_help="Withdraw an invitation, so that no one can join with it.")
 @click.argument("invitation")
-@yes_option("Do not ask for confirmation, even if this cancels a vote on letting someone in.")
+@yes_option("Do not ask for confirmation, even if withdrawing the invitation would cancel a vote on admitting someone.")
 @signs_in_council
 def withdraw(caller: CommandContext, invitation: str, yes: bool) -> None:
     """Withdraw an invitation, so that no one can join with it.
@@ -160,11 +160,11 @@ def withdraw(caller: CommandContext, invitation: str, yes: bool) -> None:
     invitations.
 
     Arguments:
-        INVITATION: The start of the invitation's id, which `moot invite list` shows.
+        INVITATION: The first characters of the invitation's id, which `moot invite list` shows.
 
     JSON:
         invitation: The id of the invitation.
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, about=invitation)
     picked = pick_operation(signer.client, invitation, signer.council.council, ("council.invite",))

@@ -61,9 +61,9 @@ def command(
     Once they have let you in, this computer gets a copy of the council's data.
 
     If this computer has no connection, add `--offline FILE`, and take the file to a member. After you have been let in,
-    a member can give you the council's data in a file too. See `moot bundle --help`.
+    a member can use another file to bring you the council's data. See `moot bundle --help`.
 
-    If you are already a member, you can use this command to copy the council's data to another computer of yours. See
+    If you are already a member, you can type `moot join` on a second computer to copy the council's data there. See
     `moot device --help`.
 
     Arguments:

@@ -26,7 +26,7 @@ def command() -> None:
     """Create and manage the secret key that proves who you are.
 
     Everyone who uses `moot` has a secret key, which is protected by a passphrase. When you write something or vote,
-    `moot` signs it with your key. The signature proves to the other members that it came from you.
+    `moot` signs it with your key. The signature proves to the other members that you are the author.
 
     Several people can keep their keys on one computer, each under their own name.
     """
@@ -45,8 +45,8 @@ def new(caller: CommandContext, name: str) -> None:
 
     JSON:
         name: The name of the key.
-        person: The person's public key, as a did:key.
-        device: This computer's public key for that person, as a did:key.
+        person: The person's public key. It begins with "did:key:".
+        device: The public key that this computer uses when it acts for that person.
     """
     keystore = caller.keystore()
     keystore.check_new(name)
@@ -65,8 +65,8 @@ def list_(caller: CommandContext) -> None:
     """List the people who have a key on this computer.
 
     JSON:
-        people: A list of objects with the keys name, person (the person's public key) and device (this computer's
-            public key for that person).
+        people: One object for each person. Its fields are `name`, `person` (the person's public key) and `device` (the
+            public key that this computer uses for that person).
     """
     keystore = caller.keystore()
     people = keystore.people()
@@ -96,8 +96,8 @@ def show(caller: CommandContext, name: str | None) -> None:
 
     JSON:
         name: The name of the key.
-        person: The person's public key, as a did:key.
-        device: This computer's public key for that person, as a did:key.
+        person: The person's public key. It begins with "did:key:".
+        device: The public key that this computer uses when it acts for that person.
     """
     keystore = caller.keystore()
     _tell(keystore.person(keystore.pick_name(name or caller.name)), caller.as_json)
@@ -169,16 +169,17 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
     )
 
 
-@command.command("lock", short_help="Lock a key again, so that signing needs the passphrase.")
+@command.command("lock", short_help="Lock a key that you have unlocked.")
 @_whose()
 @pass_command_context
 def lock(caller: CommandContext, name: str | None) -> None:
-    """Lock a key again, so that signing needs the passphrase.
+    """Lock a key that you have unlocked.
 
-    Use this command to end `moot key unlock` early.
+    After `moot key unlock`, you do not have to type your passphrase for a while. To end that period early, use `moot
+    key lock`.
 
     Arguments:
-        NAME: The name of the key. Without NAME, all keys on this computer are locked.
+        NAME: The name of the key. Without NAME, the command locks all keys on this computer.
     """
     keystore, asked = caller.keystore(), name or caller.name
     for person in keystore.names() if asked is None else [keystore.pick_name(asked)]:
@@ -208,7 +209,7 @@ def export(caller: CommandContext, name: str | None, language: str, numbers: boo
 
     JSON:
         name: The name of the key.
-        person: The person's public key, as a did:key.
+        person: The person's public key. It begins with "did:key:".
         words: The recovery words.
     """
     from node.home import recovery_words
@@ -256,8 +257,8 @@ def import_(caller: CommandContext, name: str, words_fd: int | None, language: s
 
     JSON:
         name: The name of the key.
-        person: The person's public key, as a did:key.
-        device: This computer's public key for that person, as a did:key.
+        person: The person's public key. It begins with "did:key:".
+        device: The public key that this computer uses when it acts for that person.
     """
     from node.home import recovery_words
 

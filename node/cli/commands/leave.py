@@ -24,11 +24,11 @@ def command(caller: CommandContext, wait: bool, seconds: float | None) -> None:
 
     Everything that you wrote stays in the council. To join again later, you need a new invitation.
 
-    If you have only asked to join so far, this command can cancel your request. Look up the council's id with `moot
-    council list`, and then type `moot leave -c ID`.
+    If you have asked to join but have not been let in yet, you can use this command to cancel your request. Look up the
+    council's id with `moot council list`, and then type `moot leave -c ID`.
 
     JSON:
-        operation: The id of the signed record of this action, or null if you cancelled a request to join.
+        operation: The id under which this action was recorded, or null if you cancelled a request to join.
         effective: Whether the change is known to have taken effect.
     """
     from protocol.council.epoch.transition import leave_message

@@ -46,9 +46,9 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 def command() -> None:
     """Choose your council's delegate in a common council, and decide how the delegate votes.
 
-    Members who would like to be the delegate type `moot mandate stand`. Your council then chooses one of them, either
-    by collecting agreement (`moot mandate give`) or in an election (`moot mandate elect`). The council can also choose
-    substitutes, and can dismiss the delegate at any time (`moot mandate recall`).
+    To offer to be the delegate, type `moot mandate stand`. Your council then chooses a candidate, either by getting
+    enough members to agree (`moot mandate give`) or by holding an election (`moot mandate elect`). The council can also
+    choose substitutes, and can dismiss the delegate at any time (`moot mandate recall`).
 
     In the common council, the delegate uses the usual commands, such as `moot ballot cast` and `moot comment`.
     """
@@ -103,9 +103,8 @@ def show(caller: CommandContext) -> None:
 def stand(caller: CommandContext, parent: str | None) -> None:
     """Offer to be your council's delegate in a common council.
 
-    The command prints a text that makes you a candidate. Send this text to a member, who can then propose you with
-    `moot mandate give` or `moot mandate elect`. The text is not secret, and has no effect until your council chooses
-    you.
+    The command prints your offer as a block of text. Send the offer to a member, who can then use `moot mandate give`
+    or `moot mandate elect` to propose you. The offer is not secret, and has no effect until your council chooses you.
 
     JSON:
         offer: The text to send.
@@ -131,13 +130,14 @@ def stand(caller: CommandContext, parent: str | None) -> None:
 def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
     """Propose a delegate for your council, without an election.
 
-    If another member has already proposed this, the command adds your agreement to their proposal.
+    If another member has already made the same proposal, the command records that you agree.
 
     If you name several candidates, the first becomes the delegate. The others become the substitutes, in the order in
-    which you name them. Together, they replace the present delegate and substitutes.
+    which you name them. The people you name replace the current delegate and all current substitutes.
 
     Arguments:
-        CANDIDATE: The text that a candidate created with `moot mandate stand`. To name yourself, enter `me`.
+        CANDIDATE: A candidate's offer to be the delegate, as printed by `moot mandate stand`. If you are the candidate,
+            enter `me`.
 
     JSON: the MotionAnswer.
     """
@@ -170,7 +170,7 @@ def give(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None:
     default="approval",
     show_default=True,
     metavar="RULE",
-    help="The method by which the votes are counted. With 'approval', members name all the candidates whom they accept. docs/reference/counting.md lists the other methods.",
+    help="The method by which the votes are counted. If RULE is 'approval', each member selects every candidate they find acceptable. For other methods, see docs/reference/counting.md.",
 )
 @click.option(
     "--seats",
@@ -187,7 +187,8 @@ def elect(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None
     The runners-up become the substitutes.
 
     Arguments:
-        CANDIDATE: The text that a candidate created with `moot mandate stand`. To name yourself, enter `me`.
+        CANDIDATE: A candidate's offer to be the delegate, as printed by `moot mandate stand`. If you are the candidate,
+            enter `me`.
 
     JSON: the BallotAnswer.
     """
@@ -211,21 +212,21 @@ def elect(caller: CommandContext, /, who: tuple[str, ...], **asked: Any) -> None
     put_to_ballot(signer, title, effect.data(), asked, options=options, rule=asked["rule"], seats=seats, at=since)
 
 
-@command.command("recall", short_help="Propose to dismiss (recall) your delegate or a substitute.")
+@command.command("recall", short_help="Propose dismissing (recalling) your delegate or a substitute.")
 @click.argument("who")
 @ballot_deadline_options
 @_deciding
 @pass_command_context
 def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
-    """Propose to dismiss (recall) your delegate or a substitute.
+    """Propose dismissing (recalling) your delegate or a substitute.
 
-    If another member has already proposed this, the command adds your agreement to their proposal.
+    If another member has already made the same proposal, the command records that you agree.
 
     Once enough members have agreed to dismiss the delegate, the next substitute takes over at once. In votes that are
     still open, the old delegate's answers no longer count.
 
-    If too few members respond, you can put the recall to a vote by adding --in or --deadline. Your charter may require
-    a petition first: a few members then have to agree to the recall before the vote can start.
+    If too few members respond to your proposal, you can hold a vote instead. To do so, repeat the command with --in or
+    --deadline. Your charter may say that a few members must support the recall before such a vote can start.
 
     Arguments:
         WHO: The name of the delegate or substitute.
@@ -259,7 +260,7 @@ def recall(caller: CommandContext, /, who: str, **asked: Any) -> None:
     type=(str, str),
     multiple=True,
     metavar="PERCENT CHOICE",
-    help="Split your council's vote between several answers, as in --share 70 yes --share 30 no. If the shares add up to less than 100, the rest counts as an abstention.",
+    help="Split your council's vote between several answers, as in --share 70 yes --share 30 no. If the shares add up to less than 100%, the remainder is counted as an abstention.",
 )
 @click.option(
     "--allow",
@@ -282,7 +283,8 @@ def instruct(
 ) -> None:
     """Propose how your council should vote in a common council.
 
-    For example, the common council is voting on a ferry, and you want your council to say yes:
+    For example, suppose that the common council is voting on whether to buy a ferry, and you want your council to say
+    yes:
 
     \b
       moot mandate instruct "A ferry?" yes
@@ -290,17 +292,17 @@ def instruct(
     The other members agree by typing the same command. Once enough have agreed, "yes" is your council's answer, even if
     your delegate votes differently. Your council can change its answer until the vote ends.
 
-    Some votes ask each council how much money or time it can give. To answer with the total that your own members can
-    give, follow these steps:
+    Sometimes the common council asks each council how much money or time it can give. To answer with the total that
+    your own members can give, follow these steps:
 
     \b
     1. Ask your members how much they can give. Use the title of the common council's vote:
          moot ballot open TITLE --need AMOUNT
-    2. When your members have finished voting, propose their total as the answer:
+    2. When your members have replied, propose the sum of their pledges as the answer:
          moot mandate instruct TITLE
 
     Arguments:
-        BALLOT: The title of the vote in the common council, or the start of its id.
+        BALLOT: The title of the vote in the common council, or the first characters of its id.
         CHOICE: Your council's answer. Depending on the question, this can be yes or no, a ranking such as "B > A", or a
             list such as "A, B".
 
@@ -335,7 +337,7 @@ def instruct(
 def check(caller: CommandContext, everything: bool) -> None:
     """Check whether your delegate voted as your council decided.
 
-    The command lists the votes in your common council.
+    The command lists the questions that your common council has voted on, and how your delegate answered each one.
 
     Your common council may in turn send a delegate to an even larger council. If this computer has the data, you also
     see how that delegate voted.

@@ -22,16 +22,17 @@ from node.errors import Refused
 _F = TypeVar("_F", bound=Callable[..., Any])
 
 
-@click.group("matter", short_help="Choose the subjects on which your common council may decide for you.")
+@click.group("matter", short_help="Choose which subjects your council leaves to a common council.")
 def command() -> None:
-    """Choose the subjects on which your common council may decide for you.
+    """Choose which subjects your council leaves to a common council.
 
-    A subject, such as roads, is called a matter. Your council can hand a matter up to the common council, and can take
-    it back later.
+    A subject, such as roads, is called a matter. Your council can hand a matter over to the common council, and can
+    take the matter back later.
 
-    For example, the villages Mill and Barn belong to one common council. Mill wants the common council to decide on
-    roads, so Mill's members type `moot matter hand-up roads`. Barn keeps that matter for itself. Later, the common
-    council adopts a text that was proposed with `--matter roads`. This text applies to Mill, but not to Barn.
+    For example, suppose that two councils, Mill and Barn, belong to the same common council. Mill wants the common
+    council to make the decisions about roads, so Mill's members type `moot matter hand-up roads`. Barn keeps that
+    matter for itself. Later, the common council adopts a text that was proposed with `--matter roads`. This text
+    applies to Mill, but not to Barn.
 
     A text that was proposed without --matter applies to all member councils.
     """
@@ -44,7 +45,7 @@ def _deciding(function: _F) -> _F:
 @command.command("list", short_help="List the subjects on which a common council may decide.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the subjects on which a common council may decide for its member councils.
+    """List the subjects that have been handed over to a common council.
 
     You see the subjects that your council has handed over to a common council. If your council is itself a common
     council, you also see the subjects that its member councils have handed over.
@@ -58,14 +59,14 @@ def list_(caller: CommandContext) -> None:
     return print_json(answer) if caller.as_json else show_matters(line.name, answer)
 
 
-@command.command("hand-up", short_help="Propose to let the common council decide on a subject for your council.")
+@command.command("hand-up", short_help="Propose handing a subject over to the common council.")
 @click.argument("matter")
 @_deciding
 @pass_command_context
 def hand_up(caller: CommandContext, /, matter: str, **asked: Any) -> None:
-    """Propose to let the common council decide on a subject for your council.
+    """Propose handing a subject over to the common council.
 
-    If another member has already proposed this, the command adds your agreement to their proposal.
+    If another member has already made the same proposal, the command records that you agree.
 
     Arguments:
         MATTER: The subject, in one word, such as roads.
@@ -80,10 +81,10 @@ def hand_up(caller: CommandContext, /, matter: str, **asked: Any) -> None:
 @_deciding
 @pass_command_context
 def take_back(caller: CommandContext, /, matter: str, **asked: Any) -> None:
-    """Propose to take a subject back from the common council.
+    """Propose taking a subject back from the common council.
 
-    Your council then decides on the subject itself again. The common council's decisions on this subject no longer
-    apply to your council.
+    From then on, your council makes its own decisions about the subject. The common council's decisions on this subject
+    no longer apply to your council.
 
     Arguments:
         MATTER: The subject, in one word, such as roads.
@@ -93,15 +94,15 @@ def take_back(caller: CommandContext, /, matter: str, **asked: Any) -> None:
     _decide(caller, matter, asked, handed=False)
 
 
-@command.command("certify", short_help="Propose a formal statement that only your council may decide on a subject.")
+@command.command("certify", short_help="Propose declaring formally that a subject is your own council's business.")
 @click.argument("matter")
 @_deciding
 @pass_command_context
 def certify(caller: CommandContext, /, matter: str, **asked: Any) -> None:
-    """Propose a formal statement that only your council may decide on a subject.
+    """Propose declaring formally that a subject is your own council's business.
 
-    Use this if the common council wrongly claims that it may decide on the subject for your council. Once enough of
-    your members have agreed, the signed statement is sent to the common council.
+    Use this command if the common council wrongly claims authority over the subject. Once enough of
+    your members have agreed, the signed declaration is sent to the common council.
 
     Arguments:
         MATTER: The subject, in one word, such as roads.

@@ -48,7 +48,7 @@ _ROUNDS = 20
 """The largest number of sentences about counting rounds that fits on one sheet."""
 
 
-@click.command("minutes", short_help="Show a decision or a meeting on one sheet, for the notice board.")
+@click.command("minutes", short_help="Make a one-page record of a decision or a meeting.")
 @click.argument("decision", required=False)
 @click.option(
     "--html",
@@ -61,39 +61,43 @@ _ROUNDS = 20
     "--pdf",
     metavar="FILE",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Save the sheet as a PDF file. This needs the browser Chromium.",
+    help="Save the sheet as a PDF file. To create the PDF, Folkmoot needs the Chromium browser.",
 )
-@click.option("--rules", is_flag=True, help="List only the adopted rules that still apply.")
+@click.option(
+    "--rules",
+    is_flag=True,
+    help="Instead of all decisions, list only the rules that the council has adopted and that still apply.",
+)
 @details_option
 @force_option
 @in_council
 def command(
     caller: CommandContext, decision: str | None, page: Path | None, pdf: Path | None, rules: bool, details: bool
 ) -> None:
-    """Show a decision or a meeting on one sheet, for the notice board.
+    """Make a one-page record of a decision or a meeting.
 
     The sheet for a vote does not say who gave which answer.
 
     Arguments:
-        DECISION: The title or id of a vote, a motion or a proposal. For a meeting, enter its day, such as 2027-01-12.
+        DECISION: The title or id of a vote, a motion or a proposal. For a meeting, enter the date, such as 2027-01-12.
             Without DECISION, the command lists all decisions.
 
     JSON:
         title: The title of the sheet.
         outcome: The result, in words.
         files: The paths of the files that were saved.
-    A vote also has these keys:
+    A vote also has these fields:
         ballot: The id of the vote.
         figures: The result, in figures.
         record: The hash of the signed result.
         checked: What was verified.
-    A motion also has these keys:
+    A motion also has these fields:
         motion: The id of the motion.
-        epoch: The step in the council's history in which the motion took effect.
+        epoch: The position in the council's history at which the motion took effect.
         assents: How many members agreed.
-    A meeting also has this key:
+    A meeting also has this field:
         meeting: One MeetingAnswer object.
-    Without DECISION, the only key is:
+    Without DECISION, the only field is:
         decisions: A list of DecidedAnswer objects.
     """
     from node.documents.minutes import format_minutes_html, format_minutes_text, print_pdf

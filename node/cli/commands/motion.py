@@ -52,12 +52,12 @@ from node.cli.terminal.text_options import matter_option
 from node.errors import Refused
 
 
-@click.group("motion", short_help="Propose a decision, such as changing the rules or choosing a treasurer.")
+@click.group("motion", short_help="Ask the council to do something, such as change its rules.")
 def command() -> None:
-    """Propose a decision, such as changing the council's rules or choosing a treasurer.
+    """Ask the council to do something, such as change its rules or choose a treasurer.
 
-    A motion is a request to decide something. Making a motion also records your own agreement. The other members agree
-    with `moot assent`. The decision takes effect once enough members have agreed.
+    A motion is a proposed decision. When you make a motion, you also agree to it. To agree, the other members type
+    `moot assent`. The decision takes effect once enough members have agreed.
 
     Some decisions have commands of their own:
 
@@ -113,10 +113,10 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
 @json_option
 @pass_command_context
 def show(caller: CommandContext, motion: str, wait: bool, seconds: float | None, details: bool) -> None:
-    """Show a motion, who has agreed to it, and whether it has been decided.
+    """Show the details of a motion, including who has agreed to it.
 
     Arguments:
-        MOTION: The start of the motion's id, which `moot motion list` shows.
+        MOTION: The first characters of the motion's id, which `moot motion list` shows.
 
     JSON: the MotionAnswer.
     """
@@ -135,7 +135,7 @@ def show(caller: CommandContext, motion: str, wait: bool, seconds: float | None,
     )
 
 
-@command.command("charter", short_help="Propose to change the council's rules (its charter).")
+@command.command("charter", short_help="Propose changing the council's rules (its charter).")
 @click.option("--name", help="A new name for the council.")
 @click.option("--purpose", help="A new purpose for the council, in one sentence.")
 @size_and_threshold_options("--size-reason")
@@ -143,28 +143,28 @@ def show(caller: CommandContext, motion: str, wait: bool, seconds: float | None,
     "--motion-epochs",
     type=click.IntRange(min=1),
     metavar="N",
-    help="Let an open motion expire once the council has made N other decisions.",
+    help="A motion expires if it is still undecided after the council has made N other decisions.",
 )
 @ballot_terms_options
 @rules_option(
-    "Switch to a newer version of Folkmoot's built-in rules. For example, folkmoot/5 makes sure that a vote gets a result even if the only counting computer keeps missing the deadline."
+    "Switch to a newer version of the Folkmoot protocol. For example, folkmoot/5 makes sure that a vote gets a result even if the only counting computer keeps missing the deadline."
 )
 @secret_votes_option
 @class_options
 @click.option("--no-classes", is_flag=True, help="Stop dividing the members into classes.")
 @moves_or_decides_alone
 def charter(caller: CommandContext, /, **asked: Any) -> None:
-    """Propose to change the council's rules (its charter).
+    """Propose changing the council's rules (its charter).
 
-    Add an option for each rule that you want to change. All other rules stay as they are. For example, to require that
-    every vote lasts at least three days:
+    Add an option for each rule that you want to change. All other rules stay as they are. For example, to require
+    voting to stay open for at least three days:
 
     \b
       moot motion charter --notice 3d
 
-    You can divide the members into classes, such as workers and users, with --class. A vote then has to pass within
-    each class, as well as overall. With --share, a vote only has to pass overall, and each class gets a fixed share of
-    the total vote.
+    Use --class to divide the members into classes, such as workers and customers. A vote then has to pass within each
+    class, as well as overall. If you also use --share, each class gets a fixed share of the voting power, and only the
+    overall result matters.
 
     JSON: the MotionAnswer.
     """
@@ -218,19 +218,19 @@ def charter(caller: CommandContext, /, **asked: Any) -> None:
     propose_or_assent(signer, CharterChange(new.data(), old.digest()), (), asked, then)
 
 
-@command.command("tellers", short_help="Propose other computers to count the council's votes.")
+@command.command("tellers", short_help="Propose changing which computers count the council's votes.")
 @click.argument("offers", nargs=-1, required=True, metavar="OFFER...")
 @may_be_off_option
 @moves_or_decides_alone
 def tellers(caller: CommandContext, /, offers: tuple[str, ...], may_be_off: int | None, **asked: Any) -> None:
-    """Propose other computers to count the council's votes.
+    """Propose changing which computers count the council's votes.
 
-    The computers that you propose replace all the present counting computers (tellers). To keep one of the present
-    computers, include an offer from it too.
+    The computers that you propose replace all the present counting computers (tellers). To keep a present counting
+    computer, propose it again along with the new ones.
 
     Arguments:
-        OFFER: The text that `moot node teller COUNCIL-ID` printed on one of the proposed computers. Enter one offer for
-            each computer.
+        OFFER: A block of text that identifies a proposed computer. To get it, type `moot node teller COUNCIL-ID` on
+            that computer. Enter one offer for each computer.
 
     JSON: the MotionAnswer.
     """
@@ -261,18 +261,18 @@ def tellers(caller: CommandContext, /, offers: tuple[str, ...], may_be_off: int 
 @click.argument("offer")
 @moves_or_decides_alone
 def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
-    """Propose a new key for a member who has lost their key.
+    """Propose replacing a secret key that a member has lost.
 
     \b
     1. The member creates a new key, and types `moot device offer` on their new
-       computer. It prints a text, the OFFER, which the member sends you.
+       computer. That command prints an OFFER, which the member sends to you.
     2. Make sure that the offer really comes from this member.
     3. Type `moot motion rekey OFFER`, and wait until enough members have agreed.
-    4. Type `moot device pass OFFER`, and send the printed text to the member.
+    4. Type `moot device pass OFFER`, and send its output to the member.
        With this text, the new computer can copy the council's data.
 
-    After step 3, the old key no longer works on any device. In votes and motions that are still open, the member has to
-    answer again.
+    After step 3, the old key no longer works on any device. The member has to vote again in any votes that are in
+    progress, and agree again to any undecided motions.
 
     JSON: the MotionAnswer.
     """
@@ -311,14 +311,14 @@ def rekey(caller: CommandContext, /, offer: str, **asked: Any) -> None:
 @reason_option
 @moves_in_council
 def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
-    """Propose that the council adopt a proposal's text.
+    """Ask the council to adopt a text that has already been proposed.
 
-    If another member has already made a motion to adopt the text, the command adds your agreement to that motion.
-    `moot assent PROPOSAL` has the same effect.
+    If another member has already made a motion to adopt the text, the command records that you agree. You can always
+    use `moot assent PROPOSAL` instead of this command.
 
     Arguments:
-        PROPOSAL: The title of the proposal, or the start of its id. To choose a particular version, enter the start of
-            that version's id.
+        PROPOSAL: The title of the proposal, or the first characters of its id. To choose a particular version, enter
+            the first characters of that version's id.
 
     JSON: the MotionAnswer.
     """
@@ -336,19 +336,19 @@ def adopt(caller: CommandContext, /, proposal: str, **asked: Any) -> None:
     return propose_or_assent(signer, effect, (answer.proposal, version.version), asked)
 
 
-@command.command("erase", short_help="Propose to delete something that another member wrote.")
+@command.command("erase", short_help="Propose deleting something that another member wrote.")
 @click.argument("operation", metavar="ITEM")
 @click.argument("attachment", type=click.IntRange(min=0), required=False)
 @reason_option
 @moves_in_council
 def erase(caller: CommandContext, /, operation: str, attachment: int | None, **asked: Any) -> None:
-    """Propose to delete something that another member wrote or attached.
+    """Propose deleting something that another member wrote or attached.
 
     To delete something that you wrote yourself, use `moot erase`.
 
     Arguments:
-        ITEM: What to delete. For a proposal, enter its title. For anything else, such as a comment, enter the start of
-            the id that `moot show` prints beside it.
+        ITEM: What to delete. For a proposal, enter its title. For anything else, such as a comment, enter the first
+            characters of the id that `moot show` prints beside it.
         ATTACHMENT: The number of an attached file, if you want to delete only that file. To see the numbers, type `moot
             show ITEM --raw`.
 
@@ -396,7 +396,7 @@ def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **a
 
     Arguments:
         OFFICE: The name of the role.
-        MEMBER: The name of a member who should have the role. To leave the role empty, name no one.
+        MEMBER: The name of a member who should have the role. To leave the role vacant, leave out MEMBER.
 
     JSON: the MotionAnswer.
     """
@@ -427,10 +427,10 @@ def withdraw(caller: CommandContext, motion: str) -> None:
     """Withdraw your agreement to a motion.
 
     You can also use this command for a motion that you made yourself. If other members have agreed to the motion, it
-    stays open without you.
+    stays open, and only your own agreement is withdrawn.
 
     Arguments:
-        MOTION: The start of the motion's id, which `moot motion list` shows.
+        MOTION: The first characters of the motion's id, which `moot motion list` shows.
 
     JSON: the MotionAnswer.
     """

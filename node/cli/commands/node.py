@@ -46,7 +46,7 @@ _WHOLE_ID = 59
 """The length of an id, in characters."""
 
 
-@click.group("node", short_help="Start, stop and check the node, Folkmoot's background program.")
+@click.group("node", short_help="Start, stop and check Folkmoot's background program (the node).")
 def command() -> None:
     """Start, stop and check the node.
 
@@ -146,8 +146,8 @@ def add(caller: CommandContext, address: str) -> None:
     """Connect to another node, and remember its address.
 
     Arguments:
-        ADDRESS: The other node's network address, such as /ip4/192.0.2.7/tcp/4747/p2p/12D3KooW... To see the address,
-            type `moot node status` on the other computer.
+        ADDRESS: The other node's network address. To see it, type `moot node status` on the other computer. Example:
+            /ip4/192.0.2.7/tcp/4747/p2p/12D3KooW...
     """
     from node.peer_addresses import parse_address
 
@@ -220,21 +220,22 @@ def _peer(text: str) -> str:
     return format_node_key(parse_node_key(text))
 
 
-@command.command("teller", short_help="Offer this computer to count a council's votes.")
+@command.command("teller", short_help="Offer to count a council's votes on this computer.")
 @click.argument("context", metavar="COUNCIL")
 @json_option
 @pass_command_context
 def teller(caller: CommandContext, context: str) -> None:
-    """Offer this computer to count a council's votes.
+    """Offer to count a council's votes on this computer.
 
     A computer that counts votes is called a counting computer, or a teller.
 
-    The command prints a text, the offer. Send the offer to the person who will start the council, or to the member who
-    will propose the new counting computers. Leave this computer on and connected until the members have decided.
+    The command prints a block of text called the offer. Send the offer to the person who will start the council, or to
+    the member who will propose the new counting computers. Leave this computer on and connected until the members have
+    decided.
 
     Arguments:
-        COUNCIL: The council's name or id. If the council does not exist yet, its founder types `moot council nonce`,
-            and you enter the code that this prints.
+        COUNCIL: The council's name or id. If the council does not exist yet, enter a code instead. The council's
+            founder gets this code by typing `moot council nonce`.
 
     JSON:
         offer: The text to send.
@@ -269,23 +270,24 @@ def _is_hex(text: str) -> bool:
     return len(text) == 64 and not set(text.casefold()) - set("0123456789abcdef")
 
 
-@command.command("resume", short_help="Let this computer count votes again after it has paused.")
+@command.command("resume", short_help="Let this computer resume counting votes after a pause.")
 @council_option
 @pass_command_context
 def resume(caller: CommandContext) -> None:
-    """Let this computer count votes again after it has paused.
+    """Let this computer resume counting votes after a pause.
 
     A counting computer pauses in two cases.
 
-    In the first case, its clock seems to be wrong. Check the clock. If the time is right, type this command.
+    In the first case, the computer's clock seems to be wrong. Check the clock. If it shows the correct time, type `moot
+    node resume`.
 
     In the second case, the computer was restored from a backup. It then waits to hear from the council's other
-    computers, because they may have newer decisions. This command ends the wait. If you end it too early, the council
-    could split into two conflicting versions. So first make sure of three things:
+    computers, because they may have newer decisions. This command ends the wait. If you stop waiting too early, the
+    council could end up with two conflicting versions of its history. So first make sure of three things:
 
     \b
     - Nothing has been decided since the backup.
-    - The old computer no longer runs Folkmoot.
+    - If the backup came from another computer, Folkmoot no longer runs there.
     - This computer's clock is right.
     """
 
@@ -302,14 +304,14 @@ def resume(caller: CommandContext) -> None:
     "addresses",
     multiple=True,
     metavar="ADDRESS",
-    help="The network address of a node that has the council's data. `moot node status` shows the address on that node's computer. Can be repeated.",
+    help="The network address of a node that has the council's data. To see the address, type `moot node status` on the other computer. You can use this option more than once.",
 )
 @json_option
 @pass_command_context
 def follow(caller: CommandContext, council: str, addresses: tuple[str, ...]) -> None:
     """Copy a council's data to this computer from another node.
 
-    You can copy a council only if it is public, or if a member has added this computer's node to it.
+    This works only if the council is public, or if a member has added this computer's node to the council.
 
     Arguments:
         COUNCIL: The council's full id.
@@ -349,21 +351,21 @@ def follow(caller: CommandContext, council: str, addresses: tuple[str, ...]) -> 
         )
 
 
-@command.command("enrol", short_help="Add this computer's node to a council, or update its network addresses.")
+@command.command("enrol", short_help="Add this computer's node to a council, or update the node's network addresses.")
 @council_option
 @wait_options("the node has been added")
 @signing_options
 @json_option
 @pass_command_context
 def enrol(caller: CommandContext, wait: bool, seconds: float | None) -> None:
-    """Add this computer's node to a council, or update its network addresses.
+    """Add this computer's node to a council, or update the node's network addresses.
 
     The council lists the node under your name. The node then stores a copy of the council's data, and other members'
     computers can connect to it.
 
     JSON:
         peer: The id of the node.
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
         effective: True if you used --wait, and the change has taken effect.
     """
     from protocol.ids import format_node_key as peer_text
@@ -399,14 +401,14 @@ def revoke(caller: CommandContext, peer: str, wait: bool, seconds: float | None)
 
     The node then gets no more of the council's data, unless another member has added the same node.
 
-    If the node runs on a counting computer, first replace that computer with `moot motion tellers`.
+    If the node runs on a counting computer, first use `moot motion tellers` to replace that computer.
 
     Arguments:
         PEER: The id of the node, which `moot device list` shows.
 
     JSON:
         peer: The id of the node.
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
         effective: True if you used --wait, and the change has taken effect.
     """
     from protocol.ids import parse_node_key as parse_peer
@@ -479,7 +481,7 @@ def start(caller: CommandContext) -> None:
 @command.command("stop")
 @pass_command_context
 def stop(caller: CommandContext) -> None:
-    """Stop the node, and wait until it has ended."""
+    """Stop the node, and wait until it has shut down."""
 
     config = caller.config()
     try:

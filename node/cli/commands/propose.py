@@ -21,7 +21,12 @@ from node.errors import Refused
 @click.argument("title")
 @text_options
 @click.option(
-    "--attach", "files", multiple=True, metavar="FILE", type=click.Path(), help="Attach a file. Can be repeated."
+    "--attach",
+    "files",
+    multiple=True,
+    metavar="FILE",
+    type=click.Path(),
+    help="Attach a file. You can use this option more than once.",
 )
 @click.option(
     "--rule/--to-do",
@@ -33,7 +38,7 @@ from node.errors import Refused
     "--move",
     "move_it",
     is_flag=True,
-    help="Also agree to the proposal yourself. If you use --matter, you have to add this option.",
+    help="Also agree to the proposal yourself. If you use --matter, you must also use --move.",
 )
 @matter_option
 @signs_in_council
@@ -54,7 +59,7 @@ def command(
     \b
       moot propose "Quiet hours" --text "No noise after 10pm."
 
-    All members can comment on the proposal, and suggest new versions of it. Members agree to a version with `moot
+    All members can comment on the proposal, and suggest new versions of it. To agree to a version, members type `moot
     assent TITLE`. Once enough members have agreed, that version is adopted, and applies from then on.
 
     Proposing a text does not count as agreeing to it. To agree at once, add --move.
@@ -65,7 +70,7 @@ def command(
     JSON:
         proposal: The id of the proposal.
         title: The title of the proposal.
-        motion: The id of the motion to adopt the text, or null without --move.
+        motion: The id of the motion to adopt the text. This is null unless you used --move.
     """
     from protocol.council.operations.kinds import Adopt
     from protocol.ids import parse_operation_id

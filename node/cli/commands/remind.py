@@ -40,20 +40,20 @@ from node.parsing.durations import ZONED_TIME_FORMAT, format_local_time
 def command(caller: CommandContext, ballot: str | None) -> None:
     """Show who has not voted yet, and draft a reminder for them.
 
-    After the open votes, the command lists everything else that is waiting for you, such as motions and requests to
-    join. By default, it covers all your councils.
+    The command first lists the votes that are in progress. It then lists everything else that is waiting for you, such
+    as motions and requests to join. By default, it covers all your councils.
 
     Arguments:
-        BALLOT: The title of one vote, or the start of its id, if you want to see only that vote.
+        BALLOT: The title of one vote, or the first characters of its id, if you want to see only that vote.
 
     JSON:
-        ballots: The open votes, as a list of objects with the keys below.
+        ballots: The open votes, as a list of objects with the fields below.
         assents: The motions and requests to join, as a list of Finding objects.
         endorsements: The texts that need approval, as one EndorsementsAnswer object.
         reviews: The texts with open questions, as a list of ReviewAnswer objects.
-    Each object in ballots has these keys:
-        ballot, title, deadline: The id, the title and the end of the vote.
-        here: The people who have a key on this computer, and have not voted.
+    Each object in the list `ballots` has these fields:
+        ballot, title, deadline: The vote's id, title and deadline.
+        here: The members who use this computer and have not voted.
         missing: Everyone who has not voted, as a list of PersonAnswer objects.
         text: The reminder to send.
     """
@@ -168,8 +168,8 @@ def _format_message(
         whose = ", ".join(one_line(name, 30) for name in mute)
         how += f". No delegate can vote for {whose}, so its members decide its vote: moot mandate instruct {short_id(answer.ballot)} {answer.question.how}"
     return (
-        f"{who} {'votes on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} until "
-        f"{format_local_time(answer.deadline, ZONED_TIME_FORMAT)} ({format_time_left(answer.deadline)}). These have not voted yet: {listed}. {how}"
+        f"{who} {'is voting on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} until "
+        f"{format_local_time(answer.deadline, ZONED_TIME_FORMAT)} ({format_time_left(answer.deadline)}). Still to vote: {listed}. {how}"
     )
 
 
@@ -182,6 +182,6 @@ def _tell(reminder: dict[str, Any]) -> None:
         print_lines(f"{head}: everyone has voted.")
         return
     mine = f" On this computer, {join_english_names(reminder['here'])} can vote." if reminder["here"] else ""
-    print_lines(f"{head}: {pluralize(len(missing), 'has', 'have')} not voted.{mine}")
-    print_lines("  Message to send them:")
+    print_lines(f"{head}: {pluralize(len(missing), 'member has', 'members have')} not voted.{mine}")
+    print_lines("  A reminder that you can send:")
     print_lines(indent(reminder["text"], 4))

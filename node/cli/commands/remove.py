@@ -12,17 +12,17 @@ from node.cli.terminal.selection import pick_council, pick_member
 from node.errors import Refused
 
 
-@click.command("remove", short_help="Propose to remove a member from the council.")
+@click.command("remove", short_help="Propose removing a member from the council.")
 @click.argument("member")
 @moves_or_decides_alone
 def command(caller: CommandContext, /, member: str, **asked: Any) -> None:
-    """Propose to remove a member from the council.
+    """Propose removing a member from the council.
 
-    If another member has already proposed this, the command adds your agreement to their proposal. The removal takes
+    If another member has already made the same proposal, the command records that you agree. The removal takes
     effect once enough of the other members have agreed. Everything that the removed member wrote stays in the council.
 
     Arguments:
-        MEMBER: The member's name, or the start of their id.
+        MEMBER: The member's name, or the first characters of their id.
 
     JSON: the MotionAnswer.
     """

@@ -24,7 +24,8 @@ def command(caller: CommandContext, anew: bool) -> None:
 
     \b
     1. Stop Folkmoot with `moot node stop`.
-    2. Type `moot repair`. It rebuilds a damaged database from the intact parts.
+    2. Type `moot repair`. If the database is damaged, this builds a new one
+       from the intact parts.
     3. Start Folkmoot again with `moot node start`.
 
     Folkmoot then fetches any lost data from other members' computers.
@@ -32,15 +33,15 @@ def command(caller: CommandContext, anew: bool) -> None:
     JSON:
         damaged: Whether the database was damaged.
         damage: Sentences that describe the damage.
-        councils: The councils, as a list of objects with the keys below.
+        councils: The councils, as a list of objects with the fields below.
         attachments: How many attached texts and files were checked.
-        attachments_lost: How many attachments were lost.
-        attachments_missing: How many attachments are missing, including those that never arrived.
+        attachments_lost: How many attachments the damage destroyed.
+        attachments_missing: How many attachments are missing in all, whether destroyed or never received.
         kept: The path at which the damaged database is kept, or null.
         renewed: Whether the node has new keys.
-    Each object in councils has these keys:
+    Each object in the list `councils` has these fields:
         council: The council's id.
-        name: The council's name, or null if the start of its history is lost.
+        name: The council's name, or null if the beginning of its history is lost.
         operations: How many signed records were checked.
         lost: How many records were lost.
         unplaced: How many records are intact, but depend on lost ones.

@@ -22,28 +22,28 @@ _THEN = " The keys open with the passphrases that they had when the backup was m
 def command(caller: CommandContext, file: str) -> None:
     """Restore your data from a backup.
 
-    On a new computer, the command restores everything. Do this only if the old computer is gone for good, because two
-    computers with the same keys would contradict each other. Afterwards, the new computer fetches any newer data from
-    other members' computers.
+    On a new computer, the command restores everything. Do this only if the old computer will never be used again. Two
+    computers with the same keys would sign conflicting records. Afterwards, the new computer fetches any newer data
+    from other members' computers.
 
     On the computer where the backup was made, the command restores only what is missing or damaged. This is useful
     after `moot repair`.
 
     Arguments:
-        FILE: A file that `moot backup` created. To restore a server and all the councils that it hosts, enter the
-            folder that `moot gate backup` created.
+        FILE: A file that `moot backup` created. To restore a server and all the councils that it hosts, give the path
+            of the folder that `moot gate backup` created.
 
     JSON:
         home: The folder into which the data was restored.
         made: When the backup was made, in milliseconds since 1970.
-        people: The people whose keys are in the backup.
+        people: The people whose secret keys are in the backup.
         councils: How many councils the backup contains.
         operations: How many signed records the backup contains.
-        brought: How many of these records were missing here, or null if everything was restored.
-        noted: How many of the node's own notes were missing here, such as your nicknames for members.
-        keys: The key files that were missing here.
+        brought: How many missing records were restored. After a full restore on a new computer, the value is null.
+        noted: How many local details, such as your nicknames for members, were missing and have been restored.
+        keys: The files with secret keys that were missing and have been restored.
         receipts: How many receipts were restored.
-    If you restore a server from a folder, the only keys are home and councils.
+    If you restore a server from a folder, the object has only the fields `home` and `councils`.
     """
     from pathlib import Path
 

@@ -22,12 +22,13 @@ from node.cli.terminal.selection import wait_for_options
 from node.errors import Refused
 
 
-@click.group("review", short_help="Question another council's decisions, or answer such questions.")
+@click.group("review", short_help="Ask or answer questions about a common council's decisions.")
 def command() -> None:
-    """Question another council's decisions before they come into force, or answer such questions.
+    """Ask or answer questions about a common council's decisions before they come into force.
 
-    A common council can choose another council as its reviewer. For example, the common council Valley chooses the
-    council Civic, with `moot motion charter --reviewer Civic`. Civic has no vote in Valley, but it can do two things:
+    A common council can choose another council as its reviewer. For example, suppose that a common council called
+    Valley wants a council called Civic as its reviewer. Valley's delegates then type `moot motion charter --reviewer
+    Civic`. Civic has no vote in Valley, but it can do two things:
 
     \b
     - Civic can ask questions about a text, with `moot review ask`. The text
@@ -41,18 +42,18 @@ def command() -> None:
 _parent = click.option(
     "--parent",
     metavar="COUNCIL",
-    help="The name or id of the common council that the text belongs to. You need this option only if your council reviews several.",
+    help="The name or id of the common council that the text belongs to. You need this option only if your council is the reviewer for more than one common council.",
 )
 
 
 @command.command("list", short_help="List the texts under review, with their questions and answers.")
 @click.option("--all", "everything", is_flag=True, help="Also show texts that are already in force.")
-@wait_for_options("questions are open")
+@wait_for_options("questions are waiting for an answer")
 @in_council
 def list_(caller: CommandContext, everything: bool, wait_for: int | None, seconds: float | None) -> None:
     """List the texts under review, with their questions and answers.
 
-    A text is under review if another council has the right to question it before it comes into force. You also see
+    A text is under review if it is not yet in force, and a reviewing council can ask questions about it. You also see
     whether the reviewing council has requested a second reading.
 
     Without --council, the list covers all your councils.
@@ -73,13 +74,13 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
     return None
 
 
-@command.command("ask", short_help="Propose to ask a question about a text that your council reviews.")
+@command.command("ask", short_help="Propose a question about a text that your council is reviewing.")
 @click.argument("text")
 @click.argument("question")
 @_parent
 @moves_in_council
 def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> None:
-    """Propose to ask a question about a text that your council reviews.
+    """Propose a question about a text that your council is reviewing.
 
     You can use this command if a common council has chosen your council to review its texts. For example:
 
@@ -90,8 +91,8 @@ def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> No
     the common council. The text then cannot come into force until the question has been answered.
 
     Arguments:
-        TEXT: The title of a proposal in the common council, or the start of its id. For a change to the common
-            council's charter, enter the word `charter`.
+        TEXT: The title of a proposal in the common council, or the first characters of its id. For a change to the
+            common council's charter, enter the word `charter`.
         QUESTION: The question that you propose.
 
     JSON: the MotionAnswer.
@@ -119,7 +120,7 @@ def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> No
     )
 
 
-@command.command("reread", short_help="Propose to request a second reading of a text that your council reviews.")
+@command.command("reread", short_help="Propose that your council send a text back for a second reading.")
 @click.argument("text")
 @click.option(
     "--why", required=True, metavar="REASON", help="The reason for the request. The member councils can read it."
@@ -127,7 +128,7 @@ def ask(caller: CommandContext, /, text: str, question: str, **asked: Any) -> No
 @_parent
 @moves_in_council
 def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None:
-    """Propose to request a second reading of a text that your council reviews.
+    """Propose that your council send a text back for a second reading.
 
     You can use this command if a common council has chosen your council to review its texts. In a second reading, the
     member councils are asked again whether they approve the text. Their earlier answers no longer count.
@@ -135,8 +136,8 @@ def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None
     Your council can request only one second reading for each text.
 
     Arguments:
-        TEXT: The title of a proposal in the common council, or the start of its id. For a change to the common
-            council's charter, enter the word `charter`.
+        TEXT: The title of a proposal in the common council, or the first characters of its id. For a change to the
+            common council's charter, enter the word `charter`.
 
     JSON: the MotionAnswer.
     """
@@ -170,7 +171,8 @@ def reread(caller: CommandContext, /, text: str, why: str, **asked: Any) -> None
 def answer(caller: CommandContext, /, question: str, answer: str, **asked: Any) -> None:
     """Propose an answer to a question from your council's reviewer.
 
-    The reviewer is another council, which can question your council's texts before they come into force. For example:
+    The reviewer is another council, which can ask about your council's texts before they come into force. This example
+    answers one of its questions:
 
     \b
       moot review answer "Who pays" "All the villages together."

@@ -30,36 +30,36 @@ from node.cli.terminal.text_options import read_file
 from node.errors import Refused
 
 
-@click.group("seat", short_help="Join or leave a common council, and manage its member councils.")
+@click.group("seat", short_help="Manage which councils belong to a common council.")
 def command() -> None:
-    """Join or leave a common council, and manage its member councils.
+    """Manage which councils belong to a common council.
 
-    A common council is a council whose members are other councils. Each member council has a seat there: a place from
-    which it votes.
+    A common council is a council whose members are other councils. Each member council has a seat in the common
+    council, which gives it the right to vote.
 
-    For example, these are the steps by which the council Mill joins the common council Valley:
+    For example, suppose that a council called Mill wants to join a common council called Valley:
 
     \b
-    1. A member of Valley types `moot seat invite`, and sends the invitation to Mill.
-    2. A member of Mill types `moot seat join INVITATION`, and Mill's members agree.
+    1. Someone in Valley types `moot seat invite`, and sends the invitation to Mill.
+    2. Someone in Mill types `moot seat join INVITATION`, and Mill's members agree.
     3. Mill chooses its delegate. See `moot mandate --help`.
-    4. A member of Valley types `moot seat grant Mill`, and Valley's members agree.
+    4. Someone in Valley types `moot seat grant Mill`, and Valley's delegates agree.
 
-    If the computers of the two councils cannot reach each other, Mill has to send its application as a file before step
-    4. A member of Mill creates the file with `moot seat apply FILE`. A member of Valley then imports it with `moot seat
-    bring FILE`.
+    After step 3, Mill's application for membership normally reaches Valley automatically. If the two councils'
+    computers cannot reach each other, Mill has to send the application as a file. Someone in Mill creates the file with
+    `moot seat apply FILE`. Someone in Valley then imports it with `moot seat bring FILE`.
     """
 
 
-@command.command("list", short_help="List the councils above and below yours.")
+@command.command("list", short_help="Show how your council is connected to other councils.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the councils above and below yours.
+    """Show how your council is connected to other councils.
 
-    If your council is a common council, you see the councils that belong to it or have applied. You also see the common
-    councils to which your council belongs.
+    You see the common councils that your council belongs to. If your council is itself a common council, you also see
+    its member councils and any applicants.
 
-    The list shows how many people each council has. Each council reports this number itself.
+    The list shows how many people each council has. Each council supplies its own figure.
 
     JSON: the SeatsAnswer.
     """
@@ -76,10 +76,10 @@ def list_(caller: CommandContext) -> None:
 def show(caller: CommandContext, seat: str) -> None:
     """Show the details of one member council.
 
-    If the common council has rejected anything that was sent in the member council's name, you see that too.
+    The details include any invalid messages that were sent on the member council's behalf.
 
     Arguments:
-        MEMBER-COUNCIL: The member council's name, or the start of its id.
+        MEMBER-COUNCIL: The member council's name, or the first characters of its id.
 
     JSON: the SeatAnswer.
     """
@@ -95,7 +95,7 @@ def invite(caller: CommandContext) -> None:
     """Invite another council to join your common council.
 
     The command prints an invitation. Send it to a member of the other council, who then types `moot seat join
-    INVITATION`. The invitation is not secret, because your council still decides whom to let in.
+    INVITATION`. You do not need to keep this invitation secret. No council can join until the common council agrees.
 
     JSON:
         way: The text of the invitation.
@@ -133,10 +133,10 @@ def invite(caller: CommandContext) -> None:
 def join(caller: CommandContext, /, way: tuple[str, ...], **asked: Any) -> None:
     """Propose that your council join a common council.
 
-    If another member has already proposed this, the command adds your agreement to their proposal.
+    If another member has already made the same proposal, the command records that you agree.
 
     Arguments:
-        INVITATION: The text that a member of the common council created with `moot seat invite`. You can paste the
+        INVITATION: The text that someone in the common council created with `moot seat invite`. You can paste the
             whole message that contains this text.
 
     JSON: the MotionAnswer.
@@ -163,14 +163,14 @@ def join(caller: CommandContext, /, way: tuple[str, ...], **asked: Any) -> None:
     return propose_or_assent(signer, Join(parsed.council), [], asked, then)
 
 
-@command.command("apply", short_help="Create your council's application to join a common council.")
+@command.command("apply", short_help="Create your council's application for membership of a common council.")
 @click.argument("file", type=click.Path(dir_okay=False), required=False)
 @force_option
 @in_council
 def apply(caller: CommandContext, file: str | None) -> None:
-    """Create your council's application to join a common council.
+    """Create your council's application for membership of a common council.
 
-    Give the application to a member of the common council, who imports it with `moot seat bring`.
+    Give the application to someone in the common council, who imports it with `moot seat bring`.
 
     The application contains all the decisions that your council has ever made, and the public keys of its members.
 
@@ -210,12 +210,12 @@ def apply(caller: CommandContext, file: str | None) -> None:
 
 @command.command("bring")
 @click.argument("application", nargs=-1, required=True)
-@click.option("--letter", metavar="TEXT", help="A message to the members who will decide on the application.")
+@click.option("--letter", metavar="TEXT", help="A message to the delegates who will decide on the application.")
 @signs_in_council
 def bring(caller: CommandContext, application: tuple[str, ...], letter: str | None) -> None:
-    """Import another council's application to join your common council.
+    """Import another council's application for membership of your common council.
 
-    Your members can then accept the application with `moot seat grant`.
+    The delegates can then accept the application with `moot seat grant`.
 
     Arguments:
         APPLICATION: The file or the text that the other council created with `moot seat apply`. If this computer
@@ -258,19 +258,19 @@ def bring(caller: CommandContext, application: tuple[str, ...], letter: str | No
     return None
 
 
-@command.command("grant", short_help="Propose to let another council join your common council.")
+@command.command("grant", short_help="Propose letting another council join your common council.")
 @click.argument("applicant")
 @moves_or_decides_alone
 def grant(caller: CommandContext, /, applicant: str, **asked: Any) -> None:
-    """Propose to let another council join your common council.
+    """Propose letting another council join your common council.
 
-    If another member has already proposed this, the command adds your agreement to their proposal.
+    If another member has already made the same proposal, the command records that you agree.
 
-    Any council can choose any name. So before you agree, ask people in the other council for its id. Compare that id
-    with the one in `moot seat list`.
+    A council could pose as another one by using the same name. So before you agree, ask people in the applying council
+    for its id. Compare that id with the one in `moot seat list`.
 
     Arguments:
-        APPLICANT: The other council's name, or the start of its id.
+        APPLICANT: The other council's name, or the first characters of its id.
 
     JSON: the MotionAnswer.
     """
@@ -295,15 +295,15 @@ def grant(caller: CommandContext, /, applicant: str, **asked: Any) -> None:
 
 @command.command("suspend")
 @click.argument("seat", metavar="MEMBER-COUNCIL")
-@click.option("--end", is_flag=True, help="Propose to end the suspension instead.")
+@click.option("--end", is_flag=True, help="Propose ending the suspension instead.")
 @moves_or_decides_alone
 def suspend(caller: CommandContext, /, seat: str, end: bool, **asked: Any) -> None:
-    """Propose to suspend a member council's right to vote.
+    """Propose suspending a member council's right to vote.
 
     The delegate of a suspended council can still take part in discussions.
 
     Arguments:
-        MEMBER-COUNCIL: The member council's name, or the start of its id.
+        MEMBER-COUNCIL: The member council's name, or the first characters of its id.
 
     JSON: the MotionAnswer.
     """
@@ -321,10 +321,10 @@ def suspend(caller: CommandContext, /, seat: str, end: bool, **asked: Any) -> No
 @click.argument("seat", metavar="MEMBER-COUNCIL")
 @moves_or_decides_alone
 def remove(caller: CommandContext, /, seat: str, **asked: Any) -> None:
-    """Propose to remove a member council from your common council.
+    """Propose removing a member council from your common council.
 
     Arguments:
-        MEMBER-COUNCIL: The member council's name, or the start of its id.
+        MEMBER-COUNCIL: The member council's name, or the first characters of its id.
 
     JSON: the MotionAnswer.
     """
@@ -336,21 +336,21 @@ def remove(caller: CommandContext, /, seat: str, **asked: Any) -> None:
     propose_or_assent(signer, Remove(parse_operation(one.seat)), [], asked)
 
 
-@command.command("believe", short_help="Propose to trust the new counting computers of a member council.")
+@command.command("believe", short_help="Propose accepting a member council's new counting computers.")
 @click.argument("seat", metavar="MEMBER-COUNCIL")
 @moves_or_decides_alone
 def believe(caller: CommandContext, /, seat: str, **asked: Any) -> None:
-    """Propose to trust the new counting computers of a member council.
+    """Propose accepting a member council's new counting computers.
 
     When a member council replaces its counting computer, the old computer normally confirms the change to the common
     council. But suppose that the member council Mill has lost its old computer. Then the change stays unconfirmed, and
     the common council ignores Mill's new decisions.
 
-    To accept the change, the members of the common council type `moot seat believe Mill`. Before you do so, ask people
-    in Mill whether the change is real.
+    First ask people in Mill whether they really replaced the computer. If they did, you and the other delegates can
+    accept the change by typing `moot seat believe Mill`.
 
     Arguments:
-        MEMBER-COUNCIL: The member council's name, or the start of its id.
+        MEMBER-COUNCIL: The member council's name, or the first characters of its id.
 
     JSON: the MotionAnswer.
     """
@@ -378,11 +378,11 @@ def believe(caller: CommandContext, /, seat: str, **asked: Any) -> None:
 def leave(caller: CommandContext, /, parent: str | None, **asked: Any) -> None:
     """Propose that your council leave a common council.
 
-    Only your own members decide. The common council does not have to agree.
+    Only the members of your own council decide. The common council does not have to agree.
 
     Arguments:
-        COMMON-COUNCIL: The common council's name, or the start of its id. You need this only if your council belongs to
-            several.
+        COMMON-COUNCIL: The common council's name, or the first characters of its id. You need this only if your council
+            belongs to more than one common council.
 
     JSON: the MotionAnswer.
     """

@@ -13,9 +13,9 @@ if TYPE_CHECKING:
     from node.maintenance.host_setup import HostSetup
 
 
-@click.group("service", short_help="Start Folkmoot with the computer, or set up a server.")
+@click.group("service", short_help="Set up a server, or make Folkmoot start automatically.")
 def command() -> None:
-    """Start Folkmoot whenever the computer starts, or set up a server.
+    """Set up a server, or make Folkmoot start automatically when the computer starts.
 
     These commands use systemd, the service manager of most Linux systems.
     """
@@ -32,7 +32,7 @@ def _options(function: click.decorators.FC) -> click.decorators.FC:
     return click.option(
         "--system",
         is_flag=True,
-        help="Apply the command to the system-wide service, instead of the one for your own account. A computer that serves a council's web pages should use the system-wide service. You have to run the command as root.",
+        help="Work on the system-wide service instead of your personal one. The system-wide service is the usual choice for a computer that serves a council's web pages. With this option, you have to run the command as root.",
     )(function)
 
 
@@ -44,10 +44,10 @@ def _options(function: click.decorators.FC) -> click.decorators.FC:
 def install(caller: CommandContext, system: bool, user: str, only_print: bool) -> None:
     """Start Folkmoot now, and whenever the computer starts.
 
-    The command installs the node as a systemd service. If the node is already running, the command restarts it. So you
-    can also use this command after an update.
+    The command installs the node as a systemd service. If the node is already running, the command restarts it. You can
+    therefore use this command to restart the node after you update Folkmoot.
 
-    With --system, the command also creates a user account for the node, and the data folder /var/lib/folkmoot.
+    With --system, the command also creates the data folder /var/lib/folkmoot and a user account for the node.
 
     If you installed Folkmoot as a Debian package, you do not need this command.
 
@@ -138,7 +138,7 @@ def install(caller: CommandContext, system: bool, user: str, only_print: bool) -
     "service",
     default="desec",
     show_default=True,
-    help="Your DNS provider, under the name that `lego dnshelp` lists.",
+    help="The name of your DNS provider, as listed by `lego dnshelp`.",
 )
 @click.option(
     "--user", metavar="NAME", default="folkmoot", show_default=True, help="The user account under which Folkmoot runs."
@@ -149,11 +149,11 @@ def install(caller: CommandContext, system: bool, user: str, only_print: bool) -
 def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, only_print: bool) -> None:
     """Serve the council's web pages under your own domain name, so that phones can open them.
 
-    The command gets an HTTPS certificate for the name, using the program lego. Follow these steps as root:
+    The command uses a program called `lego` to get an HTTPS certificate for this domain. Follow these steps as root:
 
     \b
-    1. Unless you installed Folkmoot as a package, type
-       `moot service install --system`.
+    1. Type `moot service install --system`.
+       Skip this step if you installed the Debian package.
     2. Install lego.
     3. At your DNS provider, create an access token for lego.
     4. Save the token in /etc/folkmoot/dns, as a line such as DESEC_TOKEN=...
@@ -237,12 +237,12 @@ def hall(caller: CommandContext, name: str, mail: str, service: str, user: str, 
 )
 @click.option(
     "--mail",
-    help="The email address for reports of problems, and for messages from the certificate authority. Only for use with --rooms.",
+    help="The email address that receives problem reports and messages from the certificate authority. Only for use with --rooms.",
 )
 @click.option(
     "--dns",
     "service",
-    help="Your DNS provider, under the name that `lego dnshelp` lists. Only for use with --rooms.  [default: desec]",
+    help="The name of your DNS provider, as listed by `lego dnshelp`. Only for use with --rooms.  [default: desec]",
 )
 @click.option("--print", "only_print", is_flag=True, help="Print the systemd files, without installing them.")
 @json_option
@@ -257,10 +257,10 @@ def gate(
     service: str | None,
     only_print: bool,
 ) -> None:
-    """Set up this server as a gate, through which phones reach councils' web pages.
+    """Set up this server as a gate, which connects phones to councils' web pages.
 
-    Each council that uses the gate gets a subdomain, such as millstreet.example.org. You need port 443, and a domain
-    that is used for nothing else. Follow these steps as root:
+    Each council that uses the gate gets a subdomain, such as millstreet.example.org. Port 443 must be free, and you
+    need a domain that is used for nothing else. Follow these steps as root:
 
     \b
     1. Type `moot service install --system`.
@@ -268,7 +268,8 @@ def gate(
     3. Type `moot service gate DOMAIN`.
 
     With --rooms, the server also hosts councils that have no computer of their own. The server then needs an HTTPS
-    certificate for *.DOMAIN, and uses the program lego to get one. In that case, also do the following before step 3:
+    certificate for *.DOMAIN, which it gets with a program called `lego`. In that case, also do the following before
+    step 3:
 
     \b
     - Point DOMAIN itself to this server.
@@ -390,12 +391,12 @@ def _set_up_host(caller: CommandContext, host: "HostSetup", *, only_print: bool)
     return caller.print_answer({"files": files, "started": not left, "todo": todo}, lines)
 
 
-@command.command("remove", short_help="Stop Folkmoot, and no longer start it with the computer.")
+@command.command("remove", short_help="Stop Folkmoot, and turn off its automatic start.")
 @_options
 @json_option
 @pass_command_context
 def remove(caller: CommandContext, system: bool, user: str) -> None:
-    """Stop Folkmoot, and no longer start it with the computer.
+    """Stop Folkmoot, and turn off its automatic start.
 
     This command undoes `moot service install`. Your data is kept.
 

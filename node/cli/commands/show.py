@@ -40,16 +40,16 @@ _NOT_YET = {
 """The event that `--wait` waits for -> a sentence that says that it has not happened yet."""
 
 
-@click.command("show", short_help="Show a proposal, a vote or any other item, or list the proposals.")
+@click.command("show", short_help="List the proposals, or show one item, such as a proposal or a vote.")
 @click.argument("what", required=False, metavar="[ITEM]")
 @click.option("--all", "every", is_flag=True, help="Show the text of every version of a proposal.")
-@click.option("--changes", is_flag=True, help="Show word by word what changed in the latest version of a proposal.")
+@click.option("--changes", is_flag=True, help="Show which words changed in the latest version of a proposal.")
 @click.option("--raw", is_flag=True, help="Show the item as it is stored, with all technical details.")
 @click.option(
     "--wait",
     "until",
     type=click.Choice(("here", "amended", "moved", "adopted", "settled"), case_sensitive=False),
-    help="Wait until the item reaches a stage. 'here' means that the item has arrived on this computer. 'amended' means that a proposal has a second version. 'moved' means that at least one member has agreed to a proposal. 'adopted' means that enough members have agreed. 'settled' means that a motion has been decided, or has ended without a decision.",
+    help="Wait until the item reaches the stage that you name. The stage 'here' means that the item has arrived on this computer. 'amended' means that a proposal has a second version. 'moved' means that at least one member has agreed to a proposal. 'adopted' means that enough members have agreed. 'settled' means that a motion has been decided, or has ended without a decision.",
 )
 @click.option(
     "--seconds",
@@ -78,18 +78,18 @@ def command(
     save: tuple[int, str] | None,
     details: bool,
 ) -> None:
-    """Show a proposal, a vote or any other item, or list the proposals.
+    """List the proposals, or show one item, such as a proposal or a vote.
 
-    For a proposal, you see its text, the motions to adopt it, and the comments.
+    For a proposal, you see its text, the comments, and who has agreed to it.
 
     Arguments:
-        ITEM: The title of the item, or the start of its id. Without ITEM, the command lists the proposals.
+        ITEM: The title of the item, or the first characters of its id. Without ITEM, the command lists the proposals.
 
     JSON:
     One ProposalAnswer, MotionAnswer, BallotAnswer or OperationAnswer object.
-    Without ITEM, one object with this key:
+    Without ITEM, one object with this field:
         proposals: A list of ProposalLine objects.
-    With --save, one object with these keys:
+    With --save, one object with these fields:
         file: The path of the file.
         bytes: The size of the file.
     """

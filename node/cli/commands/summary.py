@@ -18,11 +18,11 @@ from node.cli.terminal.text_options import read_text_option, text_options
 def command(caller: CommandContext, proposal: str, text: str | None, file: str | None) -> None:
     """Summarise the reasons for and against a proposal.
 
-    Enter your summary with --text or --file. It replaces the proposal's current summary, but members can still read the
-    earlier ones.
+    Enter your summary with --text or --file. Your summary replaces the current one, but members can still read earlier
+    summaries.
 
     Arguments:
-        PROPOSAL: The title of the proposal, or the start of its id.
+        PROPOSAL: The title of the proposal, or the first characters of its id.
 
     JSON:
         summary: The id of your summary.

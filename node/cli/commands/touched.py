@@ -23,17 +23,18 @@ from node.errors import Refused
 def command(caller: CommandContext, on: str, text: str | None, file: str | None, no_more: bool) -> None:
     """Tell the others that a proposal or a vote strongly affects you.
 
-    The other members see your note before they answer. Your own vote still counts the same as everyone else's.
+    The command adds a note that says so. The other members see this note before they vote or agree. Your own vote still
+    counts the same as everyone else's.
 
-    To explain how you are affected and what would help, add --text. All members can read your explanation. You can
-    delete it later with `moot erase`.
+    To explain how you are affected and what would help, add --text. All members can read your explanation. To delete
+    the explanation later, use `moot erase`.
 
     Arguments:
-        TITLE: The title of the proposal or vote, or the start of its id.
+        TITLE: The title of the proposal or vote, or the first characters of its id.
 
     JSON:
         touched: The id of your note.
-        on: The id of the vote, or of the proposal's version.
+        on: The id of the vote or proposal version that your note refers to.
     """
     if no_more and (text is not None or file is not None):
         raise click.UsageError("Use either a text or --no-more, not both.")

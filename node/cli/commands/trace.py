@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from node.documents.trace_text import TraceSummary
 
 
-@click.command("trace", short_help="Show how your own vote led to a decision.")
+@click.command("trace", short_help="Show how the vote that you cast contributed to a decision.")
 @click.argument("decision", required=False)
 @click.option(
     "--file",
@@ -51,27 +51,28 @@ if TYPE_CHECKING:
 @force_option
 @in_council
 def command(caller: CommandContext, decision: str | None, file: Path | None, svg: Path | None) -> None:
-    """Show how your own vote led to a decision.
+    """Show how the vote that you cast contributed to a decision.
 
-    This explanation is called a trace. It shows whether your vote counted, what each council decided, and how each
-    council's delegate then voted in the common council.
+    This explanation is called a trace. It shows whether your vote was counted, and what your council decided. If the
+    decision went on to a common council, the trace also shows how your delegate voted there.
 
-    To save the trace, add `--file FILE`. Anyone can then check it with `moot trace --file FILE`. If another member checks
-    it on their computer, they also see whether their vote counted.
+    To save the trace, type `moot trace DECISION --file FILE`. To check a saved trace, anyone can type the same command
+    without DECISION. Other members who do so on their own computers also see whether their own votes were counted.
 
     Arguments:
-        DECISION: The title of a vote in your council or in a common council. Without DECISION, the command lists the
-            common councils' decisions on which your council was allowed to vote.
+        DECISION: The title of a vote in your council or in a common council. Without DECISION or --file, the command
+            lists each decision that your council could vote on in a common council.
 
     JSON:
-        steps: One object for each council's decision. Its keys are council, name, ballot, title, words, figures, voted,
-            people, answers, said, delegate, signed, tellers, sole and replaced.
-        choice: The answer that the traced person gave in the vote, or null.
+        steps: One object for each council's decision. Each object has the fields `council`, `name`, `ballot`, `title`,
+            `words`, `figures`, `voted`, `people`, `answers`, `said`, `delegate`, `signed`, `tellers`, `sole` and
+            `replaced`.
+        choice: The answer given by the person whose vote the trace follows, or null.
         device: The public key of the device that signed this answer, or null.
         mine: Whether this answer is yours.
         claims: The statements that the trace does not prove.
         bytes: The size of the trace.
-    When the command lists decisions, the only key is:
+    When the command lists decisions, the only field is:
         decisions: A list of AboveLine objects.
     """
     from node.documents.trace_text import describe_trace, list_unproven_claims, summarize_trace

@@ -26,21 +26,21 @@ def command(caller: CommandContext, file: str | None, details: bool) -> None:
 
     If anything is wrong, the exit code is 1.
 
-    A council may use rules that are too new for this version of Folkmoot. The command can then check only the
-    signatures and the lists of members, and the exit code is also 1.
+    If the council uses a newer protocol than this version of Folkmoot understands, the command checks only the
+    signatures and the lists of members. In this case too, the exit code is 1.
 
     Arguments:
-        FILE: A file that `moot export` created, on any computer. Without FILE, the command checks the council's data on
-            this computer.
+        FILE: A file created by `moot export`. It does not matter which computer created it. Without FILE, the command
+            checks the council's data on this computer.
 
     JSON:
         council: The council's id.
         operations: How many signed records were checked.
-        epochs: The number of the latest step in the council's history.
+        epochs: The position of the latest signed update (epoch) in the council's history.
         contents: How many attached texts and files were checked.
         absent: How many attached texts and files are deleted or missing.
         state_digest: A hash of the council's state.
-        ok: Whether everything could be checked, and was correct.
+        ok: True if every check could be run and every check passed.
         faults: The problems that were found.
         unverified: What could not be checked.
     """

@@ -38,11 +38,11 @@ def _warn_unknown_event(until: str) -> None:
         )
 
 
-@click.command("watch", short_help="Follow what happens in a council, live.")
+@click.command("watch", short_help="Follow a council's activity as it happens.")
 @click.option(
     "--until",
     metavar="EVENT",
-    help="Stop after the first event of one kind. 'epoch' means that a decision has taken effect. 'ballot' means that something has happened in a vote. 'erased' means that something was deleted. You can also enter a kind of operation from docs/protocol.md, such as comment.write.",
+    help="Stop after the first event of the kind that you name. The kind 'epoch' means that a decision has taken effect. 'ballot' means that something has happened in a vote. 'erased' means that something was deleted. You can also enter any action type that docs/protocol.md lists, such as 'comment.write'.",
 )
 @click.option(
     "--seconds",
@@ -53,13 +53,13 @@ def _warn_unknown_event(until: str) -> None:
 @click.option("--all", "everything", is_flag=True, help="Also show technical messages between computers.")
 @in_council
 def command(caller: CommandContext, until: str | None, seconds: float | None, everything: bool) -> None:
-    """Follow what happens in a council, live.
+    """Follow a council's activity as it happens.
 
     The command prints one line for each event. To stop, press Ctrl+C.
 
     JSON:
-    One object per line. Its key "event" says what kind of event happened. The other keys depend on the kind.
-    Examples are OperationEvent and EpochEvent objects. For all events, see docs/reference/api.md.
+    One object per line. The field `event` says what kind of event happened. The other fields depend on the kind.
+    Two examples of events are OperationEvent and EpochEvent objects. For all events, see docs/reference/api.md.
     """
     from contextlib import closing
 

@@ -17,13 +17,13 @@ may_be_off_option = click.option(
     "--may-be-off",
     type=click.IntRange(min=0),
     metavar="N",
-    help="If there are three counting computers, say how many may be switched off: 0 or 1. Choosing 0 is safer: all three have to be on, so no single one can falsify a result. Choosing 1 is more convenient: any two are enough, but a dishonest one could leave out votes. For secret votes, choose 1, so that the result survives the loss of a computer. The default is 0. When you replace three counting computers with three others, the default is the current setting.",
+    help="If there are three counting computers, say how many may be switched off: 0 or 1. With 0, all three computers must confirm each result, so a single dishonest computer cannot falsify it. With 1, any two computers are enough, but a dishonest computer could leave out members' answers. If your council holds secret votes, we recommend 1, because a secret vote can then be counted even if a computer is lost. Without this option, the council keeps its current setting, or uses 0 if it has none yet.",
 )
 
 parent_option = click.option(
     "--parent",
     metavar="COUNCIL",
-    help="The name or id of the common council. You need this option only if your council belongs to several.",
+    help="The name or id of the common council. You need this option only if your council belongs to more than one common council.",
 )
 
 
@@ -51,9 +51,9 @@ def deciding_options(function: _F) -> _F:
 
     These are `--council`, `--wait`, the signing options and `--json`.
     """
-    function = wait_options(
-        "the council has decided. If the command starts a vote, wait only until the vote has started"
-    )(signing_options(json_option(function)))
+    function = wait_options("the council has decided. If you are calling a vote, wait only until voting opens")(
+        signing_options(json_option(function))
+    )
     return council_option(function)
 
 
@@ -62,10 +62,13 @@ def ballot_deadline_options(function: _F) -> _F:
     function = click.option(
         "--deadline",
         metavar="TIME",
-        help='Let your own council vote until TIME. Enter your local time, such as "Friday 8pm" or "24.12.2026 20:00".',
+        help='Put the question to a vote in your own council, and end the vote at TIME. Enter your local time, such as "Friday 8pm" or "24.12.2026 20:00".',
     )(function)
     return click.option(
-        "--in", "within", metavar="SPAN", help="Let your own council vote for this length of time, such as 3d."
+        "--in",
+        "within",
+        metavar="SPAN",
+        help="Put the question to a vote in your own council. SPAN is how long the vote lasts, such as 3d.",
     )(function)
 
 

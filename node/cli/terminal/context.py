@@ -84,7 +84,7 @@ json_option = click.option(
     is_flag=True,
     expose_value=False,
     callback=store_in_context,
-    help='Print the result as JSON, for programs. See "Output with --json" below.',
+    help='Print the output as JSON, for use by other programs. See "Output with --json" below.',
 )
 
 details_option = click.option("--details", is_flag=True, help="Also show technical details.")
@@ -116,7 +116,7 @@ def signing_options(function: _F) -> _F:
         type=click.Path(dir_okay=False),
         expose_value=False,
         callback=_note_offline,
-        help="Also save your signed action in FILE. Use this option if this computer has no connection. Take the file to another member's computer, and type `moot submit FILE` there. If the file name ends in .svg or .png, you get a QR code. If it ends in .txt, you get a text that you can paste.",
+        help="Use this option if this computer has no connection. The command then also saves a record of your action in FILE. Take the file to another member's computer, and type `moot submit FILE` there. To save the record as a QR code, choose a file name that ends in .svg or .png. To save it as text, choose .txt.",
     )
     return passphrase_option(offline(function))
 

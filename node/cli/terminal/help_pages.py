@@ -8,7 +8,7 @@ The docstring begins with the description. Two sections can follow, in this orde
     JSON:
         entry: The id of the new entry.
 
-Under `JSON:`, a line that is not indented introduces the keys below it, such as `With --all, the keys are:`. A command
+Under `JSON:`, a line that is not indented introduces the keys below it, such as `With --all, the fields are:`. A command
 that prints one of the API's types only names that type: `JSON: the MotionAnswer.`
 """
 
@@ -19,16 +19,17 @@ from typing import Final, NamedTuple
 import click
 
 _TERMS: Final = {
-    "charter": "The rules that a council has set for itself, such as how many members have to agree to a decision.",
+    "article": "A product that members can order.",
+    "charter": "The rules that a council has set for itself, such as how many members must agree to a decision.",
     "common council": "A council whose members are other councils.",
     "common fund": "The money that belongs to the whole council.",
-    "counting computer": "A computer that counts a council's votes, and puts its decisions into effect.",
-    "delegate": "The person who represents a council in a common council, and votes for it there.",
-    "gate": "A server on the internet through which phones reach a council's web pages.",
-    "hall": "The web pages on which members take part in a council. One computer serves these pages.",
+    "counting computer": "A computer that counts the votes and puts the council's decisions into effect.",
+    "delegate": "The person whom a council sends to a common council, to speak and vote on its behalf.",
+    "gate": "A public server that connects phones to a council's web pages.",
+    "hall": "The web pages that members use to take part in a council. One computer serves these pages.",
     "member council": "A council that belongs to a common council.",
-    "motion": "A request to decide something. A motion takes effect once enough members have agreed to it.",
-    "node": "The part of Folkmoot that runs in the background, and stores a council's data on a computer.",
+    "motion": "A proposed decision. It takes effect when enough members have agreed to it.",
+    "node": "The part of Folkmoot that runs in the background and stores a council's data.",
     "rota": "The plan that says who does which task on which day.",
     "shift": "One person's task on one day.",
     "SPAN": "A length of time, such as 30m (minutes), 2h (hours) or 3d (days).",
@@ -79,10 +80,10 @@ def describe_json_output(command: click.Command) -> list[JsonPart]:
     if found := re.fullmatch(r" the (\w+)\.", first):
         parts.append(JsonPart(f"One {found[1]} object.", []))
     elif first:
-        parts.append(JsonPart(f"One object with these keys:{first}", []))
+        parts.append(JsonPart(f"One object with these fields:{first}", []))
     for block in re.split(r"\n(?=\S)", "\n".join(lines)) if lines else ():
         if block.startswith(" "):
-            parts.append(JsonPart("One object with these keys:", _parse_notes(block)))
+            parts.append(JsonPart("One object with these fields:", _parse_notes(block)))
         else:
             introduction, _, notes = block.partition("\n")
             parts.append(JsonPart(introduction, _parse_notes(notes)))
@@ -115,9 +116,9 @@ def _list_options(ctx: click.Context) -> tuple[_Rows, _Rows]:
 
 
 def _reword_range(text: str) -> str:
-    """Replace click's "1<=x<=50" in the help of an option with "1 to 50", and drop ranges that have no upper end."""
+    """Replace click's "1<=x<=50" in the help of an option with "allowed: 1 to 50", and drop ranges that have no upper end."""
     bounded = re.sub(r"  \[x>=?\d+\]|x>=?\d+; |; x>=?\d+", "", text)
-    return re.sub(r"(\d+)<=x<=(\d+)", r"\1 to \2", bounded).replace("]  [", "; ")
+    return re.sub(r"(\d+)<=x<=(\d+)", r"allowed: \1 to \2", bounded).replace("]  [", "; ")
 
 
 def _list_subcommands(command: click.Command) -> _Rows:
@@ -159,4 +160,4 @@ def _write_json_section(formatter: click.HelpFormatter, parts: list[JsonPart]) -
                     formatter.write_dl(part.keys)
         if types:
             which = f"{min(types)} objects" if len(types) == 1 else "each type of object"
-            formatter.write_text(f"For the keys of {which}, see docs/reference/json.md.")
+            formatter.write_text(f"For the fields of {which}, see docs/reference/json.md.")

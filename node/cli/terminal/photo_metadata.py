@@ -19,7 +19,7 @@ _PNG_CHUNKS: Final = frozenset(
     {b"IHDR", b"PLTE", b"IDAT", b"IEND", b"tRNS", b"gAMA", b"cHRM", b"sRGB", b"iCCP", b"pHYs", b"sBIT", b"bKGD"}
 )
 _JPEG_MARKER: Final = re.compile(rb"\xff+([\x02-\xcf\xd9-\xfe])")
-"""The start of a JPEG segment. Within the image data, 0xFF is followed by 0 or by a marker that is not matched here."""
+"The first characters of a JPEG segment. Within the image data, 0xFF is followed by 0 or by a marker that is not matched here."
 _JPEG_END: Final = 0xD9
 _JPEG_SCAN: Final = 0xDA
 _JPEG_EXIF: Final = 0xE1

@@ -49,7 +49,7 @@ council_option = click.option(
     metavar="COUNCIL",
     expose_value=False,
     callback=store_in_context,
-    help="The council's name, or the start of its id. You need this option only if this computer has several councils.",
+    help="Say which council you mean, if you use more than one on this computer. Enter the council's name, or the first characters of its id.",
 )
 
 

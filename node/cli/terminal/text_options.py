@@ -14,7 +14,7 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 matter_option = click.option(
     "--matter",
     metavar="MATTER",
-    help="Name the subject of a common council's text, such as roads. The text then applies only to the member councils that let the common council decide on this subject. See `moot matter --help`.",
+    help="In a common council, say which subject the text is about, such as roads. The text then applies only to member councils that have handed this subject over. See `moot matter --help`.",
 )
 
 

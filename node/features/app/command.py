@@ -20,7 +20,7 @@ from node.features.app.try_command import command as try_
 def command() -> None:
     """Use small apps that members have built.
 
-    An app is one HTML file, such as a list of who brings which cake. To make an app:
+    An app is a single HTML file. For example, an app might track who is bringing which cake. To make an app:
 
     \b
     1. Start from an example:
@@ -46,7 +46,7 @@ def list_(caller: CommandContext, app: str) -> None:
     """List what members have entered in an app.
 
     Arguments:
-        APP: The title of the proposal to which the app is attached, or the start of that proposal's id.
+        APP: The title of the proposal to which the app is attached, or the first characters of that proposal's id.
 
     JSON:
         entries: A list of AppEntryAnswer objects.
@@ -69,11 +69,11 @@ def list_(caller: CommandContext, app: str) -> None:
 @click.argument("app")
 @click.argument("word")
 @click.argument("title")
-@click.option("--text", metavar="TEXT", help="A longer text that members see with the title.")
+@click.option("--text", metavar="TEXT", help="A description that appears with the title.")
 @click.option(
     "--data",
     metavar="JSON",
-    help="Extra data for the app, as a JSON object. You can delete the title and the text later, but this data can never be deleted.",
+    help="Extra data for the app, as a JSON object. You can delete the title and the description later, but this data can never be deleted.",
 )
 @signs_in_council
 def say_(caller: CommandContext, app: str, word: str, title: str, text: str | None, data: str | None) -> None:
@@ -85,9 +85,9 @@ def say_(caller: CommandContext, app: str, word: str, title: str, text: str | No
       moot app say Cakes bring "Apple cake"
 
     Arguments:
-        APP: The title of the proposal to which the app is attached, or the start of that proposal's id.
+        APP: The title of the proposal to which the app is attached, or the first characters of that proposal's id.
         WORD: A word that tells the app what kind of entry this is. Each app defines its own words.
-        TITLE: The text that members see.
+        TITLE: The entry's title, which members see.
 
     JSON:
         entry: The id of the new entry.

@@ -36,9 +36,9 @@ def example(name: str) -> None:
 
 @click.command("types")
 def types() -> None:
-    """Print TypeScript types for people who write apps.
+    """Print the TypeScript type definitions for writing apps.
 
-    The types describe /moot.js, the script through which an app talks to Folkmoot. To save them in a file:
+    The types describe /moot.js, the script through which an app talks to Folkmoot. To save the types in a file:
 
     \b
       moot app types > moot.d.ts

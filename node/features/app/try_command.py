@@ -18,8 +18,8 @@ from node.errors import Refused
 def command(caller: CommandContext, file: Path) -> None:
     """Test an app with three simulated members: Ana, Ben and Cleo.
 
-    The command prints a web address for each member. Open the three addresses in separate tabs of one browser, and
-    press the button in each tab. Each tab then acts as one member's computer.
+    The command prints a web address for each member. Open the three addresses in separate tabs of the same browser.
+    Each page shows a button, which you have to press. Each tab then acts as one member's computer.
 
     After you change the app's file, reload the page. Errors appear below the app. To stop the test, press Ctrl+C. The
     test does not touch your own data.
@@ -29,7 +29,7 @@ def command(caller: CommandContext, file: Path) -> None:
 
     JSON:
         council: The id of the simulated council.
-        people: The simulated members, each with the keys name and url.
+        people: The simulated members, each with the fields `name` and `url`.
     """
     import tempfile
     import time

@@ -41,8 +41,8 @@ def command() -> None:
     Each record is called an entry. Together, the entries form your council's time bank, which shows how many hours each
     member has given and received.
 
-    An entry counts once the person who was helped has confirmed it. If that person does not respond, the entry counts
-    after three days.
+    An entry takes effect when the person who was helped confirms it. If that person does not respond, the entry takes
+    effect after three days.
     """
 
 
@@ -50,12 +50,12 @@ add_file_commands(command, "hours")
 add_intercouncil_commands(command)
 
 
-@command.command("list", short_help="Show the latest entries, and the entries that you need to confirm.")
+@command.command("list", short_help="Show the latest entries, and the entries that are waiting for your confirmation.")
 @click.option("--year", metavar="YEAR", help="Show all entries from one year, such as 2027.")
 @click.option("--of", metavar="MEMBER", help="Show all entries in which MEMBER gave or received help.")
 @in_council
 def list_(caller: CommandContext, year: str | None, of: str | None) -> None:
-    """Show who has recently helped whom, and the entries that you need to confirm.
+    """Show who has recently helped whom, and the entries that are waiting for your confirmation.
 
     You also see how many hours you owe.
 
@@ -108,7 +108,9 @@ def _join_parts(*parts: str) -> str:
 
 def _and_option(words: str) -> Callable[[click.decorators.FC], click.decorators.FC]:
     """Return the option `--and`, which names further members. words: its help text."""
-    return click.option("--and", "too", metavar="MEMBER", multiple=True, help=f"{words} Can be repeated.")
+    return click.option(
+        "--and", "too", metavar="MEMBER", multiple=True, help=f"{words} You can use this option more than once."
+    )
 
 
 @command.command("got")
@@ -125,12 +127,12 @@ def got(caller: CommandContext, length: str, member: str, what: str | None, too:
     \b
       moot hours got 2h ben "Moving furniture"
 
-    The entry counts at once.
+    The entry takes effect immediately.
 
     Arguments:
         LENGTH: How long the help took, such as 2h or 1h30m.
-        MEMBER: The name of the member who helped you. If the helper is from another council in your common council,
-            enter that council's name.
+        MEMBER: The name of the member who helped you. If the helper belongs to a different council, enter the name of
+            the helper's council. Both councils must belong to the same common council.
         WHAT: A few words that say what the helper did.
 
     JSON:
@@ -148,7 +150,7 @@ def got(caller: CommandContext, length: str, member: str, what: str | None, too:
 @click.option(
     "--for-us",
     metavar="WHAT",
-    help="Record work that you did for the whole council, such as cooking. WHAT describes the work. With this option, leave out MEMBER.",
+    help='Record a job that you did for the whole council. Replace WHAT with a description, such as "Cooking". With this option, leave out MEMBER.',
 )
 @_and_option(
     "Add another member whom you helped for the same length of time. With --for-us, add a member who did the work with you."
@@ -164,7 +166,7 @@ def gave(
     \b
       moot hours gave 2h ben "Moving furniture"
 
-    The entry counts once the other member has confirmed it. If they do not respond, it counts after three days.
+    The entry takes effect when the other member confirms it. If they do not respond, it takes effect after three days.
 
     If you helped someone in another council, see `moot hours carry --help`.
 
@@ -199,7 +201,7 @@ def gave(
 def gift(caller: CommandContext, length: str, member: str, what: str | None) -> None:
     """Give another member some of the hours that you have earned.
 
-    The other member then owes fewer hours. The gift counts at once.
+    The hours are added to that member's balance. The gift takes effect immediately.
 
     Arguments:
         LENGTH: How much time you give, such as 2h or 1h30m.
@@ -346,22 +348,24 @@ add_answer_commands(
         yes="""Confirm an entry about who helped whom.
 
         Arguments:
-            ENTRY: The start of the entry's id. `moot hours list` shows the ids of the entries that you need to confirm.
+            ENTRY: The first characters of the entry's id. `moot hours list` shows the ids of the entries that are
+                waiting for your confirmation.
 
         JSON:
             entries: The ids of the confirmed entries.
-            operation: The id of the signed record of this action.
+            operation: The id under which this action was recorded.
         """,
-        no="""Reject a wrong entry about who helped whom.
+        no="""Reject an incorrect entry about who helped whom.
 
-        You can also withdraw an entry that you made yourself, as long as it is still waiting for confirmation.
+        You can also cancel one of your own entries, if it has not been confirmed yet.
 
         Arguments:
-            ENTRY: The start of the entry's id. `moot hours list` shows the ids of the entries that you need to confirm.
+            ENTRY: The first characters of the entry's id. `moot hours list` shows the ids of the entries that are
+                waiting for your confirmation.
 
         JSON:
             entries: The ids of the rejected entries.
-            operation: The id of the signed record of this action.
+            operation: The id under which this action was recorded.
         """,
         pick_entries=_pick_entries,
         show_status=_print_entry_states,
@@ -378,13 +382,13 @@ def undo(caller: CommandContext, entry: str) -> None:
     """Undo an entry about who helped whom, after the entry has taken effect.
 
     If you gave the help, the entry is undone at once. If you received the help and made the entry yourself, the helper
-    is asked first.
+    is asked to agree before the entry is undone.
 
     Arguments:
-        ENTRY: The start of the entry's id. `moot hours list --json` shows the ids.
+        ENTRY: The first characters of the entry's id. `moot hours list --json` shows the ids.
 
     JSON:
-        entries: A list with the id of the new entry that cancels the old one.
+        entries: A list that contains one id: that of the new entry, which cancels the old one.
     """
     from protocol.council.accounting.accounts import MEMBER_ACCOUNT as MEMBER
     from protocol.council.accounting.units import MINUTES

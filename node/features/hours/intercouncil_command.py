@@ -55,8 +55,8 @@ def _list_parent_hours(signer: Signer) -> list[AboveHours]:
 def others(caller: CommandContext) -> None:
     """Show how many hours your council and other councils owe each other.
 
-    The command covers the councils in your common council. It also lists help that only one of the two councils has
-    recorded so far.
+    The command covers all the councils that belong to your common council. You also see hours that only one side, the
+    giver or the receiver, has recorded so far.
 
     JSON:
         above: A list of AboveHours objects, one for each common council.
@@ -100,16 +100,16 @@ def _print_parent_hours(above: AboveHours, reader: Reader) -> None:
         print_lines(clean_text(words.describe_differences(above, reader)))
 
 
-@click.command("carry", short_help="Tell the common council how many hours one council gave another.")
+@click.command("carry", short_help="Report to the common council the hours that your council gave or received.")
 @signs_in_council
 def carry(caller: CommandContext) -> None:
-    """Tell the common council how many hours one council gave another.
+    """Report to the common council the hours that your council gave or received.
 
     The common council keeps its own record of the hours that its member councils give each other. Only your council's
     delegate can add to this record.
 
-    For example, the councils Mill and Barn belong to one common council. Cleo from Barn spends two hours repairing a
-    roof for Ana from Mill. Then:
+    For example, suppose that two councils, Mill and Barn, belong to the same common council. Cleo from Barn spends two
+    hours repairing a roof for Ana from Mill. Then:
 
     \b
     1. Ana records the help:               moot hours got 2h Barn
@@ -123,8 +123,8 @@ def carry(caller: CommandContext) -> None:
     2. Another member of Barn confirms it: moot hours yes ENTRY
     3. Barn's delegate reports the help:   moot hours carry
 
-    In the second case, the hours count in the common council only after Mill has confirmed them. In both examples,
-    ENTRY stands for the id of the record.
+    If the helper takes the first step, Mill must also confirm the hours before the common council counts them. In both
+    examples, replace ENTRY with the entry's id.
 
     JSON:
         entries: The ids of the new entries.
@@ -151,15 +151,15 @@ def carry(caller: CommandContext) -> None:
     return None
 
 
-@click.command("whose", short_help="Assign an entry from another council to one of your members.")
+@click.command("whose", short_help="Say which of your members another council's entry is about.")
 @click.argument("entry")
 @click.argument("member")
 @signs_in_council
 def whose(caller: CommandContext, entry: str, member: str) -> None:
-    """Assign an entry from another council to one of your members.
+    """Say which of your members another council's entry is about.
 
-    For example, the council Mill reports that someone from your council helped there for two hours. You know that the
-    helper was Cleo, so you type:
+    For example, suppose that another council, Mill, reports two hours of help from someone in your council. You know
+    that the helper was Cleo, so you type:
 
     \b
       moot hours whose ENTRY cleo
@@ -167,8 +167,8 @@ def whose(caller: CommandContext, entry: str, member: str) -> None:
     Your own council then records the two hours for Cleo.
 
     Arguments:
-        ENTRY: The id that `moot hours others` shows for the report. The first characters are enough.
-        MEMBER: The name of the member of your council.
+        ENTRY: The id of the other council's entry, as shown by `moot hours others`. The beginning of the id is enough.
+        MEMBER: The member of your council who gave or received the help.
 
     JSON:
         entries: The ids of the new entries.

@@ -1,4 +1,4 @@
-"""Collect ideas on a question, and see which ones people like."""
+"""Collect ideas in answer to a question, and see which are popular."""
 
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
@@ -36,12 +36,12 @@ _MAX_MARKS: Final = 20
 """The highest number of ideas about which one operation can say whether its author accepts them."""
 
 
-@click.group("ideas", short_help="Collect ideas on a question, and see which ones people like.")
+@click.group("ideas", short_help="Collect ideas in answer to a question, and see which are popular.")
 def command() -> None:
-    """Collect ideas on a question, and see which ones people like.
+    """Collect ideas in answer to a question, and see which are popular.
 
     One member asks a question, and everyone can add ideas. Members then mark the ideas that they like, and the ideas
-    that they could not accept. The idea with the fewest objections is listed first.
+    that they cannot accept. The idea with the fewest objections is listed first.
 
     Collecting ideas does not decide anything. To get a decision, propose the best idea with `moot propose`, or start a
     vote with `moot ballot open`.
@@ -53,7 +53,7 @@ def command() -> None:
 @click.option(
     "--in", "within", metavar="SPAN", default="1d", show_default=True, help="How long members can add and mark ideas."
 )
-@click.option("--text", metavar="TEXT", help="Background for the other members, such as how much a solution may cost.")
+@click.option("--text", metavar="TEXT", help="Background for the other members, such as the budget.")
 @signs_in_council
 def ask(caller: CommandContext, title: str, within: str, text: str | None) -> None:
     """Ask a question to which everyone can add ideas.
@@ -84,7 +84,7 @@ def ask(caller: CommandContext, title: str, within: str, text: str | None) -> No
     "sources",
     multiple=True,
     metavar="IDEA",
-    help="Name an earlier idea on which yours is based. If the earlier idea is your own, the new idea replaces it. Can be repeated.",
+    help="An earlier idea that the new one is based on. If you wrote the earlier idea, the new one replaces it. You can use this option more than once.",
 )
 @signs_in_council
 def add(caller: CommandContext, question: str, title: str, text: str | None, sources: tuple[str, ...]) -> None:
@@ -96,7 +96,7 @@ def add(caller: CommandContext, question: str, title: str, text: str | None, sou
       moot ideas add noise "Quiet hours"
 
     Arguments:
-        QUESTION: A part of the question's title, or the start of its id.
+        QUESTION: A few words from the question, or the first characters of its id.
         TITLE: Your idea, in a few words.
 
     JSON: the IdeaQuestionAnswer.
@@ -113,28 +113,28 @@ def add(caller: CommandContext, question: str, title: str, text: str | None, sou
     return _print_question(caller, _get_question(signer, found.ask))
 
 
-@command.command("mark", short_help="Say which ideas you like, and which you could not accept.")
+@command.command("mark", short_help="Say which ideas you like, and which you cannot accept.")
 @click.argument("question")
 @click.argument("marks", nargs=-1, metavar="[IDEA=yes|ok|no]...")
 @click.option(
     "--rest",
     is_flag=True,
-    help="Answer 'ok' for all the other ideas that are new to you. `moot ideas show` lists the ideas.",
+    help="Answer 'ok' for every idea that you have not marked yet. `moot ideas show` lists the ideas.",
 )
 @signs_in_council
 def mark(caller: CommandContext, question: str, marks: tuple[str, ...], rest: bool) -> None:
-    """Say which ideas you like, and which you could not accept.
+    """Say which ideas you like, and which you cannot accept.
 
     For example:
 
     \b
       moot ideas mark noise "Quiet hours=yes" "Carpets=no"
 
-    Answer 'yes' if you like an idea, 'ok' if you can live with it, and 'no' if you could not accept it.
+    Answer 'yes' if you like an idea, 'ok' if you can live with it, and 'no' if you cannot accept it.
 
     Arguments:
-        QUESTION: A part of the question's title, or the start of its id.
-        IDEA: A part of the idea's text, or the start of its id.
+        QUESTION: A few words from the question, or the first characters of its id.
+        IDEA: A few words from the idea, or the first characters of its id.
 
     JSON: the IdeaQuestionAnswer.
     """
@@ -160,7 +160,7 @@ def mark(caller: CommandContext, question: str, marks: tuple[str, ...], rest: bo
 @command.command("list", short_help="List the questions, starting with the newest.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the questions for which members collect ideas, starting with the newest.
+    """List the questions that members have asked, newest first.
 
     JSON:
         questions: A list of IdeaQuestionAnswer objects.
@@ -195,7 +195,7 @@ def show(caller: CommandContext, question: str) -> None:
     You see who likes each idea, and the reasons for any objections.
 
     Arguments:
-        QUESTION: A part of the question's title, or the start of its id.
+        QUESTION: A few words from the question, or the first characters of its id.
 
     JSON: the IdeaQuestionAnswer.
     """
@@ -209,10 +209,10 @@ def show(caller: CommandContext, question: str) -> None:
 @click.option("--back", is_flag=True, help="Withdraw the question instead, so that no one sees it any more.")
 @signs_in_council
 def end(caller: CommandContext, question: str, back: bool) -> None:
-    """Close your question early, when you have collected enough ideas.
+    """Close your question before its deadline, if you already have enough ideas.
 
     Arguments:
-        QUESTION: A part of the question's title, or the start of its id.
+        QUESTION: A few words from the question, or the first characters of its id.
 
     JSON: the IdeaQuestionAnswer.
     """

@@ -30,7 +30,7 @@ _HOUR: Final = 3_600_000
 def command() -> None:
     """Call a meeting, see its agenda, and take the minutes.
 
-    The agenda automatically lists the open votes, proposals and requests to join. Members can add other points.
+    The agenda automatically lists all undecided votes, proposals and membership requests. Members can add other items.
 
     To decide something during a meeting, use the usual commands, such as `moot propose` and `moot ballot open`.
     """
@@ -46,7 +46,7 @@ for one in (begin, note, end, confirm):
 @click.option(
     "--instead",
     metavar="MEETING",
-    help="Move an existing meeting to the new time. MEETING is its old day, such as 2027-01-12, or its id. Only the person who called a meeting can move it.",
+    help="Move an existing meeting to the new time. For MEETING, enter the meeting's original date (such as 2027-01-12) or id. Only the person who called a meeting can move it.",
 )
 @signs_in_council
 def call(caller: CommandContext, when: str, where: str | None, instead: str | None) -> None:
@@ -80,13 +80,13 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
 def answer(caller: CommandContext, answer: str, meeting: str | None) -> None:
     """Say whether you are coming to a meeting.
 
-    If you will take part from somewhere else, answer 'from-home'. You can change your answer until the meeting begins.
+    If you will take part remotely, answer 'from-home'. You can change your answer until the meeting begins.
 
     Arguments:
-        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
+        MEETING: The meeting's date (such as 2027-01-12) or id. The default is the current or next meeting.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     found = pick_meeting(signer.client, signer.council.council, meeting)
@@ -101,10 +101,10 @@ def off(caller: CommandContext, meeting: str | None) -> None:
     """Cancel a meeting.
 
     Arguments:
-        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
+        MEETING: The meeting's date (such as 2027-01-12) or id. The default is the current or next meeting.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     found = pick_meeting(signer.client, signer.council.council, meeting)
@@ -118,13 +118,13 @@ def off(caller: CommandContext, meeting: str | None) -> None:
 @click.argument("title")
 @signs_in_council
 def point(caller: CommandContext, title: str) -> None:
-    """Add a point to the agenda of the next meeting.
+    """Add an item to the agenda of the next meeting.
 
     Arguments:
         TITLE: What you want to talk about, in a few words.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     written = " ".join(title.split())
@@ -177,7 +177,7 @@ def show(caller: CommandContext, meeting: str | None, page: Path | None) -> None
     """Show the time and the agenda of a meeting.
 
     Arguments:
-        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
+        MEETING: The meeting's date (such as 2027-01-12) or id. The default is the current or next meeting.
 
     JSON: the MeetingAnswer.
     """

@@ -28,10 +28,10 @@ def begin(caller: CommandContext, meeting: str | None) -> None:
     """Record that a meeting has begun.
 
     Arguments:
-        MEETING: The day of the meeting, such as 2027-01-12, or its id. The default is the current or next meeting.
+        MEETING: The meeting's date (such as 2027-01-12) or id. The default is the current or next meeting.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     line = _get_meeting(signer, meeting).line
@@ -52,12 +52,12 @@ def begin(caller: CommandContext, meeting: str | None) -> None:
     "--about",
     metavar="NUMBER",
     type=click.IntRange(1),
-    help="The number of the agenda point that the sentence is about. `moot meeting show` lists the numbers.",
+    help="Put the sentence under the agenda item with this number. `moot meeting show` lists the numbers.",
 )
 @click.option(
     "--meeting",
     metavar="MEETING",
-    help="Add the sentence to another meeting's minutes. Enter that meeting's day, such as 2027-01-12, or its id.",
+    help="Add the sentence to another meeting's minutes. Enter that meeting's date (such as 2027-01-12) or id.",
 )
 @signs_in_council
 def note(caller: CommandContext, sentence: str, about: int | None, meeting: str | None) -> None:
@@ -69,7 +69,7 @@ def note(caller: CommandContext, sentence: str, about: int | None, meeting: str 
         SENTENCE: The sentence to add, in quotation marks.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     found = _get_meeting(signer, meeting)
@@ -87,24 +87,20 @@ def note(caller: CommandContext, sentence: str, about: int | None, meeting: str 
     "--room", metavar="N", type=click.IntRange(0, 10_000), required=True, help="How many people were in the room."
 )
 @click.option(
-    "--elsewhere",
-    metavar="N",
-    type=click.IntRange(0, 10_000),
-    default=0,
-    help="How many people took part from somewhere else.",
+    "--elsewhere", metavar="N", type=click.IntRange(0, 10_000), default=0, help="How many people took part remotely."
 )
 @click.option("--at", metavar="TIME", help="When the meeting ended, such as 22:30.  [default: now]")
 @click.option(
     "--meeting",
     metavar="MEETING",
-    help="End another meeting instead of the current one. Enter its day, such as 2027-01-12, or its id.",
+    help="The date (such as 2027-01-12) or id of the meeting to end, if it is not the current one.",
 )
 @signs_in_council
 def end(caller: CommandContext, room: int, elsewhere: int, at: str | None, meeting: str | None) -> None:
     """End the current meeting, and record how many people took part.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     line = _get_meeting(signer, meeting).line
@@ -129,10 +125,10 @@ def confirm(caller: CommandContext, meeting: str) -> None:
     """Confirm that you were at a meeting, and that its minutes are correct.
 
     Arguments:
-        MEETING: The day of the meeting, such as 2027-01-12, or its id from `moot meeting list`.
+        MEETING: The meeting's date (such as 2027-01-12), or its id from `moot meeting list`.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     found = _get_meeting(signer, meeting)

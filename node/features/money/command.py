@@ -1,4 +1,4 @@
-"""Record who paid for whom, and who owes how much."""
+"""Record shared expenses, and see who owes what."""
 
 from collections.abc import Sequence
 
@@ -23,16 +23,18 @@ from node.parsing.dates import today
 _MAX_LINES = 20
 
 
-@click.group("money", short_help="Record who paid for whom, and who owes how much.")
+@click.group("money", short_help="Record shared expenses, and see who owes what.")
 def command() -> None:
-    """Record who paid for whom, and who owes how much.
+    """Record shared expenses, and see who owes what.
 
-    Folkmoot only keeps the records, which are called entries. You make the payments yourselves.
+    Folkmoot does not move money: you make the payments yourselves. Each payment or bill that you record is called an
+    entry.
 
-    If you record that you paid for someone, the entry counts once that person has confirmed it. If they do not respond,
-    it counts after three days.
+    If you record that you paid for someone, the entry takes effect when that person confirms it. If they do not
+    respond, it takes effect after three days.
 
-    The first time that you enter an amount, add the currency, as in 30.01EUR. After that, the number is enough.
+    The first time that you enter an amount, add the currency, as in 30.01EUR. For later amounts, you can leave out the
+    currency.
     """
 
 
@@ -51,11 +53,11 @@ add_file_commands(command, "money")
 def list_(caller: CommandContext, households: Sequence[str]) -> None:
     """Show your debts, and what others owe you.
 
-    You also see the entries that you need to confirm, and the latest entries.
+    You also see the entries that are waiting for your confirmation, and the latest entries.
 
     JSON:
     One MoneyAnswer object.
-    With --household, one object with this key:
+    With --household, you instead get one object with this field:
         households: A list of HomeAnswer objects.
     """
     client = connect_to_node(caller)
@@ -165,24 +167,26 @@ def _quote_text(text: str | None) -> str:
     return "" if text is None else f"'{one_line(text, 60)}'"
 
 
-@command.command("paid", short_help="Record that you paid for several people, and split the cost.")
+@command.command("paid", short_help="Record a bill that you paid for several people, and divide the cost among them.")
 @click.argument("amount")
 @click.argument("what")
 @click.argument("member", nargs=-1)
 @click.option("--not-me", is_flag=True, help="Split the cost among the others only, without a share for you.")
 @signs_in_council
 def paid(caller: CommandContext, amount: str, what: str, member: tuple[str, ...], not_me: bool) -> None:
-    """Record that you paid for several people, and split the cost.
+    """Record a bill that you paid for several people, and divide the cost among them.
 
     For example, to split 30 euros between Ben, Cleo and yourself:
 
     \b
       moot money paid 30EUR Pizza ben cleo
 
-    Each person's share counts once that person has confirmed it. If they do not respond, it counts after three days.
+    Each person's share takes effect when that person confirms it. If they do not respond, it takes effect after three
+    days.
 
     Arguments:
-        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        AMOUNT: The amount of money, such as 12.50. If no amount has been recorded yet, include the currency, as in
+            12.50EUR.
         WHAT: What you paid for.
         MEMBER: The name of a member who shares the cost. If you name no one, all members share it.
 
@@ -233,10 +237,11 @@ def _split_bill(whole: int, payer: str, people: set[str]) -> dict[str, int]:
 def gave(caller: CommandContext, amount: str, member: str, what: str | None) -> None:
     """Record that you lent money to a member, or paid them back.
 
-    The entry counts once the other member has confirmed it. If they do not respond, it counts after three days.
+    The entry takes effect when the other member confirms it. If they do not respond, it takes effect after three days.
 
     Arguments:
-        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        AMOUNT: The amount of money, such as 12.50. If no amount has been recorded yet, include the currency, as in
+            12.50EUR.
         MEMBER: The name of the member who got the money.
         WHAT: A few words that say what the money was for.
 
@@ -256,10 +261,11 @@ def gave(caller: CommandContext, amount: str, member: str, what: str | None) -> 
 def got(caller: CommandContext, amount: str, member: str, what: str | None) -> None:
     """Record that a member gave you money.
 
-    The entry counts at once.
+    The entry takes effect immediately.
 
     Arguments:
-        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        AMOUNT: The amount of money, such as 12.50. If no amount has been recorded yet, include the currency, as in
+            12.50EUR.
         MEMBER: The name of the member who gave you the money.
         WHAT: A few words that say what the money was for.
 
@@ -371,25 +377,27 @@ add_answer_commands(
     AnswerCommands(
         yes="""Confirm an entry about a payment or a bill.
 
-        If the entry is a payment to you, you confirm that you have received the money.
+        For a payment made to you, this command confirms that you have received the money.
 
         Arguments:
-            ENTRY: The start of the entry's id. `moot money list` shows the ids of the entries that you need to confirm.
+            ENTRY: The first characters of the entry's id. `moot money list` shows the ids of the entries that are
+                waiting for your confirmation.
 
         JSON:
             entries: The ids of the confirmed entries.
-            operation: The id of the signed record of this action.
+            operation: The id under which this action was recorded.
         """,
-        no="""Reject a wrong entry about a payment or a bill.
+        no="""Reject an incorrect entry about a payment or a bill.
 
-        You can also withdraw an entry that you made yourself, as long as it is still waiting for confirmation.
+        You can also cancel one of your own entries, if it has not been confirmed yet.
 
         Arguments:
-            ENTRY: The start of the entry's id. `moot money list` shows the ids of the entries that you need to confirm.
+            ENTRY: The first characters of the entry's id. `moot money list` shows the ids of the entries that are
+                waiting for your confirmation.
 
         JSON:
             entries: The ids of the rejected entries.
-            operation: The id of the signed record of this action.
+            operation: The id under which this action was recorded.
         """,
         pick_entries=_pick_entries,
         sign_answer=_sign_answer,
@@ -407,15 +415,15 @@ def undo(caller: CommandContext, entry: str) -> None:
     You can undo:
 
     \b
-    - money that you gave someone
+    - a payment that you made to someone
     - a whole bill that you paid
-    - money that you received, if you recorded it yourself
-    - a payment to you that someone else recorded, if you never confirmed it
+    - a payment that you received, if you recorded it yourself
+    - a payment to you that took effect automatically, because you did not respond
 
     If you undo a payment that was made to you, the payer can object.
 
     Arguments:
-        ENTRY: The start of the id of the payment or bill. `moot money list --json` shows the ids.
+        ENTRY: The first characters of the id of the payment or bill. `moot money list --json` shows the ids.
 
     JSON:
         entries: The ids of the new entries that cancel the old ones.
@@ -451,7 +459,7 @@ def undo(caller: CommandContext, entry: str) -> None:
 @click.option(
     "--keep",
     is_flag=True,
-    help="Save the list of payments, so that it no longer changes. Each member then sees the payments that they have to make.",
+    help="Freeze the list of payments, so that new entries do not change it. Each member then sees the payments that they have to make.",
 )
 @signs_in_council
 def even(caller: CommandContext, keep: bool) -> None:
@@ -462,7 +470,7 @@ def even(caller: CommandContext, keep: bool) -> None:
 
     JSON:
         payments: A list of GivenAnswer objects.
-        operations: The ids of the signed records of the list. Present only with --keep.
+        operations: The ids under which the list was saved. This field appears only with --keep.
     """
     if keep:
         return _sign_payments(unlock_signer(caller, members_only=True), caller.as_json)

@@ -28,7 +28,7 @@ _month_option = click.option(
     "--of",
     "month",
     metavar="MONTH",
-    help="The month, such as May or 2027-05. The default is the month that is currently being planned, or otherwise next month.",
+    help="The month, such as May or 2027-05. The default is the month that is being planned. If there is none, the default is next month.",
 )
 
 
@@ -57,7 +57,7 @@ def _get_own_plan(signer: Signer, month: str | None) -> MonthPlanAnswer:
 @_month_option
 @in_council
 def show(caller: CommandContext, month: str | None) -> None:
-    """Show the plan for a month's tasks, and what to do next.
+    """Show how far the planning for a month has got, and what to do next.
 
     JSON: the MonthPlanAnswer.
     """
@@ -116,12 +116,10 @@ def _suggest_command(client: Client, line: CouncilLine, answer: MonthPlanAnswer)
     metavar="N",
     help="How many hours the month's tasks need in total.  [default: the same as last time]",
 )
-@click.option("--in", "within", metavar="SPAN", help="How long members have to answer, such as 3d.")
-@click.option(
-    "--deadline", metavar="TIME", help='The local time by which members have to answer, such as "Friday 8pm".'
-)
+@click.option("--in", "within", metavar="SPAN", help="The time that is allowed for answers, such as 3d.")
+@click.option("--deadline", metavar="TIME", help='The deadline for answers, in your local time, such as "Friday 8pm".')
 @council_option
-@wait_options("members can answer")
+@wait_options("the question is open for answers")
 @signing_options
 @json_option
 @pass_command_context
@@ -137,7 +135,7 @@ def ask(
 ) -> None:
     """Ask everyone how many hours they can give in a month.
 
-    Members answer with `moot ballot cast`, and everyone can see the answers.
+    The question takes the form of a vote, so members use `moot ballot cast` to answer. Everyone can see the answers.
 
     Arguments:
         TITLE: A name for the month's plan, such as "The kitchen in May".
@@ -186,7 +184,7 @@ def ask(
 def propose(caller: CommandContext, month: str | None) -> None:
     """Propose a rota for the month, based on the hours that each member can give.
 
-    The command also records your own agreement. The rota applies once enough members have agreed.
+    By proposing the rota, you also agree to it. The rota applies once enough members have agreed.
 
     JSON:
         proposal: The id of the proposal.
@@ -217,10 +215,10 @@ def propose(caller: CommandContext, month: str | None) -> None:
 def did(caller: CommandContext, length: str | None, task: str | None) -> None:
     """Record the hours that you spent on your tasks in the rota.
 
-    By default, each task is recorded with the time that it usually takes.
+    By default, the command records each task's usual duration.
 
     Arguments:
-        LENGTH: The time that you really needed, such as 1h30m, if it was more or less than usual.
+        LENGTH: How long the work actually took, such as 1h30m, if that differs from the usual duration.
 
     JSON:
         entries: The ids of the new entries.

@@ -37,31 +37,32 @@ def parse_order_amount(typed: str, money: str) -> int:
     return found.amount
 
 
-@click.command("came", short_help="Record missing goods and changed prices after a delivery.")
+@click.command("came", short_help="After a delivery, record any missing goods and any price changes.")
 @click.argument("order")
 @click.argument("what", nargs=-1, metavar="[ARTICLE=QUANTITY]...")
 @click.option(
     "--besides",
     metavar="AMOUNT",
-    help="Extra costs on the invoice, such as 4.90 for delivery. Everyone who ordered pays a share of these costs.",
+    help="Additional charges on the invoice, such as 4.90 for delivery. Everyone who ordered pays a share of these charges.",
 )
 @signs_in_council
 def delivered(caller: CommandContext, order: str, what: tuple[str, ...], besides: str | None) -> None:
-    """Record missing goods and changed prices after a delivery.
+    """After a delivery, record any missing goods and any price changes.
 
-    Do this before you split the bill. Name only the articles that did not arrive as ordered:
+    Do this before you split the bill. List only the articles whose quantity or price differs from the order:
 
     \b
       moot order came Wholesaler Jam=3 'Flour=24 for 26.40'
 
-    In this example, only 3 jars of jam and 24 kg of flour arrived. The invoice charges 26.40 for the flour.
+    In this example, the jam and the flour fell short: 3 jars and 24 kg arrived. The invoice charges 26.40 for the
+    flour.
 
-    If you use the command again, the new list replaces the old one.
+    If you use the command again, what you enter replaces what you entered before.
 
     Arguments:
-        ORDER: A part of the order's title, or the start of its id.
-        ARTICLE=QUANTITY: An article, and how much of it arrived. If the price has changed, add 'for' and the amount on
-            the invoice.
+        ORDER: A part of the order's title, or the first characters of its id.
+        ARTICLE=QUANTITY: An article, and how much of it arrived. If the price has changed, follow the quantity with the
+            word 'for' and the total that was charged for this article.
 
     JSON: the OrderAnswer.
     """
@@ -97,13 +98,13 @@ def _parse_delivered(typed: str, found: OrderAnswer) -> tuple[int, tuple[int, in
 def bill(caller: CommandContext, order: str) -> None:
     """Split the bill for an order that you placed.
 
-    The command records what you paid, and each person's share. A share counts once the person has confirmed it with
-    `moot money yes`. If they do not respond, it counts after three days.
+    The command records what you paid, and each person's share. A share takes effect when the person confirms it by
+    typing `moot money yes`. If they do not respond, the share takes effect after three days.
 
     You can safely repeat the command, because nothing is recorded twice.
 
     Arguments:
-        ORDER: A part of the order's title, or the start of its id.
+        ORDER: A part of the order's title, or the first characters of its id.
 
     JSON: the OrderAnswer.
     """

@@ -1,4 +1,4 @@
-"""Order goods together, in whole packs."""
+"""Buy in bulk as a group."""
 
 import re
 from collections.abc import Sequence
@@ -50,9 +50,9 @@ _ARTICLE_PATTERN: Final = re.compile(r"(.*\S)\s*=\s*(\S.*?)(?:\s+for\s+(\d+)\s*(
 _EXAMPLES: Final = "'Flour=27.49 for 25 kg' or 'Jam=4, at least 4'"
 
 
-@click.group("order", short_help="Order goods together, in whole packs.")
+@click.group("order", short_help="Buy in bulk as a group.")
 def command() -> None:
-    """Order goods together, in whole packs.
+    """Buy in bulk as a group.
 
     \b
     1. One member, the buyer, starts the order:    moot order open
@@ -61,7 +61,8 @@ def command() -> None:
     4. The buyer records any missing goods:        moot order came
     5. The buyer splits the bill:                  moot order bill
 
-    In step 2, members can also say how much they would take at most. This helps to fill whole packs.
+    The goods are sold in whole packs, such as sacks or crates. In step 2, members can therefore also give the largest
+    quantity that they would accept. This helps to round the order up to whole packs.
     """
 
 
@@ -90,19 +91,10 @@ command.add_command(bill)
     "way",
     type=click.IntRange(1),
     metavar="NUMBER",
-    help="Choose how to read the prices in the spreadsheet. If the prices are unclear, the command lists the possible readings, each with a NUMBER.",
+    help="If the prices in the spreadsheet are ambiguous, the command shows a numbered list of ways to interpret them. Enter the number of the correct one.",
 )
-@click.option(
-    "--like", metavar="ORDER", help="Offer the same articles as in an earlier order. ORDER is that order's title."
-)
-@click.option(
-    "--in",
-    "within",
-    metavar="SPAN",
-    default="7d",
-    show_default=True,
-    help="How long members have to say what they want.",
-)
+@click.option("--like", metavar="ORDER", help="Reuse the articles from an earlier order. Enter that order's title.")
+@click.option("--in", "within", metavar="SPAN", default="7d", show_default=True, help="How long the order stays open.")
 @click.option(
     "--money",
     metavar="CURRENCY",
@@ -123,7 +115,7 @@ def open_(
     money: str,
     text: str | None,
 ) -> None:
-    """Start a group order that you will place with the seller yourself.
+    """Start a group order, with you as the buyer.
 
     For example:
 
@@ -134,7 +126,7 @@ def open_(
     In this example, flour costs 27.49 for a pack of 25 kg. Jam costs 4.00 a jar, and the group has to order at least 6
     jars.
 
-    You can also take the articles from a spreadsheet, with --list. The command then shows how it has read each row, and
+    To import the articles from a spreadsheet, use --list. The command then shows how it interpreted each row, and
     asks you to confirm.
 
     Arguments:
@@ -214,12 +206,12 @@ def _check_articles(typed: Sequence[TypedArticle], money: str) -> "tuple[str, li
     return found
 
 
-@command.command("say", short_help="Say how much you want from a group order.")
+@command.command("say", short_help="Say which goods you want in a group order, and how much of each.")
 @click.argument("order")
 @click.argument("wants", nargs=-1, metavar="[ARTICLE=QUANTITY]...")
 @signs_in_council
 def say_(caller: CommandContext, order: str, wants: tuple[str, ...]) -> None:
-    """Say how much you want from a group order.
+    """Say which goods you want in a group order, and how much of each.
 
     For example:
 
@@ -227,12 +219,12 @@ def say_(caller: CommandContext, order: str, wants: tuple[str, ...]) -> None:
       moot order say Wholesaler Flour=5 Rice=2-4
 
     In this example, both articles are sold by the kilogram. You want 5 kg of flour. You also want 2 kg of rice, but
-    would take up to 4 kg to fill a pack.
+    will accept up to 4 kg if that completes a pack.
 
-    Your list replaces any list that you gave before. To order nothing, name no articles.
+    Your list replaces any list that you gave before. To withdraw from the order, use the command without any articles.
 
     Arguments:
-        ORDER: A part of the order's title, or the start of its id.
+        ORDER: A part of the order's title, or the first characters of its id.
         ARTICLE=QUANTITY: An article, and how much of it you want. The quantity can be a number or a range.
 
     JSON: the OrderAnswer.
@@ -287,10 +279,10 @@ def _parse_wanted(typed: str, articles: Sequence[ArticleAnswer]) -> tuple[int, i
 def longer(caller: CommandContext, order: str, within: str) -> None:
     """Give members more time to join an order that you started.
 
-    This is useful if no pack is full yet.
+    This is useful if members have not yet ordered enough to make up a whole pack.
 
     Arguments:
-        ORDER: A part of the order's title, or the start of its id.
+        ORDER: A part of the order's title, or the first characters of its id.
 
     JSON: the OrderAnswer.
     """
@@ -308,16 +300,17 @@ def longer(caller: CommandContext, order: str, within: str) -> None:
     "--besides",
     metavar="AMOUNT",
     default="0",
-    help="Extra costs on the invoice, such as 4.90 for delivery. Everyone who ordered pays a share of these costs.",
+    help="Additional charges on the invoice, such as 4.90 for delivery. Everyone who ordered pays a share of these charges.",
 )
 @signs_in_council
 def sent(caller: CommandContext, order: str, besides: str) -> None:
     """Record that you have placed the order with the seller.
 
-    After that, members can no longer change their quantities, and everyone sees what they will get.
+    After you have used this command, members can no longer change their quantities, and each member sees what they will
+    get.
 
     Arguments:
-        ORDER: A part of the order's title, or the start of its id.
+        ORDER: A part of the order's title, or the first characters of its id.
 
     JSON: the OrderAnswer.
     """
@@ -339,7 +332,7 @@ def back(caller: CommandContext, order: str) -> None:
     """Cancel an order that you started.
 
     Arguments:
-        ORDER: A part of the order's title, or the start of its id.
+        ORDER: A part of the order's title, or the first characters of its id.
 
     JSON: the OrderAnswer.
     """
@@ -384,7 +377,7 @@ def list_(caller: CommandContext) -> None:
     "file",
     type=click.Path(dir_okay=False, path_type=Path),
     metavar="FILE",
-    help="Save a list for the seller, with packs and article numbers. The file name has to end in .xlsx or .csv.",
+    help="Save a list that you can send to the seller. It shows each article's product code and the number of packs. The file name has to end in .xlsx or .csv.",
 )
 @force_option
 @in_council
@@ -392,7 +385,7 @@ def show(caller: CommandContext, order: str, file: Path | None) -> None:
     """Show who gets what from an order, and how much they pay.
 
     Arguments:
-        ORDER: A part of the order's title, or the start of its id.
+        ORDER: A part of the order's title, or the first characters of its id.
 
     JSON: the OrderAnswer.
     """

@@ -41,12 +41,12 @@ def _build_rota_path(council: str, me: str) -> str:
     return f"/v1/councils/{council}/rota/{me}"
 
 
-@command.command("list", short_help="Show the rota, starting with your next shift.")
+@command.command("list", short_help="Show your next shift, and then the whole rota.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """Show the rota, starting with your next shift.
+    """Show your next shift, and then the whole rota.
 
-    You also see who is looking for a replacement, and a list of all tasks.
+    The command also lists all tasks, and shows who is looking for a replacement.
 
     JSON: the RotaAnswer.
     """
@@ -117,7 +117,7 @@ def _list_own_shifts(answer: RotaAnswer, me: str) -> list[ShiftAnswer]:
     "--from",
     "since",
     metavar="DAY",
-    help="If you use --every, choose the first week of the task. Name any day of that week.  [default: today]",
+    help="With --every, say in which week the task is first due. Enter any date in that week.  [default: today]",
 )
 @signs_in_council
 def task_(caller: CommandContext, task: str, days: Sequence[str], people: int, weeks: int, since: str | None) -> None:
@@ -130,11 +130,11 @@ def task_(caller: CommandContext, task: str, days: Sequence[str], people: int, w
 
     Arguments:
         TASK: The name of the task.
-        DAYS: The days of the week on which the task is done. For every day, enter `daily`. To remove the task, enter
-            `never`.
+        DAYS: The days of the week on which the task is done. If the task is done every day, enter `daily`. To remove
+            the task, enter `never`.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     wanted = _parse_days(days)
     counted = (
@@ -185,7 +185,7 @@ def _print_recorded(caller: CommandContext, operation: str) -> None:
 @click.option(
     "--was",
     type=click.Choice(["heavy", "plain", "pleasant", "leading"]),
-    help="What kind of task this is for you: hard work ('heavy'), ordinary ('plain'), enjoyable ('pleasant'), or one in which you lead, teach or represent others ('leading').",
+    help="How you find the task: hard ('heavy'), ordinary ('plain') or enjoyable ('pleasant'). Choose 'leading' if the task involves leading, teaching or representing others.",
 )
 @click.option("--can", type=click.Choice(["yes", "rather-not", "no"]), help="Whether you can do the task.")
 @signs_in_council
@@ -201,7 +201,7 @@ def say_(caller: CommandContext, task: str, was: str | None, can: str | None) ->
         TASK: The name of the task, as `moot rota list` shows it.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     if was is None and can is None:
         raise click.UsageError("Say how hard the task is, with --was, or whether you can do it, with --can.")
@@ -210,16 +210,16 @@ def say_(caller: CommandContext, task: str, was: str | None, can: str | None) ->
     _print_recorded(caller, signer.sign("rota.say", task=_match_task(signer, task), was=was, can=can))
 
 
-@command.command("part", short_help="Say how large a share of the tasks you do.")
+@command.command("part", short_help="Set the size of your share of the tasks.")
 @click.argument("part", type=click.Choice(list(_QUARTERS)))
 @signs_in_council
 def part_(caller: CommandContext, part: str) -> None:
-    """Say how large a share of the regular tasks you do.
+    """Set the size of your share of the regular tasks.
 
     For example, 'whole' means as much as everyone else, and 'half' means half as much.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     _print_recorded(caller, signer.sign("rota.part", quarters=_QUARTERS[part]))
@@ -234,10 +234,10 @@ def never_(caller: CommandContext, days: Sequence[str]) -> None:
     You still do your full share of the tasks, but on other days.
 
     Arguments:
-        DAYS: The days of the week, such as `tuesday friday`. If you are available on all days again, enter `none`.
+        DAYS: The days of the week, such as `tuesday friday`. To clear your list of unavailable days, enter `none`.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     wanted = [] if list(days) == ["none"] else _parse_days(days)
     _print_recorded(caller, unlock_signer(caller, members_only=True).sign("rota.week", never=wanted))
@@ -262,7 +262,7 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
         LAST: The last day on which you are away.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     days = parse_future_day(first, now_ms()), parse_future_day(last, now_ms())
     if days[1] < days[0]:
@@ -289,13 +289,13 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
     "--from",
     "first",
     metavar="DAY",
-    help="The first day of the rota. By default, the rota starts on the day after the previous one ends, or otherwise tomorrow.",
+    help="The first day of the rota. By default, the new rota starts the day after the current rota ends. If there is no current rota, the new one starts tomorrow.",
 )
 @signs_in_council
 def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
     """Propose the next rota, with a fair share of the tasks for everyone.
 
-    The command also records your own agreement. The rota applies once enough members have agreed.
+    By proposing the rota, you also agree to it. The rota applies once enough members have agreed.
 
     JSON:
         proposal: The id of the proposal.
@@ -331,11 +331,11 @@ def swap(caller: CommandContext, day: str | None, task: str | None) -> None:
     """Ask for someone to take over one of your shifts.
 
     Arguments:
-        DAY: The day of the shift, such as Friday. The default is your next shift.
+        DAY: The day of the shift, such as Friday. Without DAY, the command uses your next shift.
         TASK: The name of the task. You need this only if you have several shifts on that day.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     me = signer.me.membership
@@ -349,21 +349,21 @@ def swap(caller: CommandContext, day: str | None, task: str | None) -> None:
     )
 
 
-@command.command("take", short_help="Take over a shift that needs someone.")
+@command.command("take", short_help="Take a shift that is unfilled, or that someone wants to give up.")
 @click.argument("day", required=False)
 @click.argument("task", required=False)
 @signs_in_council
 def take(caller: CommandContext, day: str | None, task: str | None) -> None:
-    """Take over a shift that needs someone.
+    """Take a shift that is unfilled, or that someone wants to give up.
 
-    A shift needs someone if no one has it yet, or if the person who has it is looking for a replacement.
+    To see these shifts, type `moot rota list`.
 
     Arguments:
-        DAY: The day of the shift, such as Friday. The default is the next shift that needs someone.
-        TASK: The name of the task. You need this only if several shifts need someone on that day.
+        DAY: The day of the shift, such as Friday. Without DAY, you take the next available shift.
+        TASK: The name of the task. You need this only if several shifts are available on that day.
 
     JSON:
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
     one = _pick_shift(signer, day, task, lambda one: one.offer is not None or one.who is None)

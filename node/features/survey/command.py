@@ -1,4 +1,4 @@
-"""Survey the people in all member councils of a common council."""
+"""Ask the people in several councils for their views."""
 
 from typing import Any
 
@@ -25,15 +25,16 @@ from node.features.survey.schemas import LocalSurveyVote, SurveyAnswer
 from node.parsing.durations import parse_deadline
 
 
-@click.group("survey", short_help="Survey the people in all member councils of a common council.")
+@click.group("survey", short_help="Ask the people in several councils for their views.")
 def command() -> None:
-    """Survey the people in all member councils of a common council.
+    """Ask the people in several councils for their views.
 
-    A survey shows where the councils agree. It does not decide anything. There are three steps:
+    A survey covers all the councils that belong to one common council, and shows what they agree on. A survey does not
+    decide anything. There are three steps:
 
     \b
     1. A delegate starts the survey in the common council, with `moot survey ask`.
-    2. In each member council, someone starts a vote on it, with `moot survey open`.
+    2. In each member council, someone puts it to a vote with `moot survey open`.
     3. Each council's delegate reports the result, with `moot survey send`.
 
     A reported result says how many people gave each answer, without their names.
@@ -49,7 +50,7 @@ def command() -> None:
     metavar="SPAN",
     default="14d",
     show_default=True,
-    help="How long the member councils have to answer.",
+    help="The time that is allowed for the member councils' answers.",
 )
 @click.option("--text", metavar="TEXT", help="An explanation that people see before they answer.")
 @signs_in_council
@@ -76,15 +77,13 @@ def ask(caller: CommandContext, title: str, statements: tuple[str, ...], within:
 
 @command.command("open", short_help="Start your own council's vote on a survey.")
 @click.argument("survey")
-@click.option(
-    "--in", "within", metavar="SPAN", default="3d", show_default=True, help="How long your members have to vote."
-)
+@click.option("--in", "within", metavar="SPAN", default="3d", show_default=True, help="How long the vote stays open.")
 @signs_in_council
 def open_(caller: CommandContext, survey: str, within: str) -> None:
     """Let your council's members vote on a survey from the common council.
 
     Arguments:
-        SURVEY: A part of the survey's title, or the start of its id.
+        SURVEY: A part of the survey's title, or the first characters of its id.
 
     JSON:
         ballot: The id of your council's vote.
@@ -119,11 +118,11 @@ def open_(caller: CommandContext, survey: str, within: str) -> None:
 def send(caller: CommandContext, survey: str) -> None:
     """Send your council's survey result to the common council.
 
-    A result is sent only if at least five people voted. If this computer has the data of several member councils, the
-    command sends the results of all of them.
+    A result is sent only if at least five people voted. If this computer stores data for several member councils, the
+    command does the same for each of them.
 
     Arguments:
-        SURVEY: A part of the survey's title, or the start of its id.
+        SURVEY: A part of the survey's title, or the first characters of its id.
 
     JSON: the SurveyAnswer.
     """
@@ -153,10 +152,10 @@ def send(caller: CommandContext, survey: str) -> None:
 @click.argument("survey")
 @in_council
 def show(caller: CommandContext, survey: str) -> None:
-    """Show where the member councils agree in a survey, and where they differ.
+    """Show a survey's results: what the member councils agree and disagree on.
 
     Arguments:
-        SURVEY: A part of the survey's title, or the start of its id.
+        SURVEY: A part of the survey's title, or the first characters of its id.
 
     JSON: the SurveyAnswer.
     """
@@ -191,7 +190,7 @@ def end(caller: CommandContext, survey: str, back: bool) -> None:
     """End a survey that you started.
 
     Arguments:
-        SURVEY: A part of the survey's title, or the start of its id.
+        SURVEY: A part of the survey's title, or the first characters of its id.
 
     JSON: the SurveyAnswer.
     """

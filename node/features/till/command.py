@@ -1,4 +1,4 @@
-"""Keep track of the council's common fund, and of purchases for everyone."""
+"""Keep track of the council's shared money (the common fund)."""
 
 import sys
 from collections.abc import Sequence
@@ -27,33 +27,33 @@ _MAX_LINES = 20
 _DECISIONS = ("proposal.open", "proposal.amend", "ballot.open")
 
 receipt_option = click.option(
-    "--receipt", "receipts", type=click.Path(), multiple=True, metavar="FILE", help="Attach a photo or PDF of the receipt, which all members can see. Can be repeated."
+    "--receipt", "receipts", type=click.Path(), multiple=True, metavar="FILE", help='Attach a photo or PDF of the receipt, which all members can see. You can use this option more than once.'
 )  # fmt: skip
 on_option = click.option(
-    "--decision", metavar="TITLE", help="The title of the proposal or vote in which the council decided on this money."
+    "--decision", metavar="TITLE", help="The title of the proposal or vote that approved this spending."
 )
 
 
-@click.group("till", short_help="Keep track of the council's common fund, and of purchases for everyone.")
+@click.group("till", short_help="Keep track of the council's shared money (the common fund).")
 def command() -> None:
-    """Keep track of the council's common fund, and of purchases for everyone.
+    """Keep track of the council's shared money (the common fund).
 
-    The common fund is the money that belongs to the whole council. If you buy something for everyone, the treasurer
-    pays you back from this fund. Each purchase or payment is recorded as an entry.
+    The common fund is the money that belongs to the whole council. If you buy something for the group, a treasurer pays
+    you back from this fund. Each purchase or payment is recorded as an entry.
 
-    Until your council chooses a treasurer, the person who started the council has this role.
+    Until your council chooses a treasurer, the person who started the council acts as treasurer.
     """
 
 
 add_surplus_commands(command)
 
 
-@command.command("list", short_help="Show how much is in the common fund, and the latest entries.")
+@command.command("list", short_help="Show the common fund's balance and latest entries.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """Show how much is in the common fund, and the latest entries.
+    """Show the common fund's balance and latest entries.
 
-    You also see the entries that you need to confirm.
+    You also see the entries that are waiting for your confirmation.
 
     JSON: the TillAnswer.
     """
@@ -105,7 +105,7 @@ def _format_entry(one: MoveAnswer, me: str) -> str:
     "pot",
     default="",
     metavar="PURPOSE",
-    help="The purpose of the purchase, such as kitchen. `moot till list` shows how much was spent on each purpose.",
+    help="The purpose of the purchase, such as 'kitchen'. To see the total for each purpose, type `moot till list`.",
 )
 @click.option(
     "--from-till",
@@ -124,12 +124,13 @@ def bought(
     decision: str | None,
     receipts: Sequence[str],
 ) -> None:
-    """Record that you bought something for everyone.
+    """Record that you bought something for the group.
 
-    The treasurer then pays you back from the common fund.
+    A treasurer then pays you back from the common fund.
 
     Arguments:
-        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        AMOUNT: The amount of money, such as 12.50. If no amount has been recorded yet, include the currency, as in
+            12.50EUR.
         WHAT: What you bought.
 
     JSON:
@@ -153,7 +154,8 @@ def put(caller: CommandContext, amount: str, what: str | None) -> None:
     """Record that you paid money into the common fund.
 
     Arguments:
-        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        AMOUNT: The amount of money, such as 12.50. If no amount has been recorded yet, include the currency, as in
+            12.50EUR.
         WHAT: A few words that say what the payment is for.
 
     JSON:
@@ -179,7 +181,8 @@ def apart(caller: CommandContext, amount: str, name: str, decision: str | None) 
     Afterwards, `moot till list` shows how much of this money has been spent.
 
     Arguments:
-        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        AMOUNT: The amount of money, such as 12.50. If no amount has been recorded yet, include the currency, as in
+            12.50EUR.
         PURPOSE: What the money is for.
 
     JSON:
@@ -200,7 +203,7 @@ def apart(caller: CommandContext, amount: str, name: str, decision: str | None) 
 @click.option(
     "--sure",
     is_flag=True,
-    help="If the amount differs from the recorded balance, record the difference without asking for confirmation.",
+    help="Do not ask for confirmation before recording a difference between AMOUNT and the expected balance.",
 )
 @signs_in_council
 def count(caller: CommandContext, amount: str, sure: bool) -> None:
@@ -209,7 +212,8 @@ def count(caller: CommandContext, amount: str, sure: bool) -> None:
     The first count sets the fund's starting balance.
 
     Arguments:
-        AMOUNT: The amount of money, such as 12.50. The first time, add the currency, as in 12.50EUR.
+        AMOUNT: The amount of money, such as 12.50. If no amount has been recorded yet, include the currency, as in
+            12.50EUR.
 
     JSON:
         entry: The id of the new entry, or null if the amount matches the recorded balance.
@@ -238,16 +242,16 @@ def count(caller: CommandContext, amount: str, sure: bool) -> None:
     return None
 
 
-@command.command("back", short_help="Record that the common fund has paid a member back for a purchase.")
+@command.command("back", short_help="Record that a member was reimbursed for a purchase from the common fund.")
 @click.argument("entry")
 @signs_in_council
 def back(caller: CommandContext, entry: str) -> None:
-    """Record that the common fund has paid a member back for a purchase.
+    """Record that a member was reimbursed for a purchase from the common fund.
 
     This also confirms that the member's entry for the purchase is correct.
 
     Arguments:
-        ENTRY: The start of the purchase's id, which `moot till list` shows.
+        ENTRY: The first characters of the purchase's id, which `moot till list` shows.
 
     JSON:
         entry: The id of the new entry for the repayment.
@@ -290,25 +294,27 @@ add_answer_commands(
     AnswerCommands(
         yes="""Confirm that an entry in the accounts of the common fund is correct.
 
-        If the entry is a payment to you, you confirm that you have received the money.
+        For a payment made to you, this command confirms that you have received the money.
 
         Arguments:
-            ENTRY: The start of the entry's id. `moot till list` shows the ids of the entries that you need to confirm.
+            ENTRY: The first characters of the entry's id. `moot till list` shows the ids of the entries that are
+                waiting for your confirmation.
 
         JSON:
             entry: The id of the confirmed entry.
-            operation: The id of the signed record of this action.
+            operation: The id under which this action was recorded.
         """,
-        no="""Reject a wrong entry in the accounts of the common fund.
+        no="""Reject an incorrect entry in the accounts of the common fund.
 
-        You can also withdraw an entry that you made yourself, as long as it is still waiting for confirmation.
+        You can also cancel one of your own entries, if it has not been confirmed yet.
 
         Arguments:
-            ENTRY: The start of the entry's id. `moot till list` shows the ids of the entries that you need to confirm.
+            ENTRY: The first characters of the entry's id. `moot till list` shows the ids of the entries that are
+                waiting for your confirmation.
 
         JSON:
             entry: The id of the rejected entry.
-            operation: The id of the signed record of this action.
+            operation: The id under which this action was recorded.
         """,
         pick_entries=_pick_entries,
         show_status=lambda voice, entries: _print_entry(voice, entries[0], as_json=False),
@@ -328,12 +334,12 @@ def receipt(caller: CommandContext, entry: str, file: str) -> None:
     Any member can attach a receipt at any time.
 
     Arguments:
-        ENTRY: The start of the purchase's id. `moot till list --json` shows the ids.
+        ENTRY: The first characters of the purchase's id. `moot till list --json` shows the ids.
         FILE: A photo or PDF of the receipt.
 
     JSON:
         entry: The id of the purchase.
-        operation: The id of the signed record of this action.
+        operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True, about=entry)
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id
@@ -352,9 +358,10 @@ def receipt(caller: CommandContext, entry: str, file: str) -> None:
 @force_option
 @in_council
 def receipts_(caller: CommandContext, file: str, year: int | None) -> None:
-    """Save all the receipts of a year in a ZIP file.
+    """Save one year's purchase receipts in a ZIP file.
 
-    If you use this command on a treasurer's computer, the file also contains receipts that members have deleted.
+    A treasurer's computer keeps receipts even after members delete them. A ZIP file created there includes those
+    receipts too.
 
     Arguments:
         FILE: The ZIP file to create.

@@ -26,37 +26,38 @@ def add_surplus_commands(group: click.Group) -> None:
     group.add_command(pay)
 
 
-@click.command("share", short_help="Share out a surplus among the members who worked for everyone.")
+@click.command("share", short_help="Divide a surplus among the members who did work for the group.")
 @click.argument("vote")
 @click.argument("amount")
 @click.option(
     "--since",
     type=click.DateTime(["%Y-%m-%d"]),
     metavar="DAY",
-    help="Count the hours from this day on, such as 2027-01-01. By default, counting starts where the previous share-out ended.",
+    help="The first day for which hours are counted, such as 2027-01-01. By default, the hours that have not been paid for yet are counted.",
 )
 @click.option(
     "--until",
     type=click.DateTime(["%Y-%m-%d"]),
     metavar="DAY",
-    help="Count the hours up to and including this day.  [default: today]",
+    help="The last day for which hours are counted.  [default: today]",
 )
 @click.option(
     "--write",
     is_flag=True,
-    help="Propose the shares to the council, and record your own agreement. Without this option, the command only shows the shares.",
+    help="Propose the shares to the council, and record that you agree to them. Without this option, the command only shows the shares.",
 )
 @signs_in_council
 def share(caller: CommandContext, vote: str, amount: str, since: date | None, until: date | None, write: bool) -> None:
-    """Share out a surplus among the members who worked for everyone.
+    """Divide a surplus among the members who did work for the group.
 
-    More hours and harder tasks earn a larger share. For example, to share out 300 for cooking and for clearing snow:
+    More hours and harder tasks earn a larger share. The following steps divide 300 euros among the members who cooked
+    or cleared snow:
 
     \b
     1. Members record their hours:
          moot hours gave 2h --for-us cooking
     2. The council votes on how hard each task is.
-       Set --seats to the number of tasks:
+       In this command, --seats must equal the number of tasks, so that each gets a rating:
          moot ballot open "How hard is it?" --rule majority-judgement \\
              --setting best=5 --option cooking --option snow --seats 2
     3. When the vote has ended, calculate the shares:
@@ -126,14 +127,15 @@ def _propose_share(signer: Signer, drawn: ShareAnswer) -> tuple[str, str]:
 def pay(caller: CommandContext, text: str | None) -> None:
     """Record that the common fund has paid members their shares of a surplus.
 
-    First propose the shares with `moot till share`, and wait until the council has adopted them.
+    First use `moot till share` to propose how to divide the surplus, and wait until the council has adopted the
+    proposal.
 
     Only treasurers can use this command. A treasurer cannot record the payment of their own share, so another treasurer
     has to do that. Afterwards, each member confirms that they got their share.
 
     Arguments:
-        PROPOSAL: The title of the proposal that lists the shares, or the start of its id. The default is the one that
-            the council adopted most recently.
+        PROPOSAL: The title of the proposal that lists the shares, or the first characters of its id. By default, the
+            command uses the most recently adopted proposal of this kind.
 
     JSON:
         entries: The ids of the new entries.

@@ -21,7 +21,7 @@ from node.features.year.payer_command import LineShare, parse_payer_accounts, sp
 @click.option(
     "--unit",
     metavar="CURRENCY",
-    help="The currency, as a three-letter code such as EUR. You need this option only if the file does not name the currency. The default is the currency of your accounts.",
+    help="The currency, as a three-letter code such as EUR. You need this option only if the file does not name a currency, and the payments are not in your council's usual currency.",
 )
 @click.option(
     "--place",
@@ -35,25 +35,25 @@ from node.features.year.payer_command import LineShare, parse_payer_accounts, sp
     "whose",
     metavar="PAYER=CATEGORY",
     multiple=True,
-    help="Choose the category for a payer's payments, as in the example above. Can be repeated. To split one payment between categories, see docs/guides/book.md.",
+    help="Choose the category for a payer's payments, as in the example above. You can use this option more than once. To split one payment between categories, see docs/guides/book.md.",
 )
 @click.option(
     "--by-name",
     is_flag=True,
-    help="Accept all the categories that the command suggests. For example, it suggests home:flat 07 for a payment that mentions 'flat 07'.",
+    help="Accept all the categories that the command suggests. For example, if a payment mentions 'flat 07', the command suggests the category 'home:flat 07'.",
 )
 @click.option(
     "--read-as",
     "way",
     type=click.IntRange(1),
     metavar="NUMBER",
-    help="Choose how to read the file. If the format is unclear, the command lists the possible readings, each with a NUMBER.",
+    help="If the file's format is unclear, the command shows a numbered list of ways to interpret the file. Enter the number of the correct one.",
 )
 @click.option(
     "--ask",
     "anew",
     is_flag=True,
-    help="Ignore your earlier choice of how to read this bank's files, and list the possible readings again.",
+    help="Ignore your earlier choice of --read-as for this bank, and show the numbered list again.",
 )
 @click.option(
     "--before",
@@ -76,7 +76,7 @@ def bank(
 ) -> None:
     """Import payments from a bank statement.
 
-    At first, the command only shows what it would record. To record the payments, add --write. No payment is recorded
+    By default, the command only shows what it would record. To record the payments, add --write. No payment is recorded
     twice, even if it appears in two files.
 
     Each payment belongs to a category in your bookkeeping. When a payer appears for the first time, choose their
@@ -85,18 +85,19 @@ def bank(
     \b
       moot year bank may.csv --is 'N. Novak=home:flat 07'
 
-    In later statements, that payer's payments get the same category automatically. These are examples of categories:
+    In later statements, that payer's payments get the same category automatically. Here are some examples of
+    categories:
 
     \b
       home:flat 07   Contributions from the household "flat 07".
-      held:flat 07   A deposit from that household, which the council has to pay back.
+      held:flat 07   A refundable deposit from that household.
       ours:repairs   The council's own income or spending, under the heading "repairs".
       ana            Payments from or to the member Ana.
       later          Payments that you do not want to record yet.
 
     Arguments:
-        FILE: A bank statement in the format CSV, CAMT.053, MT940, OFX or QIF. You can also enter a ZIP file that
-            contains several statements.
+        FILE: A bank statement in the format CSV, CAMT.053, MT940, OFX or QIF. FILE can also be a ZIP file that contains
+            several statements.
 
     JSON: the BankAnswer.
     """

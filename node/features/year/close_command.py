@@ -16,7 +16,7 @@ from node.errors import Refused
 from node.features.year.messages import format_proposal_text, format_report
 
 
-@click.command("close", short_help="Propose the financial report to the council, to close the accounts.")
+@click.command("close", short_help="Close the books, by submitting the financial report for the council's approval.")
 @click.argument("title")
 @click.option(
     "--unit",
@@ -25,10 +25,10 @@ from node.features.year.messages import format_proposal_text, format_report
 )
 @signs_in_council
 def close(caller: CommandContext, title: str, unit: str | None) -> None:
-    """Propose the financial report to the council, to close the accounts.
+    """Close the books, by submitting the financial report for the council's approval.
 
-    The report covers the time from the last adopted report until now. Once the council has adopted the new report, no
-    one can change the entries that it covers. If you find a mistake later, you can still correct it with a new entry.
+    The report covers everything that earlier reports did not. After the report has been adopted, no one can change the
+    entries in it. If you find a mistake later, you can still correct it with a new entry.
 
     Arguments:
         TITLE: A title for the report, such as "2027".

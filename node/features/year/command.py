@@ -42,7 +42,7 @@ _since_option = click.option(
     "--since",
     metavar="DAY",
     type=click.DateTime(["%Y-%m-%d"]),
-    help="Include only entries from this day on, such as 2027-01-01. By default, all entries are included.",
+    help="Include only entries dated DAY or later. Enter a date such as 2027-01-01. By default, all entries are included.",
 )
 
 
@@ -50,8 +50,8 @@ _since_option = click.option(
 def command() -> None:
     """Keep the council's accounts: bank statements, contributions and the yearly report.
 
-    These commands are for treasurers. Until your council chooses a treasurer, the person who started the council has
-    this role.
+    These commands are for treasurers. Until your council chooses a treasurer, the person who started the council acts
+    as treasurer.
     """
 
 
@@ -62,7 +62,12 @@ command.add_command(undo)
 
 @command.command("due", short_help="Record the contribution that each household owes for this month.")
 @click.argument("file", required=False, type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--gone", metavar="HOUSEHOLD", multiple=True, help="Stop charging this household. Can be repeated.")
+@click.option(
+    "--gone",
+    metavar="HOUSEHOLD",
+    multiple=True,
+    help="Stop charging this household. You can use this option more than once.",
+)
 @click.option(
     "--for",
     "towards",
@@ -73,7 +78,7 @@ command.add_command(undo)
 @click.option(
     "--write",
     is_flag=True,
-    help="Record the contributions, instead of only showing them. They form one entry for all households.",
+    help="Record the contributions, instead of only showing them. All the contributions are recorded together in a single entry.",
 )
 @signs_in_council
 def due(
@@ -83,15 +88,15 @@ def due(
 
     Each household owes the same amount as last month, unless you change the amount in FILE.
 
-    At first, the command only shows what it would record. To record the contributions, add --write.
+    By default, the command only shows what it would record. To record the contributions, add --write.
 
     Arguments:
-        FILE: A spreadsheet with two columns: the household, and its monthly contribution. The columns can have the
-            headings 'home' and 'EUR'. You need FILE only the first time, and when amounts change.
+        FILE: A spreadsheet with two columns: the household, and its monthly contribution. Column headings, such as
+            'home' and 'EUR', are optional. You need FILE only the first time, and when amounts change.
 
     JSON:
         unit: The currency.
-        homes: The households, each with the keys name and amount.
+        homes: The households, each with the fields `name` and `amount`.
         entry: The id of the new entry, or null without --write.
     """
     signer = unlock_signer(caller, members_only=True)
@@ -149,7 +154,7 @@ _until_option = click.option(
     "--until",
     metavar="DAY",
     type=click.DateTime(["%Y-%m-%d"]),
-    help="Include only entries up to this day, such as 2027-12-31.",
+    help="Include only entries dated DAY or earlier. Enter a date such as 2027-12-31.",
 )
 
 
@@ -189,7 +194,7 @@ def report(caller: CommandContext, since: datetime | None, until: datetime | Non
     "--lot",
     metavar="TEXT",
     required=True,
-    help="The text from which the selection is calculated, such as the latest winning lottery numbers.",
+    help="The words or numbers on which the draw is based, such as the latest winning lottery numbers.",
 )
 @_since_option
 @_until_option
@@ -202,9 +207,9 @@ def sample(
 
     Larger payments are more likely to be picked.
 
-    The selection is calculated from a text that you enter with --lot. The same text gives the same selection on every
-    computer, so everyone can check that it was fair. Choose a text that no one could have known in advance, such as the
-    latest winning lottery numbers.
+    The draw is based on any words or numbers that you enter with --lot. The same input selects the same payments on
+    every computer, so everyone can check that the draw was fair. Choose something that no one could have known in
+    advance, such as the latest winning lottery numbers.
 
     Arguments:
         COUNT: Roughly how many payments to pick.
@@ -241,10 +246,10 @@ def sample(
 @_unit_option
 @in_council
 def sheet(caller: CommandContext, month: datetime | None, unit: str | None) -> None:
-    """Show one month's totals, to print for the notice board or for your files.
+    """Show one month's totals on a sheet that you can print.
 
-    The sheet contains no figures for individual members. You can also find it on the council's web pages, under "Yearly
-    accounts".
+    The sheet contains no figures for individual members. The monthly sheets are also in the "Yearly accounts" section
+    of the council's web pages.
 
     Arguments:
         MONTH: The month, such as 2027-03. The default is the last full month.

@@ -27,27 +27,27 @@ def sign_reversal(signer: Signer, entry: str) -> str:
     return signer.sign("book.entry", day=today(now_ms()).isoformat(), unit=found.unit, lines=lines, on=entry)
 
 
-@click.command("undo", short_help="Undo a wrong entry.")
+@click.command("undo", short_help="Undo an incorrect entry.")
 @click.argument("entry", required=False)
 @click.option(
     "--twice",
     is_flag=True,
-    help="Undo all duplicate entries. Use this instead of ENTRY if two people have recorded the same payments.",
+    help="If two people have recorded the same payments, use this option instead of ENTRY to undo the extra copies.",
 )
 @signs_in_council
 def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
-    """Undo a wrong entry in the accounts.
+    """Undo an incorrect entry in the accounts.
 
-    Folkmoot cancels the wrong entry with a second entry, dated today. Neither entry appears in the report.
+    Folkmoot adds a second entry, dated today, that reverses the incorrect one. Neither entry appears in the report.
 
     Afterwards, record the payment correctly. If the payment came from a bank statement, import that statement again.
 
     Arguments:
-        ENTRY: The start of the wrong entry's id.
+        ENTRY: The first characters of the incorrect entry's id.
 
     JSON:
-        entry: The id of the new entry that cancels the wrong one.
-    With --twice, the only key is:
+        entry: The id of the new entry that reverses the incorrect one.
+    With --twice, the only field is:
         entries: The ids of the new entries that cancel the duplicates.
     """
     if twice == (entry is not None):

@@ -42,23 +42,25 @@ def test_a_page_defines_only_the_terms_that_it_uses() -> None:
 def test_common_options_follow_the_commands_own() -> None:
     own, _, common = get_page("moot invite").partition("\nOptions:\n")[2].partition("\nCommon options:\n")
     assert "--uses N" in own
-    assert "[default: 1; 1 to 50]" in own
+    assert "[default: 1; allowed: 1 to 50]" in own
     assert "--council" not in own
     assert "--council" in common
 
 
 def test_a_page_says_where_its_json_type_is_described() -> None:
     assert get_page("moot remove").endswith(
-        "Output with --json:\n  One MotionAnswer object.\n  For the keys of MotionAnswer objects, see docs/reference/json.md."
+        "Output with --json:\n  One MotionAnswer object.\n  For the fields of MotionAnswer objects, see docs/reference/json.md."
     )
 
 
 def test_json_keys_are_read_from_the_docstring() -> None:
-    text = "Do it.\n\nJSON:\n    one: A note\n        on two lines.\nWith --all, the keys are:\n    two: Such as a: b."
+    text = (
+        "Do it.\n\nJSON:\n    one: A note\n        on two lines.\nWith --all, the fields are:\n    two: Such as a: b."
+    )
     assert describe_json_output(click.Command("do", help=text)) == [
-        JsonPart("One object with these keys:", [("one", "A note on two lines.")]),
-        JsonPart("With --all, the keys are:", [("two", "Such as a: b.")]),
+        JsonPart("One object with these fields:", [("one", "A note on two lines.")]),
+        JsonPart("With --all, the fields are:", [("two", "Such as a: b.")]),
     ]
     short = click.Command("do", help="Do it.\n\nJSON: one, two.")
-    assert describe_json_output(short) == [JsonPart("One object with these keys: one, two.", [])]
+    assert describe_json_output(short) == [JsonPart("One object with these fields: one, two.", [])]
     assert describe_json_output(click.Command("do", help="Do it.")) == []
