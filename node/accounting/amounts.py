@@ -23,7 +23,7 @@ MAX_AMOUNT: Final = 10**12
 CURRENCY_SIGNS: Final = {"€": "EUR", "£": "GBP", "₺": "TRY", "₹": "INR", "₴": "UAH", "₪": "ILS", "₫": "VND", "₩": "KRW"}
 """Currency signs that belong to one currency only. Dollars, crowns and francs are used by many countries."""
 _AMOUNT_WITH_CURRENCY: Final = re.compile(r"([^\W\d_]{3}|[€£₺₹₴₪₫₩])?\s*([\d.,].*?)\s*([^\W\d_]{3}|[€£₺₹₴₪₫₩])?")
-_FIGURES: Final = re.compile(r"[\d.,' \u2019\u00a0\u202f\u2013\u2014-]+", re.ASCII)
+_NUMBER_CHARACTERS: Final = re.compile(r"[\d.,' \u2019\u00a0\u202f\u2013\u2014-]+", re.ASCII)
 _AMBIGUOUS_NUMBER: Final = re.compile(r"(\d{1,3})[.,](\d{3})", re.ASCII)
 _MIN_ENTRIES: Final = 3
 """The number of accounting entries that a member must have written before their own usual currency counts."""
@@ -65,16 +65,16 @@ def parse_amount(typed: str, unit: str | None) -> Money | UnclearAmount:
 
     unit: the currency, if the text does not name one.
     """
-    # Only detects typing errors. The protocol defines the number of decimal places.
+    # Babel is only used to detect typing errors. The protocol defines the number of decimal places.
     from babel.numbers import is_currency
 
     text = " ".join(normalize_digits(typed).split())
     match = _AMOUNT_WITH_CURRENCY.fullmatch(text)
-    if match is None or (match[1] and match[3]) or not _FIGURES.fullmatch(match[2]):
+    if match is None or (match[1] and match[3]) or not _NUMBER_CHARACTERS.fullmatch(match[2]):
         return UnclearAmount("amount", typed)
-    named = match[1] or match[3]
-    if named:
-        unit = CURRENCY_SIGNS.get(named, named.upper())
+    currency = match[1] or match[3]
+    if currency:
+        unit = CURRENCY_SIGNS.get(currency, currency.upper())
         if not is_currency(unit):
             return UnclearAmount("unit", typed)
     places = None if unit is None else get_decimal_places(unit)
@@ -90,15 +90,15 @@ def parse_amount(typed: str, unit: str | None) -> Money | UnclearAmount:
 
 
 def _parse_number(number: str, places: int) -> Fraction | UnclearAmount:
-    one_point = _AMBIGUOUS_NUMBER.fullmatch(number)
+    ambiguous = _AMBIGUOUS_NUMBER.fullmatch(number)
     value = parse_money(number)
     if value is not None:
         return Fraction(value)
-    if one_point is None:
+    if ambiguous is None:
         return UnclearAmount("amount", number)
     # Yen have no decimals, so digits after the separator are thousands. Dinars have three, and are written with all of
     # them.
-    before, after = one_point.groups()
+    before, after = ambiguous.groups()
     if places in (0, len(after)):
         return Fraction(int(before + after), 10**places)
     return UnclearAmount("ways", number, (before + after, f"{before}.{after[:places]}"))
@@ -111,23 +111,23 @@ def list_currencies(language: str) -> Sequence[tuple[str, str]]:
     from babel.core import get_global
 
     names = Locale.parse(language).currencies
-    used = {
+    codes = {
         code
-        for some in get_global("territory_currencies").values()
-        for code, _, end, tender in some
-        if tender and end is None
+        for currencies in get_global("territory_currencies").values()
+        for code, _, end, is_tender in currencies
+        if is_tender and end is None
     }
-    return tuple(sorted(((code, names.get(code, code)) for code in used), key=lambda one: one[1].casefold()))
+    return tuple(sorted(((code, names.get(code, code)) for code in codes), key=lambda currency: currency[1].casefold()))
 
 
-def guess_currency(asked: str) -> str:
+def guess_currency(accept_language: str) -> str:
     """Return the currency to suggest to a browser, by the country of its `Accept-Language` header, such as `de-AT`."""
     from babel import Locale, UnknownLocaleError
     from babel.core import get_global
     from babel.numbers import get_territory_currencies
 
     try:
-        locale = Locale.parse(asked.partition(",")[0].partition(";")[0].strip(), sep="-")
+        locale = Locale.parse(accept_language.partition(",")[0].partition(";")[0].strip(), sep="-")
     except (ValueError, UnknownLocaleError):
         return "EUR"
     country = locale.territory or get_global("likely_subtags").get(locale.language, "").rpartition("_")[2]
@@ -143,10 +143,12 @@ def find_usual_currency(council: Council, me: bytes | None = None, place: bytes 
     me: the member's membership; None to count the entries of all members.
     place: a place where money is kept, such as the bank. If it has any entries, only those count.
     """
-    there = None if place is None else _count_currencies(_count_by_place(council), place)
-    mine = _count_currencies(_count_by_author(council), me)
-    found = there or (mine if mine.total() >= _MIN_ENTRIES else _count_currencies(_count_by_author(council)))
-    return max(found, key=found.__getitem__) if found else None
+    at_place = None if place is None else _count_currencies(_count_by_place(council), place)
+    by_member = _count_currencies(_count_by_author(council), me)
+    counts = at_place or (
+        by_member if by_member.total() >= _MIN_ENTRIES else _count_currencies(_count_by_author(council))
+    )
+    return max(counts, key=counts.__getitem__) if counts else None
 
 
 def _count_currencies(counts: Counter[tuple[bytes, str]], owner: bytes | None = None) -> Counter[str]:
@@ -169,7 +171,7 @@ def _find_entry_currency(_: Book, entry: SignedEntry[Entry]) -> tuple[bytes, str
 
 @cached_by_entry
 def _list_place_currencies(_: Book, entry: SignedEntry[Entry]) -> list[tuple[bytes, str]] | None:
-    places = {name for sort, name, _ in entry.body.lines if sort == PLACE_ACCOUNT}
+    places = {name for kind, name, _ in entry.body.lines if kind == PLACE_ACCOUNT}
     return [(name, entry.body.unit) for name in places] or None
 
 
@@ -177,5 +179,5 @@ _count_by_author = cached_sum(_find_entry_currency)(Counter)
 
 
 @cached_sum(_list_place_currencies)
-def _count_by_place(every: list[list[tuple[bytes, str]]]) -> Counter[tuple[bytes, str]]:
-    return Counter(chain.from_iterable(every))
+def _count_by_place(per_entry: list[list[tuple[bytes, str]]]) -> Counter[tuple[bytes, str]]:
+    return Counter(chain.from_iterable(per_entry))

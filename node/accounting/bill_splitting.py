@@ -8,6 +8,6 @@ def split_bill(amount: int, payer: str, people: Collection[str]) -> dict[str, in
 
     Shares differ by one cent at most. If the payer takes part, the first odd cent is theirs.
     """
-    part, rest = divmod(amount, len(people))
-    ordered = sorted(people, key=lambda one: (one != payer, one))
-    return {who: part + (place < rest) for place, who in enumerate(ordered)}
+    share, remainder = divmod(amount, len(people))
+    ordered = sorted(people, key=lambda person: (person != payer, person))
+    return {person: share + (index < remainder) for index, person in enumerate(ordered)}

@@ -1,6 +1,4 @@
-"""Compare the accounts of two councils that helped each other, and find entries about help that only one of them
-has.
-"""
+"""Compare the accounts of two councils that helped each other, and find the entries that only one of them has."""
 
 from collections.abc import Iterable
 from datetime import date
@@ -35,24 +33,24 @@ def list_unmatched(
     A record matches the one that it was copied from. Otherwise it matches one of about the same day, preferably of the
     same length: two people wrote it down, and may remember the length differently.
     """
-    here, there = sorted(ours), sorted(theirs)
-    for same in (_is_copy, _is_same_length, _is_similar):
-        for one in list(here):
-            other = next((other for other in there if same(one, other)), None)
+    only_ours, only_theirs = sorted(ours), sorted(theirs)
+    for is_match in (_is_copy, _is_same_length, _is_similar):
+        for record in list(only_ours):
+            other = next((other for other in only_theirs if is_match(record, other)), None)
             if other is not None:
-                here.remove(one)
-                there.remove(other)
-    return here, there
+                only_ours.remove(record)
+                only_theirs.remove(other)
+    return only_ours, only_theirs
 
 
-def _is_copy(one: HelpRecord, other: HelpRecord) -> bool:
-    return one.copied_from == other.id or other.copied_from == one.id
+def _is_copy(first: HelpRecord, second: HelpRecord) -> bool:
+    return first.copied_from == second.id or second.copied_from == first.id
 
 
-def _is_similar(one: HelpRecord, other: HelpRecord) -> bool:
-    days = date.fromisoformat(one.day) - date.fromisoformat(other.day)
-    return abs(days.days) <= _MAX_DAYS_APART and (one.minutes > 0) == (other.minutes > 0)
+def _is_similar(first: HelpRecord, second: HelpRecord) -> bool:
+    gap = date.fromisoformat(first.day) - date.fromisoformat(second.day)
+    return abs(gap.days) <= _MAX_DAYS_APART and (first.minutes > 0) == (second.minutes > 0)
 
 
-def _is_same_length(one: HelpRecord, other: HelpRecord) -> bool:
-    return one.minutes == other.minutes and _is_similar(one, other)
+def _is_same_length(first: HelpRecord, second: HelpRecord) -> bool:
+    return first.minutes == second.minutes and _is_similar(first, second)

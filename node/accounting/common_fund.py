@@ -74,43 +74,46 @@ class Pot(NamedTuple):
     decisions: list[bytes]
 
 
-def make_entry_lines(up: tuple[str, bytes], down: tuple[str, bytes], amount: int) -> list[EntryLine]:
+def make_entry_lines(credited: tuple[str, bytes], debited: tuple[str, bytes], amount: int) -> list[EntryLine]:
     """Return the two lines of an accounting entry that moves an amount from one account to another, sorted.
 
-    up, down: the type and the name of the account whose balance rises, and of the one whose balance falls.
+    credited, debited: the type and the name of the account whose balance rises, and of the one whose balance falls.
     """
-    return sorted([(*up, amount), (*down, -amount)])
+    return sorted([(*credited, amount), (*debited, -amount)])
 
 
 def find_movement(body: Entry) -> FundMovement | None:
-    """Return the effect of an accounting entry on the common money. None if it is not in money, or only between
-    members.
+    """Return the effect of an accounting entry on the common fund.
+
+    Return None if the entry is not in money, or is only between members.
     """
-    if not is_money(body.unit) or all(sort == MEMBER_ACCOUNT for sort, _, _ in body.lines):
+    if not is_money(body.unit) or all(kind == MEMBER_ACCOUNT for kind, _, _ in body.lines):
         return None
-    given = sum(amount for _, _, amount in body.lines if amount > 0)
-    place = next((name.decode() for sort, name, _ in body.lines if sort == PLACE_ACCOUNT and name != TILL), "")
-    kept = next(
+    total = sum(amount for _, _, amount in body.lines if amount > 0)
+    place = next((name.decode() for kind, name, _ in body.lines if kind == PLACE_ACCOUNT and name != TILL), "")
+    deposit = next(
         (
-            (find_deposit_owner(sort, name.decode()), amount)
-            for sort, name, amount in body.lines
-            if sort == HOUSEHOLD_ACCOUNT
+            (find_deposit_owner(kind, name.decode()), amount)
+            for kind, name, amount in body.lines
+            if kind == HOUSEHOLD_ACCOUNT
         ),
         ("", 0),
     )
-    if kept[0] and {sort for sort, _, _ in body.lines} == {HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT}:
-        return FundMovement("other", None, kept[1], place=place, deposit_owner=kept[0])
+    if deposit[0] and {kind for kind, _, _ in body.lines} == {HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT}:
+        return FundMovement("other", None, deposit[1], place=place, deposit_owner=deposit[0])
     if len(body.lines) > 2:
-        return FundMovement("other", None, given, place=place)
-    (down, whom, _), (up, who, amount) = sorted(body.lines, key=lambda line: line[2])
-    sort = _MOVEMENT_KINDS.get((up, down), "other")
-    if sort == "bought" and body.heading == PAY_HEADING:
-        sort = "earned"
-    member = who if up == MEMBER_ACCOUNT else whom if down == MEMBER_ACCOUNT else None
-    pot = (who if up == COMMON_ACCOUNT else whom if down == COMMON_ACCOUNT else b"").decode()
-    if body.heading == COUNT_HEADING and sort in ("in", "out"):
-        return FundMovement("counted", None, amount if sort == "in" else -amount, place=place)
-    return FundMovement(sort, member, amount, pot, place)
+        return FundMovement("other", None, total, place=place)
+    (debit_kind, debit_name, _), (credit_kind, credit_name, amount) = sorted(body.lines, key=lambda line: line[2])
+    kind = _MOVEMENT_KINDS.get((credit_kind, debit_kind), "other")
+    if kind == "bought" and body.heading == PAY_HEADING:
+        kind = "earned"
+    member = credit_name if credit_kind == MEMBER_ACCOUNT else debit_name if debit_kind == MEMBER_ACCOUNT else None
+    pot = (
+        credit_name if credit_kind == COMMON_ACCOUNT else debit_name if debit_kind == COMMON_ACCOUNT else b""
+    ).decode()
+    if body.heading == COUNT_HEADING and kind in ("in", "out"):
+        return FundMovement("counted", None, amount if kind == "in" else -amount, place=place)
+    return FundMovement(kind, member, amount, pot, place)
 
 
 def list_pots(entries: Iterable[Entry]) -> list[Pot]:
@@ -118,21 +121,23 @@ def list_pots(entries: Iterable[Entry]) -> list[Pot]:
 
     entries: the accounting entries that count. If a purpose is spelled in several ways, the last one is used.
     """
-    found: dict[bytes, Pot] = {}
+    pots: dict[bytes, Pot] = {}
     for body in entries:
-        named = [line for line in body.lines if line[0] == COMMON_ACCOUNT and line[1]]
-        one = find_movement(body) if named else None
-        for sort, name, amount in named if one is not None else ():
-            key = Account.of(sort, name).name
-            was = found.get(key, Pot("", 0, 0, []))
+        pot_lines = [line for line in body.lines if line[0] == COMMON_ACCOUNT and line[1]]
+        movement = find_movement(body) if pot_lines else None
+        for kind, name, amount in pot_lines if movement is not None else ():
+            key = Account.of(kind, name).name
+            pot = pots.get(key, Pot("", 0, 0, []))
             # Contributions that households are asked to make to a purpose are available for it, like money set aside.
-            asked = body.heading == CONTRIBUTIONS_HEADING and all(other != PLACE_ACCOUNT for other, _, _ in body.lines)
-            apart = asked or (one is not None and one.sort in ("apart", "in"))
-            decisions = [body.on] if apart and body.on is not None and body.on not in was.decisions else []
-            found[key] = Pot(
-                name.decode(),
-                was.set_aside + amount * apart,
-                was.spent - amount * (not apart),
-                [*was.decisions, *decisions],
+            is_contribution = body.heading == CONTRIBUTIONS_HEADING and all(
+                other != PLACE_ACCOUNT for other, _, _ in body.lines
             )
-    return [found[key] for key in sorted(found)]
+            is_set_aside = is_contribution or (movement is not None and movement.sort in ("apart", "in"))
+            decisions = [body.on] if is_set_aside and body.on is not None and body.on not in pot.decisions else []
+            pots[key] = Pot(
+                name.decode(),
+                pot.set_aside + amount * is_set_aside,
+                pot.spent - amount * (not is_set_aside),
+                [*pot.decisions, *decisions],
+            )
+    return [pots[key] for key in sorted(pots)]

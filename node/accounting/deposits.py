@@ -5,14 +5,14 @@ from typing import Final
 from protocol.council.accounting.accounts import HOUSEHOLD_ACCOUNT
 
 DEPOSIT_PREFIX: Final = "held for "
-"""The prefix of household accounts that hold a deposit. It is readable, for programs that do not know it."""
+"""The prefix of household accounts that hold a deposit. It is plain text, so older programs can show it too."""
 
 
-def find_deposit_owner(sort: str, name: str) -> str:
+def find_deposit_owner(kind: str, name: str) -> str:
     """Return for whom an account holds a deposit, such as `flat 07`, or an empty string if it holds none.
 
-    sort, name: the account's type and name.
+    kind, name: the account's type and name.
     """
     return (
-        name[len(DEPOSIT_PREFIX) :] if sort == HOUSEHOLD_ACCOUNT and name.casefold().startswith(DEPOSIT_PREFIX) else ""
+        name[len(DEPOSIT_PREFIX) :] if kind == HOUSEHOLD_ACCOUNT and name.casefold().startswith(DEPOSIT_PREFIX) else ""
     )

@@ -16,16 +16,16 @@ if TYPE_CHECKING:
     from node.spreadsheets.writing import Cell
 
 
-def _export_xlsx(items: Sequence[NamedEntry], words: ColumnTitles) -> bytes:
+def _export_xlsx(items: Sequence[NamedEntry], titles: ColumnTitles) -> bytes:
     from node.spreadsheets.writing import write_xlsx
 
-    return write_xlsx(list_table_rows(items, words))
+    return write_xlsx(list_table_rows(items, titles))
 
 
-def _export_csv(items: Sequence[NamedEntry], words: ColumnTitles) -> bytes:
+def _export_csv(items: Sequence[NamedEntry], titles: ColumnTitles) -> bytes:
     from node.spreadsheets.writing import write_csv
 
-    return write_csv(list_table_rows(items, words), words.point)
+    return write_csv(list_table_rows(items, titles), titles.point)
 
 
 def _export_hledger(items: Sequence[NamedEntry], _: ColumnTitles) -> bytes:
@@ -63,37 +63,48 @@ def get_export_format(file: str) -> str:
     return suffix
 
 
-def export_entries(form: str, items: Sequence[NamedEntry], words: ColumnTitles = ENGLISH_TITLES) -> bytes:
+def export_entries(suffix: str, items: Sequence[NamedEntry], titles: ColumnTitles = ENGLISH_TITLES) -> bytes:
     """Return accounting entries as a file, sorted by day.
 
-    form: a key of `FORMATS`.
-    words: the column titles of tables.
+    suffix: a key of `FORMATS`.
+    titles: the column titles of tables.
     """
-    return FORMATS[form](sorted(items, key=lambda item: (item.day, item.id)), words)
+    return FORMATS[suffix](sorted(items, key=lambda item: (item.day, item.id)), titles)
 
 
-def list_table_rows(items: Sequence[NamedEntry], words: ColumnTitles = ENGLISH_TITLES) -> "Iterator[list[Cell]]":
-    """Yield the headings, then one row for each account of an accounting entry, so that a spreadsheet can add up any
-    account.
+def list_table_rows(items: Sequence[NamedEntry], titles: ColumnTitles = ENGLISH_TITLES) -> "Iterator[list[Cell]]":
+    """Yield the headings, then one row for each account of each entry, so that a spreadsheet can add up any account.
 
     An amount is above 0 if the account gave, and below 0 if it received. Hours are given in minutes, which are exact,
     and in hours. The last column marks entries that no one confirmed, if there are any.
     """
-    hours = all(item.unit == MINUTES for item in items)
-    counted = (words.minutes, words.hours) if hours else (words.amount, words.money)
-    marks = [words.unconfirmed] if any(item.unconfirmed for item in items) else []
-    yield [words.day, words.what, words.heading, words.account, words.sort, *counted, words.author, words.entry, *marks]
+    is_hours = all(item.unit == MINUTES for item in items)
+    amount_titles = (titles.minutes, titles.hours) if is_hours else (titles.amount, titles.money)
+    marks = [titles.unconfirmed] if any(item.unconfirmed for item in items) else []
+    yield [
+        titles.day,
+        titles.what,
+        titles.heading,
+        titles.account,
+        titles.sort,
+        *amount_titles,
+        titles.author,
+        titles.entry,
+        *marks,
+    ]
     for item in items:
         for account, amount in item.lines:
-            size: list[Cell] = [amount, _to_hours(amount)] if hours else [to_decimal(amount, item.unit), item.unit]
-            sort = getattr(words, account.sort)
+            amount_cells: list[Cell] = (
+                [amount, _to_hours(amount)] if is_hours else [to_decimal(amount, item.unit), item.unit]
+            )
+            kind = getattr(titles, account.sort)
             yield [
                 date.fromisoformat(item.day),
                 item.what,
                 item.heading,
-                account.name or sort,
-                sort,
-                *size,
+                account.name or kind,
+                kind,
+                *amount_cells,
                 item.author,
                 item.id,
                 *(mark if item.unconfirmed else "" for mark in marks),

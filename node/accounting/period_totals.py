@@ -28,39 +28,41 @@ class CashFlow(NamedTuple):
     outgoing: dict[str, int]
 
 
-def get_month_bounds(month: str | None, here: date) -> tuple[str, str]:
+def get_month_bounds(month: str | None, today: date) -> tuple[str, str]:
     """Return the first and the last day of a month.
 
     month: such as `2027-03`, or None for the last full month.
-    here: today's local date.
+    today: today's local date.
     """
-    first = date.fromisoformat(f"{month}-01") if month else (here.replace(day=1) - timedelta(days=1)).replace(day=1)
+    first = date.fromisoformat(f"{month}-01") if month else (today.replace(day=1) - timedelta(days=1)).replace(day=1)
     following = (first.replace(day=28) + timedelta(days=4)).replace(day=1)
     return first.isoformat(), (following - timedelta(days=1)).isoformat()
 
 
-def sum_cash_flow(items: Iterable[NamedEntry], known: Mapping[str, NamedEntry], unit: str) -> CashFlow:
+def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, NamedEntry], unit: str) -> CashFlow:
     """Return the cash flow of some accounting entries in one unit.
 
     A correction counts under the heading of the entry that it corrects.
 
-    known: all entries by id.
+    entries_by_id: all entries by id.
     """
-    moved = defaultdict[str, int](int)
-    heading = dict[str, str]()
+    changes = defaultdict[str, int](int)
+    headings = dict[str, str]()
     for item in items:
         if item.unit != unit:
             continue
         change = -sum(line.amount for line in item.lines if line.account.sort == "place")
-        wrong = known.get(item.corrected_id or "")
-        root = wrong if wrong is not None and is_correction(item, wrong) else item
-        moved[root.id] += change
-        heading[root.id] = root.heading or _find_purpose(root) or _find_purpose(known.get(root.corrected_id or ""))
-    came, went = defaultdict[str, int](int), defaultdict[str, int](int)
-    for one, change in moved.items():
+        corrected = entries_by_id.get(item.corrected_id or "")
+        root = corrected if corrected is not None and is_correction(item, corrected) else item
+        changes[root.id] += change
+        headings[root.id] = (
+            root.heading or _find_purpose(root) or _find_purpose(entries_by_id.get(root.corrected_id or ""))
+        )
+    incoming, outgoing = defaultdict[str, int](int), defaultdict[str, int](int)
+    for entry_id, change in changes.items():
         if change:
-            (came if change > 0 else went)[heading[one]] += abs(change)
-    return CashFlow(dict(sorted(came.items())), dict(sorted(went.items())))
+            (incoming if change > 0 else outgoing)[headings[entry_id]] += abs(change)
+    return CashFlow(dict(sorted(incoming.items())), dict(sorted(outgoing.items())))
 
 
 def _find_purpose(item: NamedEntry | None) -> str:
@@ -79,34 +81,36 @@ def _find_purpose(item: NamedEntry | None) -> str:
 
 def reverse_lines(lines: Iterable[BookLine]) -> list[BookLine]:
     """Return the lines of an accounting entry that fully reverses one with these `lines`."""
-    return sorted((sort, name, -amount) for sort, name, amount in lines)
+    return sorted((kind, name, -amount) for kind, name, amount in lines)
 
 
-def is_correction(item: NamedEntry, wrong: NamedEntry) -> bool:
+def is_correction(item: NamedEntry, corrected: NamedEntry) -> bool:
     """Return whether an accounting entry only reverses another, in part or in full, on the same accounts.
 
     Only such an entry may count under the heading of the other one. Otherwise a payment could be hidden there.
     """
-    was = {line.account: line.amount for line in wrong.lines}
-    now = {line.account: line.amount for line in item.lines}
-    return was.keys() == now.keys() and all(0 < -now[one] * (1 if was[one] > 0 else -1) <= abs(was[one]) for one in was)
+    old = {line.account: line.amount for line in corrected.lines}
+    new = {line.account: line.amount for line in item.lines}
+    return old.keys() == new.keys() and all(
+        0 < -new[account] * (1 if old[account] > 0 else -1) <= abs(old[account]) for account in old
+    )
 
 
 def draw_audit_sample(items: Iterable[NamedEntry], count: int, seed: bytes) -> list[NamedEntry]:
-    """Draw about `count` accounting entries at random, weighted by amount. Entries that are large enough are always
-    included.
+    """Draw about `count` accounting entries at random, weighted by amount.
 
-    The result depends only on the seed and the entries, not on their order. All entries must have the same unit.
+    Entries that are large enough are always included. The result depends only on the seed and the entries, not on their
+    order. All entries must have the same unit.
     """
     sizes = [
         (item, sum(line.amount for line in item.lines if line.amount > 0))
         for item in sorted(items, key=lambda item: item.id)
     ]
     step = max(1, sum(size for _, size in sizes) // max(1, count))
-    mark, end, found = int.from_bytes(sha256(seed).digest()) % step, 0, []
+    position, end, sample = int.from_bytes(sha256(seed).digest()) % step, 0, []
     for item, size in sizes:
         end += size
-        if mark < end:
-            found.append(item)
-            mark += ((end - 1 - mark) // step + 1) * step
-    return found
+        if position < end:
+            sample.append(item)
+            position += ((end - 1 - position) // step + 1) * step
+    return sample

@@ -35,12 +35,12 @@ AccountNames = dict[tuple[NamedAccount, str], str]
 def format_hledger(items: Sequence[NamedEntry]) -> str:
     """Format a council's accounting entries as the text of an hledger journal that passes `hledger check --strict`."""
 
-    def head(item: NamedEntry) -> str:
+    def format_title(item: NamedEntry) -> str:
         pending = "! " if item.unconfirmed else ""
         return f"{item.day} {pending}({item.id}) {_flatten_text(item.what).replace(';', ',')}".rstrip()
 
     names = _build_account_names(items, _format_hledger_name)
-    used, entries = _format_entries(items, names, _format_hledger_name, head)
+    used, entries = _format_entries(items, names, _format_hledger_name, format_title)
     units = sorted({item.unit for item in items})
     declared = [f"commodity 1000.{'0' * (get_decimal_places(unit) or 0)} {_get_commodity(unit)}" for unit in units]
     return "\n".join([_FILE_COMMENT, *declared, *(f"account {name}" for name in used), "", *entries])
@@ -49,12 +49,12 @@ def format_hledger(items: Sequence[NamedEntry]) -> str:
 def format_beancount(items: Sequence[NamedEntry]) -> str:
     """Format a council's accounting entries as the text of a Beancount file that passes `bean-check`."""
 
-    def head(item: NamedEntry) -> str:
-        what = _flatten_text(item.what).replace("\\", "\\\\").replace('"', '\\"')
-        return f'{item.day} {"!" if item.unconfirmed else "*"} "{what}" ^{item.id}'
+    def format_title(item: NamedEntry) -> str:
+        text = _flatten_text(item.what).replace("\\", "\\\\").replace('"', '\\"')
+        return f'{item.day} {"!" if item.unconfirmed else "*"} "{text}" ^{item.id}'
 
     names = _build_account_names(items, _format_beancount_name)
-    used, entries = _format_entries(items, names, _format_beancount_name, head)
+    used, entries = _format_entries(items, names, _format_beancount_name, format_title)
     first = min((item.day for item in items), default="1970-01-01")
     units = sorted({item.unit for item in items})
     declared = [f"{first} commodity {_get_commodity(unit)}" for unit in units]
@@ -62,19 +62,22 @@ def format_beancount(items: Sequence[NamedEntry]) -> str:
 
 
 def _format_entries(
-    items: Iterable[NamedEntry], names: AccountNames, part: Callable[[str], str], head: Callable[[NamedEntry], str]
+    items: Iterable[NamedEntry],
+    names: AccountNames,
+    format_name: Callable[[str], str],
+    format_title: Callable[[NamedEntry], str],
 ) -> tuple[list[str], list[str]]:
     """Return the names of all accounts that are used, and the lines of all accounting entries.
 
-    part: formats a text as a part of an account's name.
-    head: formats the first line of an entry.
+    format_name: formats a text as a part of an account's name.
+    format_title: formats the first line of an entry.
     """
-    known = {item.id: item for item in items}
+    entries_by_id = {item.id: item for item in items}
     used, lines = set[str](), list[str]()
     for item in items:
-        lines.append(head(item))
+        lines.append(format_title(item))
         for line in item.lines:
-            name = _find_income_account(item, line, known, part) or names[line.account, item.unit]
+            name = _find_income_account(item, line, entries_by_id, format_name) or names[line.account, item.unit]
             used.add(name)
             amount = (
                 str(-line.amount) if get_decimal_places(item.unit) is None else format_amount(-line.amount, item.unit)
@@ -85,7 +88,7 @@ def _format_entries(
 
 
 def _find_income_account(
-    item: NamedEntry, line: NamedLine, entries_by_id: Mapping[str, NamedEntry], part: Callable[[str], str]
+    item: NamedEntry, line: NamedLine, entries_by_id: Mapping[str, NamedEntry], format_name: Callable[[str], str]
 ) -> str | None:
     """Return the journal account, such as `Expenses:All:Food`, for one `line` of the accounting entry `item`.
 
@@ -93,33 +96,39 @@ def _find_income_account(
 
     A correction goes to the same account as the entry that it corrects.
 
-    part: formats a text as a part of an account's name.
+    format_name: formats a text as a part of an account's name.
     """
     if line.account.sort != "ours" or item.unit == MINUTES:
         return None
-    wrong = entries_by_id.get(item.corrected_id or "")
-    root = wrong if wrong is not None and is_correction(item, wrong) else item
+    corrected = entries_by_id.get(item.corrected_id or "")
+    root = corrected if corrected is not None and is_correction(item, corrected) else item
     if not root.heading:
         return None
-    amount = next(one.amount for one in root.lines if one.account == line.account)
-    return ":".join(["Income" if amount > 0 else "Expenses", part(_get_account_name(line.account)), part(root.heading)])
+    amount = next(other.amount for other in root.lines if other.account == line.account)
+    return ":".join(
+        [
+            "Income" if amount > 0 else "Expenses",
+            format_name(_get_account_name(line.account)),
+            format_name(root.heading),
+        ]
+    )
 
 
-def _build_account_names(items: Iterable[NamedEntry], part: Callable[[str], str]) -> AccountNames:
+def _build_account_names(items: Iterable[NamedEntry], format_name: Callable[[str], str]) -> AccountNames:
     """Return a name for each account. Names that would be the same in the journal get different endings.
 
-    part: formats a text as a part of an account's name.
+    format_name: formats a text as a part of an account's name.
     """
-    found: AccountNames = {}
-    alike = defaultdict[str, set[NamedAccount]](set)
+    names: AccountNames = {}
+    accounts_by_name = defaultdict[str, set[NamedAccount]](set)
     for account, unit in {(line.account, item.unit) for item in items for line in item.lines}:
         root = _HOURS_ROOT if unit == MINUTES else _ACCOUNT_ROOTS[account.sort]
-        found[account, unit] = root if account.sort == "way" else f"{root}:{part(_get_account_name(account))}"
-        alike[found[account, unit].casefold()].add(account)
-    for (account, unit), name in found.items():
-        if account.sort != "way" and len(alike[name.casefold()]) > 1:
-            found[account, unit] = f"{name}-{sha256(repr(account[:2]).encode()).hexdigest()[:6]}"
-    return found
+        names[account, unit] = root if account.sort == "way" else f"{root}:{format_name(_get_account_name(account))}"
+        accounts_by_name[names[account, unit].casefold()].add(account)
+    for (account, unit), name in names.items():
+        if account.sort != "way" and len(accounts_by_name[name.casefold()]) > 1:
+            names[account, unit] = f"{name}-{sha256(repr(account[:2]).encode()).hexdigest()[:6]}"
+    return names
 
 
 def _get_account_name(account: NamedAccount) -> str:
@@ -145,9 +154,9 @@ def _format_beancount_name(text: str) -> str:
 
     Only letters, digits and hyphens are allowed, and the first character must be a capital or a digit.
     """
-    kept = "".join(
+    allowed = "".join(
         c if unicodedata.category(c)[0] == "L" or c.isdecimal() else " " for c in unicodedata.normalize("NFC", text)
     )
-    joined = "-".join(kept.split())[:_MAX_TEXT_LENGTH] or "X"
+    joined = "-".join(allowed.split())[:_MAX_TEXT_LENGTH] or "X"
     first = joined[0].upper()
     return first + joined[1:] if first.isdecimal() or unicodedata.category(first[0]) == "Lu" else f"X{joined}"

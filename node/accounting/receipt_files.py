@@ -21,8 +21,8 @@ def save_receipt(folder: Path, day: str, operation: str, index: int, data: bytes
     day: the ISO date of the accounting entry that the receipt belongs to.
     operation, index: the id of the operation that the receipt is attached to, and its index among the attachments.
     """
-    ending = next((ending for begins, ending in _EXTENSIONS.items() if data.startswith(begins)), "")
-    path = folder / f"{day} {operation}-{index}{ending}"
+    extension = next((extension for magic, extension in _EXTENSIONS.items() if data.startswith(magic)), "")
+    path = folder / f"{day} {operation}-{index}{extension}"
     if not path.exists():
         write(path, data)
 
@@ -34,8 +34,8 @@ def list_saved_receipts(folder: Path, year: str) -> dict[str, Path]:
 
 def zip_receipts(files: Iterable[Path]) -> bytes:
     """Pack files into a ZIP archive."""
-    whole = io.BytesIO()
-    with zipfile.ZipFile(whole, "w") as archive:  # not compressed, since pictures would not get smaller
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as archive:  # Compression would not make pictures smaller.
         for path in files:
             archive.write(path, path.name)
-    return whole.getvalue()
+    return buffer.getvalue()

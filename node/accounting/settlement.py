@@ -32,13 +32,13 @@ class Debts(NamedTuple):
     fixed: dict[Pair, int]
 
 
-def sum_balances(given: Iterable[Transfer]) -> Counter[bytes]:
+def sum_balances(transfers: Iterable[Transfer]) -> Counter[bytes]:
     """Return each person's balance: above 0 if they gave more than they received. The balances add up to 0."""
-    found = Counter[bytes]()
-    for one in given:
-        found[one.who] += one.amount
-        found[one.whom] -= one.amount
-    return found
+    balances = Counter[bytes]()
+    for transfer in transfers:
+        balances[transfer.who] += transfer.amount
+        balances[transfer.whom] -= transfer.amount
+    return balances
 
 
 def settle_balances(balances: Mapping[bytes, int]) -> list[Transfer]:
@@ -49,57 +49,61 @@ def settle_balances(balances: Mapping[bytes, int]) -> list[Transfer]:
 
     Raises `ValueError` if the balances do not add up to 0.
     """
-    left = {who: amount for who, amount in sorted(balances.items()) if amount}
-    if sum(left.values()):
+    remaining = {person: amount for person, amount in sorted(balances.items()) if amount}
+    if sum(remaining.values()):
         raise ValueError("what was given and what was had differ")
-    found = []
-    while left:
-        owes = [who for who, amount in left.items() if amount < 0]
-        owed = {amount: who for who, amount in reversed(left.items()) if amount > 0}
-        who = next((one for one in owes if -left[one] in owed), min(owes, key=left.__getitem__))
-        whom = owed.get(-left[who], owed[max(owed)])
-        amount = min(-left[who], left[whom])
-        found.append(Transfer(who, whom, amount))
-        left[who] += amount
-        left[whom] -= amount
-        left = {one: rest for one, rest in left.items() if rest}
-    return found
+    payments = []
+    while remaining:
+        debtors = [person for person, amount in remaining.items() if amount < 0]
+        creditors = {amount: person for person, amount in reversed(remaining.items()) if amount > 0}
+        debtor = next(
+            (person for person in debtors if -remaining[person] in creditors), min(debtors, key=remaining.__getitem__)
+        )
+        creditor = creditors.get(-remaining[debtor], creditors[max(creditors)])
+        amount = min(-remaining[debtor], remaining[creditor])
+        payments.append(Transfer(debtor, creditor, amount))
+        remaining[debtor] += amount
+        remaining[creditor] -= amount
+        remaining = {person: rest for person, rest in remaining.items() if rest}
+    return payments
 
 
-def merge_household_debts(owed: Debts, homes: Collection[Household]) -> dict[tuple[Household, Household], int]:
+def merge_household_debts(debts: Debts, households: Collection[Household]) -> dict[tuple[Household, Household], int]:
     """Return the net debts between households, as `(debtor, creditor) -> amount`.
 
     The debts of a household's members are added up, and debts within a household are left out.
 
-    homes: the sets of members who pay together. Everyone else is a household of one.
+    households: the sets of members who pay together. Everyone else is a household of one.
     """
-    home = {who: one for one in homes for who in one}
-    found = Counter[tuple[Household, Household]]()
-    for (who, whom), amount in (*owed.fixed.items(), *owed.pairs.items()):
-        found[home.get(who, frozenset({who})), home.get(whom, frozenset({whom}))] += amount
-    rest = {pair: amount - found[pair[::-1]] for pair, amount in found.items()}
-    return {pair: amount for pair, amount in rest.items() if amount > 0}
+    homes = {person: household for household in households for person in household}
+    totals = Counter[tuple[Household, Household]]()
+    for (debtor, creditor), amount in (*debts.fixed.items(), *debts.pairs.items()):
+        totals[homes.get(debtor, frozenset({debtor})), homes.get(creditor, frozenset({creditor}))] += amount
+    net = {pair: amount - totals[pair[::-1]] for pair, amount in totals.items()}
+    return {pair: amount for pair, amount in net.items() if amount > 0}
 
 
-def list_fewest_payments(owed: Debts, gone: Collection[bytes] = ()) -> list[Transfer]:
+def list_fewest_payments(debts: Debts, departed: Collection[bytes] = ()) -> list[Transfer]:
     """Return a short list of payments that settle all debts between members.
 
     The unpaid part of a settlement plan that members recorded earlier is kept, and payments for all other debts are
     added.
 
-    gone: members who have left. Debts to and from them stay as they are, so that no one else depends on whether they
+    departed: members who have left. Debts to and from them stay as they are, so that no one else depends on whether they
         are ever paid.
     """
-    found, here = Counter[Pair](owed.fixed), dict[Pair, int]()
-    for pair, amount in owed.pairs.items():
-        if pair[0] in gone or pair[1] in gone:
-            found[pair] += amount
+    totals, current = Counter[Pair](debts.fixed), dict[Pair, int]()
+    for pair, amount in debts.pairs.items():
+        if pair[0] in departed or pair[1] in departed:
+            totals[pair] += amount
         else:
-            here[pair] = amount
-    for one in settle_balances(sum_balances(Transfer(whom, who, amount) for (who, whom), amount in here.items())):
-        found[one[:2]] += one.amount
-    back = {pair: found.get(pair[::-1], 0) for pair in found}
-    return [Transfer(*pair, amount - back[pair]) for pair, amount in found.items() if amount > back[pair]]
+            current[pair] = amount
+    for payment in settle_balances(
+        sum_balances(Transfer(creditor, debtor, amount) for (debtor, creditor), amount in current.items())
+    ):
+        totals[payment[:2]] += payment.amount
+    reverse = {pair: totals.get(pair[::-1], 0) for pair in totals}
+    return [Transfer(*pair, amount - reverse[pair]) for pair, amount in totals.items() if amount > reverse[pair]]
 
 
 class _Tally:
@@ -109,27 +113,27 @@ class _Tally:
     stands: person -> balance, without balances of 0.
     """
 
-    def __init__(self, pairs: Mapping[Pair, int], stands: Mapping[bytes, int]) -> None:
-        self.pairs, self.stands = Counter(pairs), dict(stands)
+    def __init__(self, pairs: Mapping[Pair, int], balances: Mapping[bytes, int]) -> None:
+        self.pairs, self.stands = Counter(pairs), dict(balances)
 
     def copy(self) -> "_Tally":
         return _Tally(self.pairs, self.stands)
 
-    def add(self, some: Iterable[Transfer]) -> None:
+    def add(self, transfers: Iterable[Transfer]) -> None:
         """Add transfers to the totals.
 
         Once all balances are 0, no one owes anything, even if money went round in a circle. Then `pairs` is emptied.
         """
-        pairs, stands = self.pairs, self.stands
-        for who, whom, amount, *_ in some:
-            pairs[whom, who] += amount
-            for one, change in ((who, amount), (whom, -amount)):
-                now = stands.get(one, 0) + change
-                if now:
-                    stands[one] = now
+        pairs, balances = self.pairs, self.stands
+        for giver, receiver, amount, *_ in transfers:
+            pairs[receiver, giver] += amount
+            for person, change in ((giver, amount), (receiver, -amount)):
+                balance = balances.get(person, 0) + change
+                if balance:
+                    balances[person] = balance
                 else:
-                    stands.pop(one, None)
-            if not stands:
+                    balances.pop(person, None)
+            if not balances:
                 pairs.clear()
 
 
@@ -143,26 +147,26 @@ class TallyCache:
         self._seen: list[Transfer] = []
         self._sums = [_Tally({}, {})]  # totals before each block of `_BLOCK_SIZE` transfers
 
-    def get_tally(self, given: list[Transfer]) -> _Tally:
-        """Return the totals of the transfers in `given`, as a copy that the caller may change."""
-        same, whole = 0, min(len(self._sums) - 1, len(given) // _BLOCK_SIZE)
-        while same < whole and given[_get_block(same)] == self._seen[_get_block(same)]:
-            same += 1
-        del self._sums[same + 1 :]
-        self._seen, tally = given, self._sums[-1].copy()
-        for step in range(same, len(given) // _BLOCK_SIZE):
-            tally.add(given[_get_block(step)])
+    def get_tally(self, transfers: list[Transfer]) -> _Tally:
+        """Return the totals of the transfers, as a copy that the caller may change."""
+        unchanged, cached_blocks = 0, min(len(self._sums) - 1, len(transfers) // _BLOCK_SIZE)
+        while unchanged < cached_blocks and transfers[_get_block(unchanged)] == self._seen[_get_block(unchanged)]:
+            unchanged += 1
+        del self._sums[unchanged + 1 :]
+        self._seen, tally = transfers, self._sums[-1].copy()
+        for block in range(unchanged, len(transfers) // _BLOCK_SIZE):
+            tally.add(transfers[_get_block(block)])
             self._sums.append(tally.copy())
-        tally.add(given[_get_block(len(given) // _BLOCK_SIZE)])
+        tally.add(transfers[_get_block(len(transfers) // _BLOCK_SIZE)])
         return tally
 
 
-def _get_block(step: int) -> slice:
-    return slice(step * _BLOCK_SIZE, (step + 1) * _BLOCK_SIZE)
+def _get_block(index: int) -> slice:
+    return slice(index * _BLOCK_SIZE, (index + 1) * _BLOCK_SIZE)
 
 
 def compute_debts(
-    given: Sequence[Transfer],
+    transfers: Sequence[Transfer],
     fixed: Sequence[Transfer] = (),
     since: Iterable[Transfer] = (),
     tallies: TallyCache | None = None,
@@ -171,40 +175,42 @@ def compute_debts(
 
     People only owe those from whom they received something.
 
-    given: the transfers, in order.
-    fixed: a plan of payments that members recorded to settle all debts from `given`. These payments are owed in place
+    transfers: the transfers, in order.
+    fixed: a plan of payments that members recorded to settle all debts from `transfers`. These payments are owed in place
         of the earlier debts until they are made (see `count_for_fixed`).
     since: the transfers after that plan.
-    tallies: cached totals of `given`, used if `fixed` is empty.
+    tallies: cached totals of `transfers`, used if `fixed` is empty.
     """
-    left = Counter[Pair]()
-    for one in fixed:
-        left[one[:2]] += one.amount
+    unpaid = Counter[Pair]()
+    for transfer in fixed:
+        unpaid[transfer[:2]] += transfer.amount
     if fixed:
         # Keep the debts from transfers that began to count after the plan was recorded, or were unknown then.
-        given = [Transfer(one.whom, one.who, one.amount) for one in settle_balances(sum_balances([*given, *fixed]))]
-    tally = (tallies or TallyCache()).get_tally(list(given))
+        transfers = [
+            Transfer(transfer.whom, transfer.who, transfer.amount)
+            for transfer in settle_balances(sum_balances([*transfers, *fixed]))
+        ]
+    tally = (tallies or TallyCache()).get_tally(list(transfers))
     pairs = tally.pairs
-    for one in since:
-        pair = one[:2]
-        counts = count_for_fixed(one, left[pair], pairs[pair] - pairs[pair[::-1]])
-        left[pair] -= counts
-        if one.amount > counts:
-            tally.add([one._replace(amount=one.amount - counts)])
-    rest = {pair: amount - pairs.get(pair[::-1], 0) for pair, amount in sorted(pairs.items())}
-    return Debts({pair: amount for pair, amount in rest.items() if amount > 0}, dict(+left))
+    for transfer in since:
+        pair = transfer[:2]
+        paid = count_for_fixed(transfer, unpaid[pair], pairs[pair] - pairs[pair[::-1]])
+        unpaid[pair] -= paid
+        if transfer.amount > paid:
+            tally.add([transfer._replace(amount=transfer.amount - paid)])
+    net = {pair: amount - pairs.get(pair[::-1], 0) for pair, amount in sorted(pairs.items())}
+    return Debts({pair: amount for pair, amount in net.items() if amount > 0}, dict(+unpaid))
 
 
-def count_for_fixed(given: Transfer, fixed: int, other: int) -> int:
+def count_for_fixed(transfer: Transfer, fixed: int, other_debt: int) -> int:
     """Return how much of a transfer pays off a planned settlement payment between the same two people.
 
-    A share of a bill pays off nothing. Nor does money without a stated purpose if it is exactly the amount `other`,
+    A share of a bill pays off nothing. Nor does money without a stated purpose if it is exactly the amount `other_debt`,
     since it settles that debt. All other money pays off the planned payment first (see `compute_debts`).
 
-    given: the transfer.
     fixed: the part of the planned payment that is still owed.
-    other: what the giver owes the same person apart from the plan.
+    other_debt: what the giver owes the same person apart from the plan.
     """
-    if given.is_bill_share or (given.is_unassigned and given.amount == other):
+    if transfer.is_bill_share or (transfer.is_unassigned and transfer.amount == other_debt):
         return 0
-    return min(given.amount, fixed)
+    return min(transfer.amount, fixed)

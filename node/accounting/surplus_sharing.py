@@ -32,31 +32,34 @@ class SurplusShares(NamedTuple):
     parts: dict[str, int]
 
 
-def split_by_effort(amount: int, hours: Mapping[str, Mapping[str, int]], marks: Mapping[str, int]) -> dict[str, int]:
+def split_by_effort(amount: int, hours: Mapping[str, Mapping[str, int]], weights: Mapping[str, int]) -> dict[str, int]:
     """Divide `amount` among people in proportion to their effort: the minutes that they worked, weighted by task.
 
     The shares add up to the whole amount, or are all 0 if no one did a task that has a weight. More effort never earns
     less; with equal effort, some can get one coin more.
 
     hours: person -> task -> minutes.
-    marks: task -> its weight, which is higher for harder work.
+    weights: task -> its weight, which is higher for harder work.
     """
-    effort = {who: sum(minutes * marks.get(task, 0) for task, minutes in done.items()) for who, done in hours.items()}
-    together = sum(effort.values())
-    if not together:
+    effort = {
+        person: sum(minutes * weights.get(task, 0) for task, minutes in tasks.items())
+        for person, tasks in hours.items()
+    }
+    total_effort = sum(effort.values())
+    if not total_effort:
         return dict.fromkeys(effort, 0)
-    parts = {who: divmod(amount * one, together) for who, one in effort.items()}
-    odd = amount - sum(part for part, _ in parts.values())
-    first = sorted(parts, key=lambda who: (-parts[who][1], who))[:odd]
-    return {who: part + (who in first) for who, (part, _) in parts.items()}
+    parts = {person: divmod(amount * points, total_effort) for person, points in effort.items()}
+    remainder = amount - sum(part for part, _ in parts.values())
+    rounded_up = sorted(parts, key=lambda person: (-parts[person][1], person))[:remainder]
+    return {person: part + (person in rounded_up) for person, (part, _) in parts.items()}
 
 
-def format_share(name: str, amount: int, unit: str, beside: str = "") -> str:
+def format_share(name: str, amount: int, unit: str, note: str = "") -> str:
     """Format one person's line in a proposal to share out surplus money: `- Ana: 120.00 EUR` for 12000 cents.
 
-    beside: a note to add in brackets.
+    note: a note to add in brackets.
     """
-    return f"- {name}: {format_amount(amount, unit)} {unit}{f' ({beside})' if beside else ''}"
+    return f"- {name}: {format_amount(amount, unit)} {unit}{f' ({note})' if note else ''}"
 
 
 def format_total(amount: int, unit: str) -> str:
@@ -74,9 +77,9 @@ def format_period(first: date, last: date) -> str:
 
 def find_last_day(text: str) -> date | None:
     """Return the last day of the work period in a text about sharing a surplus, or None if it states no valid period."""
-    found = [one[1] for line in text.splitlines() if (one := _PERIOD_LINE.fullmatch(line.strip())) is not None]
+    days = [match[1] for line in text.splitlines() if (match := _PERIOD_LINE.fullmatch(line.strip())) is not None]
     try:
-        last = max(map(date.fromisoformat, found), default=date.max)
+        last = max(map(date.fromisoformat, days), default=date.max)
     except ValueError:
         return None
     return None if last == date.max else last
@@ -91,27 +94,27 @@ def parse_shares(text: str, names: Iterable[str]) -> SurplusShares | None:
     names: the people's names; each must belong to one person only.
     """
     lines = [" ".join(line.split()) for line in text.splitlines()]
-    sums = [found for line in lines if (found := _TOTAL_LINE.fullmatch(line)) is not None]
-    if len(sums) != 1:
+    totals = [match for line in lines if (match := _TOTAL_LINE.fullmatch(line)) is not None]
+    if len(totals) != 1:
         return None
-    unit, known = sums[0][2], set(names)
+    unit, known = totals[0][2], set(names)
     parts: dict[str, int] = {}
-    for found in _match_shares(lines):
-        amount = _parse_amount(found[2], found[3])
-        if found[1] not in known or found[1] in parts or found[3] != unit or not amount:
+    for match in _match_shares(lines):
+        amount = _parse_amount(match[2], match[3])
+        if match[1] not in known or match[1] in parts or match[3] != unit or not amount:
             return None
-        parts[found[1]] = amount
-    return SurplusShares(unit, parts) if parts and sum(parts.values()) == _parse_amount(sums[0][1], unit) else None
+        parts[match[1]] = amount
+    return SurplusShares(unit, parts) if parts and sum(parts.values()) == _parse_amount(totals[0][1], unit) else None
 
 
 def _match_shares(lines: Sequence[str]) -> list[re.Match[str]]:
-    return [found for line in lines if (found := _SHARE_LINE.fullmatch(line)) is not None]
+    return [match for line in lines if (match := _SHARE_LINE.fullmatch(line)) is not None]
 
 
-def _parse_amount(typed: str, unit: str) -> int | None:
+def _parse_amount(text: str, unit: str) -> int | None:
     """Parse an amount into the smallest coin. Returns None unless it has exactly as many decimals as the currency."""
     places = get_decimal_places(unit) if is_money(unit) else None
-    if places is None or len(typed.partition(".")[2]) != places:
+    if places is None or len(text.partition(".")[2]) != places:
         return None
-    found = int(Decimal(typed).scaleb(places))
-    return found if found <= MAX_AMOUNT else None
+    amount = int(Decimal(text).scaleb(places))
+    return amount if amount <= MAX_AMOUNT else None

@@ -338,7 +338,7 @@ class GateStatus(NamedTuple):
     led: bool = False
     """Whether the web server's host name leads to this computer when it is looked up here.
 
-    Some routers can be configured so.
+    Some routers can be configured to do that.
     """
     peers: tuple[str, ...] = ()
     """The keys of the gateway's node, and of the previous gateway's node for the same name."""
@@ -433,6 +433,6 @@ class NodeContext:
     def get_council(self, text: str) -> Council:
         """Return the council with this id.
 
-        Raises `Malformed` if it is no id, and `Refused` if the council is not here.
+        Raises `Malformed` if `text` is not an id, and `Refused` if this node does not have the council.
         """
         return self.service.get_council(parse_operation_id(text))

@@ -20,37 +20,39 @@ class ConnectionSlot:
     is_surplus: whether all slots were taken. The connection then ends soon, unless the client turns out to be a member.
     """
 
-    def __init__(self, crowd: "ConnectionLimits", address: str, *, over: bool) -> None:
-        self._crowd, self._address = crowd, address
-        self.is_surplus, self.is_member = over, False
-        self.cancel_scope = trio.CancelScope(deadline=trio.current_time() + _SURPLUS_TIMEOUT if over else math.inf)
+    def __init__(self, limits: "ConnectionLimits", address: str, *, is_surplus: bool) -> None:
+        self._crowd, self._address = limits, address
+        self.is_surplus, self.is_member = is_surplus, False
+        self.cancel_scope = trio.CancelScope(
+            deadline=trio.current_time() + _SURPLUS_TIMEOUT if is_surplus else math.inf
+        )
 
     def know(self) -> bool:
         """Move the connection to a slot that is reserved for members, since the client has proved to be one.
 
         Returns False if no such slot is free.
         """
-        if not self.is_member and self._crowd.admit_member(self._address, over=self.is_surplus):
+        if not self.is_member and self._crowd.admit_member(self._address, is_surplus=self.is_surplus):
             self.is_member, self.is_surplus = True, False
             self.cancel_scope.deadline = math.inf
         return self.is_member
 
     def release(self) -> None:
         """Stop counting this connection towards the port's limits, after it has ended."""
-        self._crowd.release_slot(self._address, over=self.is_surplus, known=self.is_member)
+        self._crowd.release_slot(self._address, is_surplus=self.is_surplus, is_member=self.is_member)
 
 
 class ConnectionLimits:
-    """Limits the connections to a port: `most` in total, and `each` from one address.
+    """Limits the connections to a port: `max_total` in all, and `max_per_address` from one address.
 
     members: how many additional connections are reserved for members, from any address.
     spare: how many connections beyond the limits are kept open for a moment, so that the client can identify itself as
         a member.
     """
 
-    def __init__(self, most: int, each: int, members: int = 0, spare: int = 0) -> None:
-        self._most, self._each = most, each
-        self._members, self._spare = members, spare
+    def __init__(self, max_total: int, max_per_address: int, members: int = 0, spare: int = 0) -> None:
+        self._max_total, self._max_per_address = max_total, max_per_address
+        self._member_slots, self._spare_slots = members, spare
         self._counts: Counter[str] = Counter()
 
     @contextlib.contextmanager
@@ -60,45 +62,45 @@ class ConnectionLimits:
         Beyond the limits, it gets a spare slot (`is_surplus`), so that the client can prove to be a member. Yields None
         if no spare slot is left either.
         """
-        free = self._counts.total() < self._most and self._counts[address] < self._each
-        if not free and not self._spare:
+        has_room = self._counts.total() < self._max_total and self._counts[address] < self._max_per_address
+        if not has_room and not self._spare_slots:
             yield None
             return
-        if free:
+        if has_room:
             self._counts[address] += 1
         else:
-            self._spare -= 1
-        seat = ConnectionSlot(self, address, over=not free)
+            self._spare_slots -= 1
+        slot = ConnectionSlot(self, address, is_surplus=not has_room)
         try:
-            yield seat
+            yield slot
         finally:
-            seat.release()
+            slot.release()
 
-    def admit_member(self, address: str, *, over: bool) -> bool:
+    def admit_member(self, address: str, *, is_surplus: bool) -> bool:
         """Move a connection to a slot that is reserved for members. Returns False if none is free.
 
-        over: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
+        is_surplus: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
         """
-        if not self._members:
+        if not self._member_slots:
             return False
-        self._members -= 1
-        self._free_slot(address, over=over)
+        self._member_slots -= 1
+        self._free_slot(address, is_surplus=is_surplus)
         return True
 
-    def release_slot(self, address: str, *, over: bool, known: bool) -> None:
+    def release_slot(self, address: str, *, is_surplus: bool, is_member: bool) -> None:
         """Free the slot of a connection that has ended.
 
-        over: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
-        known: whether it had a slot that is reserved for members.
+        is_surplus: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
+        is_member: whether it had a slot that is reserved for members.
         """
-        if known:
-            self._members += 1
+        if is_member:
+            self._member_slots += 1
         else:
-            self._free_slot(address, over=over)
+            self._free_slot(address, is_surplus=is_surplus)
 
-    def _free_slot(self, address: str, *, over: bool) -> None:
-        if over:
-            self._spare += 1
+    def _free_slot(self, address: str, *, is_surplus: bool) -> None:
+        if is_surplus:
+            self._spare_slots += 1
         else:
             self._counts[address] -= 1
-            self._counts += Counter()  # drops addresses without connections
+            self._counts += Counter()  # Adding an empty counter drops the addresses without connections.

@@ -51,7 +51,7 @@ class _Http1(H11Protocol):
     ) -> None:
         """Send the head of a response together with the first part of its body, as ASGI requires.
 
-        Hypercorn itself sends each of them alone, and also the end.
+        Unpatched, Hypercorn writes the head, the body and the end separately.
         """
         try:
             data = self._head + (self.connection.send(event) or b"")
@@ -97,7 +97,7 @@ class _SafeStream:
         self._stream = stream
 
     def __getattr__(self, name: str) -> Any:
-        return getattr(self._stream, name)  # Hypercorn looks for attributes to see whether the stream is encrypted
+        return getattr(self._stream, name)  # Hypercorn detects encryption by the stream's attributes.
 
     async def send_all(self, data: bytes) -> None:
         """Send all data. Raises `BrokenResourceError` also if the connection is being closed."""
@@ -106,8 +106,8 @@ class _SafeStream:
                 await self._stream.send_all(data)
                 return
             # Encrypted data is held in memory a second time until it is read, so encrypt it in parts.
-            for begin in range(0, len(data), _MAX_WRITE):
-                await self._stream.send_all(memoryview(data)[begin : begin + _MAX_WRITE])
+            for start in range(0, len(data), _MAX_WRITE):
+                await self._stream.send_all(memoryview(data)[start : start + _MAX_WRITE])
         except trio.BusyResourceError as error:
             raise trio.BrokenResourceError from error
 
@@ -127,7 +127,7 @@ class _IdleTimeout:
     async def restart(self, task_group: "TaskGroup", action: Callable[[], Awaitable[None]]) -> None:
         """Start the timeout, because the connection is idle now.
 
-        action: closes the connection when the time is over. Only that of the first call is used.
+        action: closes the connection when the timeout expires. Only the action of the first call is used.
         """
         self._until = monotonic() + _IDLE_SECONDS
         if not self._begun:
@@ -149,10 +149,10 @@ class _IdleTimeout:
                 if monotonic() < self._until:
                     continue
                 # If the node was busy for that long, a request may have arrived that it only handles now.
-                late = self._until
+                expired_deadline = self._until
                 for _ in range(_GRACE_TURNS):
                     await trio.lowlevel.checkpoint()
-                if self._until == late:
+                if self._until == expired_deadline:
                     break
         if not self._waits.cancelled_caught:
             await action()

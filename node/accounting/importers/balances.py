@@ -23,14 +23,14 @@ def find_currency(text: str) -> str | None:
     """Return the only currency that a text names, such as `Betrag (EUR)` or `12 €`; None for none or several."""
     from babel.numbers import is_currency
 
-    found = {CURRENCY_SIGNS[sign] for sign in CURRENCY_SIGNS if sign in text}
+    codes = {CURRENCY_SIGNS[sign] for sign in CURRENCY_SIGNS if sign in text}
     # Codes made of X are not currencies: ihatemoney writes three of them if none was chosen.
-    found |= {
+    codes |= {
         code.upper()
         for code in _CURRENCY_CODE.findall(text)
         if code.isupper() and code.strip("X") and is_currency(code)
     }
-    return found.pop() if len(found) == 1 else None
+    return codes.pop() if len(codes) == 1 else None
 
 
 class RunningBalances:
@@ -46,7 +46,7 @@ class RunningBalances:
         self.known = frozenset(map(_normalize_name, known))
         self._others = tuple(others)
         self._names: dict[str, str] = {}
-        self._left = defaultdict[str, defaultdict[str, Fraction]](lambda: defaultdict(Fraction))
+        self._balances = defaultdict[str, defaultdict[str, Fraction]](lambda: defaultdict(Fraction))
 
     def resolve_name(self, cell: str) -> str:
         """Return the name under which a person is listed: the first spelling of the name that was found in the file."""
@@ -60,7 +60,7 @@ class RunningBalances:
         """Return the people whom a cell names. `[""]` if it is empty or says that everyone is meant."""
         if not cell.strip() or normalize_words(cell) in EVERYBODY_WORDS:
             return [_EVERYONE]
-        return [self.resolve_name(one) for one in _NAME_SEPARATOR.split(cell) if one.strip()]
+        return [self.resolve_name(name) for name in _NAME_SEPARATOR.split(cell) if name.strip()]
 
     def get_unit(self, line: int, *cells: str | None) -> str:
         """Return the first currency that any of `cells` names, or else the default unit of the imported list.
@@ -72,29 +72,29 @@ class RunningBalances:
         if self.unit == MINUTES:
             return MINUTES
         for cell in cells:
-            found = find_currency(cell or "")
-            if found is not None:
-                return found
+            currency = find_currency(cell or "")
+            if currency is not None:
+                return currency
         if self.unit is None:
             raise_file_error(line, "brought.unit", "the currency is missing. Add it, such as EUR.")
         return self.unit
 
-    def add_amount(self, who: str, unit: str, amount: Fraction) -> None:
-        """Add an amount that the person `who` gave, or received if it is below 0.
+    def add_amount(self, person: str, unit: str, amount: Fraction) -> None:
+        """Add an amount that a person gave, or received if it is below 0.
 
         amount: in whole units such as euros or hours.
         """
-        self._left[unit][who] += amount
+        self._balances[unit][person] += amount
 
-    def add_expense(self, who: str, unit: str, amount: Fraction, parts: Mapping[str, Fraction]) -> None:
-        """Add what the person `who` paid for others, possibly also for themselves.
+    def add_expense(self, payer: str, unit: str, amount: Fraction, weights: Mapping[str, Fraction]) -> None:
+        """Add what `payer` paid for others, possibly also for themselves.
 
-        parts: who it was for, and the weight of each share.
+        weights: who it was for, and the weight of each share.
         """
-        whole = sum(parts.values())
-        self.add_amount(who, unit, amount)
-        for one, part in parts.items():
-            self.add_amount(one, unit, -amount * part / whole)
+        total_weight = sum(weights.values())
+        self.add_amount(payer, unit, amount)
+        for person, weight in weights.items():
+            self.add_amount(person, unit, -amount * weight / total_weight)
 
     def finish(self) -> tuple[dict[str, dict[str, int]], tuple[str, ...]]:
         """Return `(balances, people)` after the whole list was read.
@@ -103,16 +103,16 @@ class RunningBalances:
         each unit. `people` are those among whom the expenses without named participants were split; empty if there were
         none.
         """
-        shared = any(left.get(_EVERYONE) for left in self._left.values())
-        everybody = tuple(sorted({*map(self.resolve_name, self._others), *self._names.values()})) if shared else ()
-        found = {}
-        for unit, left in self._left.items():
-            for_all = left.pop(_EVERYONE, Fraction())
-            for who in everybody:
-                left[who] += for_all / len(everybody)
-            whole = 60 if unit == MINUTES else 10 ** (get_decimal_places(unit) or 0)
-            found[unit] = _round_balances({who: amount * whole for who, amount in left.items()}, unit)
-        return {unit: some for unit, some in found.items() if some}, everybody
+        has_shared = any(balances.get(_EVERYONE) for balances in self._balances.values())
+        people = tuple(sorted({*map(self.resolve_name, self._others), *self._names.values()})) if has_shared else ()
+        rounded = {}
+        for unit, balances in self._balances.items():
+            shared_amount = balances.pop(_EVERYONE, Fraction())
+            for person in people:
+                balances[person] += shared_amount / len(people)
+            scale = 60 if unit == MINUTES else 10 ** (get_decimal_places(unit) or 0)
+            rounded[unit] = _round_balances({person: amount * scale for person, amount in balances.items()}, unit)
+        return {unit: balances for unit, balances in rounded.items() if balances}, people
 
 
 def _normalize_name(name: str) -> str:
@@ -120,22 +120,24 @@ def _normalize_name(name: str) -> str:
     return normalize_words(name) or " ".join(name.split())
 
 
-def _round_balances(left: Mapping[str, Fraction], unit: str) -> dict[str, int]:
+def _round_balances(balances: Mapping[str, Fraction], unit: str) -> dict[str, int]:
     """Round people's balances to whole cents so that they add up to 0. Balances of 0 are left out.
 
     The rounding difference goes to those whose balance it distorts least. Raises `Malformed` if it is more than one
     cent per person.
 
-    left: person -> exact balance, in cents.
+    balances: person -> exact balance, in cents.
     """
-    found = {who: round(amount) for who, amount in sorted(left.items())}
-    over = sum(found.values())
-    if abs(over) > len(found):
+    rounded = {person: round(amount) for person, amount in sorted(balances.items())}
+    excess = sum(rounded.values())
+    if abs(excess) > len(rounded):
         raise Malformed(
             "brought.sums",
-            f"What people are owed and what they owe differs by {abs(over)} of the smallest {shorten_text(unit)}. Check whether a row is missing.",
+            f"What people are owed and what they owe differs by {abs(excess)} of the smallest {shorten_text(unit)}. Check whether a row is missing.",
         )
-    step = 1 if over > 0 else -1
-    for who in sorted(found, key=lambda who: (step * (left[who] - found[who]), who))[: abs(over)]:
-        found[who] -= step
-    return {who: amount for who, amount in found.items() if amount}
+    step = 1 if excess > 0 else -1
+    for person in sorted(rounded, key=lambda person: (step * (balances[person] - rounded[person]), person))[
+        : abs(excess)
+    ]:
+        rounded[person] -= step
+    return {person: amount for person, amount in rounded.items() if amount}

@@ -1,6 +1,6 @@
 """Read the payments in a bank statement file, and hash them so that overlapping files do not import any twice.
 
-Supported are the tables of banks in many countries, and the formats CAMT.053, MT940, OFX and QIF.
+It supports the tables of banks in many countries, and the formats CAMT.053, MT940, OFX and QIF.
 """
 
 import re
@@ -36,66 +36,76 @@ _HEADER_BYTES: Final = 4096
 _HTML_STARTS: Final = (b"<html", b"<table", b"<!doctype html", b"<workbook", b"<ss:workbook")
 
 
-def read_bank_file(data: bytes, unit: str | None = None, meant: str | None = None, now: date = date.max) -> Statement:
+def read_bank_file(
+    data: bytes, unit: str | None = None, layout_text: str | None = None, now: date = date.max
+) -> Statement:
     """Parse a bank statement file, and return the payments that the bank has booked, in the order of the file.
 
     Raises `Malformed`, with the line and what to do about it.
 
     unit: the currency, if the file names none.
-    meant: for an ambiguous file, the `layout_text` of the reading that the user picked from `Statement.choices`.
+    layout_text: for an ambiguous file, the `layout_text` of the reading that the user picked from `Statement.choices`.
     now: the latest date that a payment can have.
     """
     files = unpack_zip(data) if data.startswith(b"PK\x03\x04") else None
     if files is None:
-        return _read_one_file(data, unit, meant, now)
-    some = [_read_one_file(one, unit, meant, now) for one in files]
-    if not some or any(one.choices for one in some):
+        return _read_one_file(data, unit, layout_text, now)
+    statements = [_read_one_file(file, unit, layout_text, now) for file in files]
+    if not statements or any(statement.choices for statement in statements):
         raise Malformed(
             "bank.zip", "Unpack this ZIP file, and import the files in it one by one. You have to check each of them."
         )
-    return join_statements(some)
+    return join_statements(statements)
 
 
-def _read_one_file(data: bytes, unit: str | None, meant: str | None, now: date) -> Statement:
+def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: date) -> Statement:
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         from node.spreadsheets.workbook import read_sheets
 
-        found, unsure = (read_tables([rows for _, rows in read_sheets(data)], unit, meant, now), False)
+        statement, is_uncertain = (read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now), False)
     else:
         if b"<OFX>" in data[:_HEADER_BYTES].upper():
             from node.accounting.importers.ofx import read_ofx
 
-            lines, unsure = decode_lines(data)
-            return read_ofx(lines, unit)._replace(has_uncertain_encoding=unsure)
+            lines, is_uncertain = decode_lines(data)
+            return read_ofx(lines, unit)._replace(has_uncertain_encoding=is_uncertain)
         if data.startswith(b"%PDF"):
             raise Malformed(
                 "bank.pdf",
                 "Payments cannot be read from a PDF. Download the same payments from your bank as CSV, CAMT.053 or OFX.",
             )
         if data.lstrip(b"\xef\xbb\xbf\xff\xfe\x00 \t\r\n").startswith(b"<"):
-            return _read_markup(data, unit, meant, now)
+            return _read_markup(data, unit, layout_text, now)
         if data.startswith(b":61:") or b"\n:61:" in data or b"\r:61:" in data:
             from node.accounting.importers.mt940 import read_mt940
 
-            lines, unsure = decode_lines(data)
-            return read_mt940(lines, unit)._replace(has_uncertain_encoding=unsure)
-        lines, unsure = decode_lines(data)
+            lines, is_uncertain = decode_lines(data)
+            return read_mt940(lines, unit)._replace(has_uncertain_encoding=is_uncertain)
+        lines, is_uncertain = decode_lines(data)
         if not any(map(str.strip, lines)):
             raise Malformed("file.empty", "The file is empty. Download it from your bank again.")
-        found = read_tables([qif_rows(lines)] if is_qif(lines) else split_by_delimiter(lines), unit, meant, now)
-    if unsure:  # The headings may show that it is in Polish, Czech or Hungarian.
+        statement = read_tables(
+            [qif_rows(lines)] if is_qif(lines) else split_by_delimiter(lines), unit, layout_text, now
+        )
+    if is_uncertain:
+        # The headings may show that the file is in Polish, Czech or Hungarian, which use another encoding.
         try:
             eastern = read_tables(
-                split_by_delimiter(split_lines(data.decode("windows-1250", "replace").encode())[0]), unit, meant, now
+                split_by_delimiter(split_lines(data.decode("windows-1250", "replace").encode())[0]),
+                unit,
+                layout_text,
+                now,
             )
         except Malformed:
-            if found is None:
+            if statement is None:
                 raise
             eastern = None
-        if eastern is not None and (found is None or _count_known_headings(eastern) > _count_known_headings(found)):
+        if eastern is not None and (
+            statement is None or _count_known_headings(eastern) > _count_known_headings(statement)
+        ):
             return eastern
-    if found is not None:
-        return found._replace(has_uncertain_encoding=unsure)
+    if statement is not None:
+        return statement._replace(has_uncertain_encoding=is_uncertain)
     raise Malformed(
         "bank.headings",
         "The file has no column with dates, or none with amounts. Download the payments from your bank again, as CSV or CAMT.053.",
@@ -114,22 +124,24 @@ def _read_markup(data: bytes, unit: str | None, layout_text: str | None, now: da
     from node.accounting.importers.camt import read_camt
     from node.spreadsheets.html_tables import read_html_rows
 
-    if not any(sign in data[:_HEADER_BYTES].lower() for sign in _HTML_STARTS):
+    if not any(start in data[:_HEADER_BYTES].lower() for start in _HTML_STARTS):
         return read_camt(data)
-    lines, unsure = decode_lines(data)
+    lines, is_uncertain = decode_lines(data)
     rows = read_html_rows(lines)
-    found = None if rows is None else read_tables([rows], unit, layout_text, now)
-    if found is None:
+    statement = None if rows is None else read_tables([rows], unit, layout_text, now)
+    if statement is None:
         raise Malformed(
             "bank.camt",
             "The file is a web page without payments. Download them from your bank again, as CSV or CAMT.053.",
         )
-    return found._replace(has_uncertain_encoding=unsure)
+    return statement._replace(has_uncertain_encoding=is_uncertain)
 
 
 def _count_known_headings(statement: Statement) -> int:
     """Return how many column headings of a bank statement are among the known ones in `COLUMN_HEADINGS`."""
-    return sum(any(one in called for called in COLUMN_HEADINGS.values()) for one in statement.layout_key.split("|"))
+    return sum(
+        any(heading in known for known in COLUMN_HEADINGS.values()) for heading in statement.layout_key.split("|")
+    )
 
 
 def mark_payments(payments: Iterable[Payment]) -> Iterator[tuple[Payment, bytes]]:
@@ -138,10 +150,10 @@ def mark_payments(payments: Iterable[Payment]) -> Iterator[tuple[Payment, bytes]
     The same payment has the same hash in every file. Two equal payments in one file have different ones.
     """
     seen = Counter[Payment]()
-    for one in payments:
-        alike = one._replace(who=_remove_marks(one.who), text=_remove_marks(one.text))
-        seen[alike] += 1
-        yield one, sha256(encode(["folkmoot bank line", *alike, seen[alike]])).digest()
+    for payment in payments:
+        normalized = payment._replace(who=_remove_marks(payment.who), text=_remove_marks(payment.text))
+        seen[normalized] += 1
+        yield payment, sha256(encode(["folkmoot bank line", *normalized, seen[normalized]])).digest()
 
 
 def _remove_marks(text: str) -> str:
@@ -159,46 +171,55 @@ def unpack_zip(data: bytes) -> list[bytes] | None:
 
     Returns None for a spreadsheet or any other file. Raises `Malformed` if there is too much in it.
     """
-    large = Malformed("file.size", "This ZIP file is too large. Download fewer months at once.")
+    too_large = Malformed("file.size", "This ZIP file is too large. Download fewer months at once.")
     try:
-        with ZipFile(BytesIO(data)) as given:
-            names = [one for one in given.infolist() if not one.is_dir() and not one.filename.startswith("__MACOSX/")]
-            if any(one.filename in _SPREADSHEET_PARTS for one in names):
+        with ZipFile(BytesIO(data)) as archive:
+            members = [
+                member
+                for member in archive.infolist()
+                if not member.is_dir() and not member.filename.startswith("__MACOSX/")
+            ]
+            if any(member.filename in _SPREADSHEET_PARTS for member in members):
                 return None
-            if len(names) > _MAX_ZIP_FILES:
-                raise large
-            return [*read_parts(given, sorted(names, key=lambda one: one.filename), _MAX_ZIP_BYTES, large)]
+            if len(members) > _MAX_ZIP_FILES:
+                raise too_large
+            return [
+                *read_parts(archive, sorted(members, key=lambda member: member.filename), _MAX_ZIP_BYTES, too_large)
+            ]
     except ZIP_ERRORS:
         return None
 
 
-def join_statements(some: Sequence[Statement]) -> Statement:
+def join_statements(statements: Sequence[Statement]) -> Statement:
     """Join several statements in the order of their days. Payments that two of them contain are included once."""
-    some = sorted(some, key=lambda one: min((payment.day for payment in one.payments), default=""))
+    statements = sorted(
+        statements, key=lambda statement: min((payment.day for payment in statement.payments), default="")
+    )
     payments, batches, seen = list[Payment](), list[Batch](), defaultdict[frozenset[str], set[bytes]](set)
-    for one in some:
-        known = seen[
-            frozenset(balance.account for balance in one.stated_balances)
-        ]  # two accounts can have the same fee
-        places, marked = dict[int, int](), list(mark_payments(one.payments))
-        for place, (payment, mark) in enumerate(marked):
+    for statement in statements:
+        # Duplicates are found for each account separately, because two accounts can be charged the same fee.
+        known = seen[frozenset(balance.account for balance in statement.stated_balances)]
+        new_indices, marked = dict[int, int](), list(mark_payments(statement.payments))
+        for index, (payment, mark) in enumerate(marked):
             if mark not in known:
-                places[place] = len(payments)
+                new_indices[index] = len(payments)
                 payments.append(payment)
         known.update(mark for _, mark in marked)
         batches += [
-            Batch(each.amount, range(places[each.parts.start], places[each.parts.start] + len(each.parts)))
-            for each in one.batches
-            if places.keys() >= set(each.parts)
+            Batch(
+                batch.amount, range(new_indices[batch.parts.start], new_indices[batch.parts.start] + len(batch.parts))
+            )
+            for batch in statement.batches
+            if new_indices.keys() >= set(batch.parts)
         ]
-    stated = [balance for one in some for balance in one.stated_balances]
-    balances = [] if stated else [one.balance for one in some if one.balance is not None]
+    stated = [balance for statement in statements for balance in statement.stated_balances]
+    balances = [] if stated else [statement.balance for statement in statements if statement.balance is not None]
     joined = Statement(
         payments,
-        sum(one.pending for one in some),
-        any(one.has_uncertain_encoding for one in some),
-        balance=max(balances, key=lambda one: one.day, default=None),
-        missing=sum(one.missing for one in some),
+        sum(statement.pending for statement in statements),
+        any(statement.has_uncertain_encoding for statement in statements),
+        balance=max(balances, key=lambda balance: balance.day, default=None),
+        missing=sum(statement.missing for statement in statements),
         batches=batches,
     )
     return add_closing_balance(joined, stated) if stated else joined

@@ -231,13 +231,13 @@ _AMOUNT_QUALIFIERS: Final = parse_phrases("""
 """)
 
 
-def is_amount_heading(words: str) -> bool:
+def is_amount_heading(heading: str) -> bool:
     """Return whether a column heading in a bank's file means "amount", such as `montant opération`.
 
     It has to consist of a word for "amount" and common qualifiers. This finds headings that `COLUMN_HEADINGS` lacks.
     """
-    found = set(words.split())
-    return bool(found & _AMOUNT_NOUNS) and found <= _AMOUNT_NOUNS | _AMOUNT_QUALIFIERS
+    words = set(heading.split())
+    return bool(words & _AMOUNT_NOUNS) and words <= _AMOUNT_NOUNS | _AMOUNT_QUALIFIERS
 
 
 def find_side(heading: str) -> str | None:
@@ -245,7 +245,7 @@ def find_side(heading: str) -> str | None:
 
     Return `payer`, `payee`, `who` for the counterparty in either direction, or None if the heading is not about names.
     """
-    words = {one.removesuffix("name") or one for one in normalize_words(heading).split()}
+    words = {word.removesuffix("name") or word for word in normalize_words(heading).split()}
     if words & _NOT_A_NAME:
         return None
     payer, payee = words & _PAYER, words & _PAYEE
@@ -263,12 +263,12 @@ _BALANCE_QUALIFIERS: Final = parse_phrases("""
 _SPACED_WORD: Final = re.compile(r"\b(?:\w ){3,}\w\b")
 
 
-def is_balance(words: str) -> bool:
+def is_balance(text: str) -> bool:
     """Return whether a cell marks its row as a balance, such as `Saldo anterior` or `S A L D O`.
 
     `Solde facture 7` is a payment.
     """
-    found = {
-        one for one in _SPACED_WORD.sub(lambda match: match[0].replace(" ", ""), words).split() if not one.isdecimal()
+    words = {
+        word for word in _SPACED_WORD.sub(lambda match: match[0].replace(" ", ""), text).split() if not word.isdecimal()
     }
-    return bool(found & _BALANCE_NOUNS) and found <= _BALANCE_NOUNS | _BALANCE_QUALIFIERS
+    return bool(words & _BALANCE_NOUNS) and words <= _BALANCE_NOUNS | _BALANCE_QUALIFIERS

@@ -104,10 +104,10 @@ def to_smallest_unit(amount: Fraction, unit: str, line: int) -> int:
 
     line: the amount's line in the imported file, for this error.
     """
-    whole = amount * 10 ** (get_decimal_places(unit) or 0)
-    if whole.denominator != 1:
+    scaled = amount * 10 ** (get_decimal_places(unit) or 0)
+    if scaled.denominator != 1:
         raise_file_error(line, "bank.amount", f"{unit} has no such small amounts. Check the amount.")
-    return int(whole)
+    return int(scaled)
 
 
 def add_closing_balance(statement: Statement, stated: Sequence[StatedBalance]) -> Statement:
@@ -118,17 +118,19 @@ def add_closing_balance(statement: Statement, stated: Sequence[StatedBalance]) -
 
     stated: all opening and closing balances in the file, which become `stated_balances`.
     """
-    accounts = dict.fromkeys(one.account for one in stated)
-    ends = [_find_outer_balances([one for one in stated if one.account == account]) for account in accounts]
+    accounts = dict.fromkeys(item.account for item in stated)
+    ends = [_find_outer_balances([item for item in stated if item.account == account]) for account in accounts]
     closing = [last for _, last in ends if last is not None]
     statement = statement._replace(stated_balances=stated)
-    if not ends or len(closing) < len(ends) or len({one.balance.unit for one in stated}) > 1:
+    if not ends or len(closing) < len(ends) or len({item.balance.unit for item in stated}) > 1:
         return statement
-    total = Balance(max(one.day for one in closing), closing[0].unit, sum(one.amount for one in closing))
+    total = Balance(
+        max(balance.day for balance in closing), closing[0].unit, sum(balance.amount for balance in closing)
+    )
     opening = [first.amount for first, _ in ends if first is not None]
-    moved = sum(one.amount for one in statement.payments)
+    change = sum(payment.amount for payment in statement.payments)
     return statement._replace(
-        balance=total, missing=total.amount - sum(opening) - moved if len(opening) == len(ends) else 0
+        balance=total, missing=total.amount - sum(opening) - change if len(opening) == len(ends) else 0
     )
 
 
@@ -138,8 +140,8 @@ def _find_outer_balances(stated: Sequence[StatedBalance]) -> tuple[Balance | Non
     Each is None if the file does not state it. A day can have several pages or statements, in either order: each
     closing balance but the last is the next opening balance.
     """
-    before, after = ([one.balance for one in stated if one.is_closing == closing] for closing in (False, True))
-    opening, closing = ({one.amount for one in some} for some in (before, after))
-    first = min(before, key=lambda one: (one.day, one.amount in closing), default=None)
-    last = max(reversed(after), key=lambda one: (one.day, one.amount not in opening), default=None)
+    before, after = ([item.balance for item in stated if item.is_closing == is_closing] for is_closing in (False, True))
+    opening_amounts, closing_amounts = ({balance.amount for balance in balances} for balances in (before, after))
+    first = min(before, key=lambda balance: (balance.day, balance.amount in closing_amounts), default=None)
+    last = max(reversed(after), key=lambda balance: (balance.day, balance.amount not in opening_amounts), default=None)
     return first, last

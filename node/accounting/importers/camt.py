@@ -40,13 +40,17 @@ def read_camt(data: bytes) -> Statement:
         raise Malformed(
             "bank.camt", "The file is XML, but not a bank statement. Ask your bank for CAMT.053 or a CSV file."
         )
-    booked = [one for one in entries if (_read_text(one, "Sts/Cd") or _read_text(one, "Sts") or "BOOK") == "BOOK"]
+    booked = [
+        entry for entry in entries if (_read_text(entry, "Sts/Cd") or _read_text(entry, "Sts") or "BOOK") == "BOOK"
+    ]
     payments, batches = list[Payment](), list[Batch]()
     for entry in booked:
-        some = list(_list_payments(entry))
-        if len(some) > 1:
-            batches.append(Batch(sum(one.amount for one in some), range(len(payments), len(payments) + len(some))))
-        payments += some
+        parts = list(_list_payments(entry))
+        if len(parts) > 1:
+            batches.append(
+                Batch(sum(payment.amount for payment in parts), range(len(payments), len(payments) + len(parts)))
+            )
+        payments += parts
     return add_closing_balance(
         Statement(payments, len(entries) - len(booked), batches=batches), list(_list_balances(root))
     )
@@ -55,48 +59,51 @@ def read_camt(data: bytes) -> Statement:
 def _list_balances(root: Element) -> Iterator[StatedBalance]:
     for statement in (*root.iter("Stmt"), *root.iter("Rpt")):
         account = _read_text(statement, "Acct/Id/IBAN") or _read_text(statement, "Acct/Id/Othr/Id")
-        for one in statement.iter("Bal"):
-            closing, balance = _IS_CLOSING_BALANCE.get(_read_text(one, "Tp/CdOrPrtry/Cd")), _read_balance(one)
-            if closing is not None and balance is not None:
-                yield StatedBalance(account, closing, balance)
+        for element in statement.iter("Bal"):
+            is_closing, balance = (
+                _IS_CLOSING_BALANCE.get(_read_text(element, "Tp/CdOrPrtry/Cd")),
+                _read_balance(element),
+            )
+            if is_closing is not None and balance is not None:
+                yield StatedBalance(account, is_closing, balance)
 
 
-def _read_balance(one: Element) -> Balance | None:
+def _read_balance(element: Element) -> Balance | None:
     amount, day = (
-        one.find("Amt"),
-        DateReader([]).read((_read_text(one, "Dt/Dt") or _read_text(one, "Dt/DtTm"))[:10], 0),
+        element.find("Amt"),
+        DateReader([]).read((_read_text(element, "Dt/Dt") or _read_text(element, "Dt/DtTm"))[:10], 0),
     )
     if amount is None or day is None:
         return None
-    size, unit = _read_amount(amount)
-    return Balance(day.isoformat(), unit, size if _read_text(one, "CdtDbtInd") == "CRDT" else -size)
+    value, unit = _read_amount(amount)
+    return Balance(day.isoformat(), unit, value if _read_text(element, "CdtDbtInd") == "CRDT" else -value)
 
 
 def _list_payments(entry: Element) -> Iterator[Payment]:
-    day = _read_text(entry, "BookgDt/Dt") or _read_text(entry, "BookgDt/DtTm") or _read_text(entry, "ValDt/Dt")
-    read = DateReader([]).read(day[:10], 0)  # some banks add a time zone
-    whole = entry.find("Amt")
-    if read is None or whole is None:
+    date_text = _read_text(entry, "BookgDt/Dt") or _read_text(entry, "BookgDt/DtTm") or _read_text(entry, "ValDt/Dt")
+    day = DateReader([]).read(date_text[:10], 0)  # Some banks add a time zone.
+    total_element = entry.find("Amt")
+    if day is None or total_element is None:
         _raise_damaged()
-    came = _read_text(entry, "CdtDbtInd") == "CRDT"
+    is_incoming = _read_text(entry, "CdtDbtInd") == "CRDT"
     details = entry.findall("NtryDtls/TxDtls")
     amounts = [
-        one if (one := detail.find("Amt")) is not None else detail.find("AmtDtls/TxAmt/Amt") for detail in details
+        direct if (direct := detail.find("Amt")) is not None else detail.find("AmtDtls/TxAmt/Amt") for detail in details
     ]
     parts = [(detail, amount) for detail, amount in zip(details, amounts, strict=True) if amount is not None]
-    size, unit = _read_amount(whole)
-    over = sum(_read_amount(one)[0] for _, one in parts) - size
-    cost = entry.find("Chrgs/TtlChrgsAndTaxAmt")
-    charged = cost is not None and over and abs(over) == abs(_read_amount(cost)[0])
-    if len(details) < 2 or len(parts) < len(details) or (over and not charged):
-        # The name in the first part is not that of the whole sum.
-        yield from _split_off_fee(details[0] if len(details) == 1 else entry, entry, read, unit, size, came)
+    total, unit = _read_amount(total_element)
+    excess = sum(_read_amount(amount)[0] for _, amount in parts) - total
+    fee = entry.find("Chrgs/TtlChrgsAndTaxAmt")
+    has_fee = fee is not None and excess and abs(excess) == abs(_read_amount(fee)[0])
+    if len(details) < 2 or len(parts) < len(details) or (excess and not has_fee):
+        # The counterparty of a batch's first transaction does not apply to the whole sum.
+        yield from _split_off_fee(details[0] if len(details) == 1 else entry, entry, day, unit, total, is_incoming)
         return
     for detail, amount in parts:
         part, unit = _read_amount(amount)
-        yield from _split_off_fee(detail, entry, read, unit, part, came)
-    if over:  # the bank's fee
-        yield _build_payment(entry, entry, read, unit, -over, came)
+        yield from _split_off_fee(detail, entry, day, unit, part, is_incoming)
+    if excess:  # The difference is the bank's fee.
+        yield _build_payment(entry, entry, day, unit, -excess, is_incoming)
 
 
 def _split_off_fee(
@@ -116,48 +123,50 @@ def _split_off_fee(
         yield _build_payment(detail, entry, day, unit, total, is_incoming)
         return
     yield _build_payment(detail, entry, day, unit, original, is_incoming)
-    yield _build_payment(entry, entry, day, unit, fee, came=False)
+    yield _build_payment(entry, entry, day, unit, fee, is_incoming=False)
 
 
 def _is_return(detail: Element) -> bool:
     return bool(_read_text(detail, "RtrInf/Rsn/Cd") or _read_text(detail, "RtrInf/Rsn/Prtry"))
 
 
-def _build_payment(detail: Element, entry: Element, day: date, unit: str, size: int, came: bool) -> Payment:
+def _build_payment(detail: Element, entry: Element, day: date, unit: str, amount: int, is_incoming: bool) -> Payment:
     is_return = _is_return(detail)
     # A returned payment names the debtor and the creditor of the original one, which went the other way.
-    side = "Dbtr" if came != is_return else "Cdtr"
-    named = (f"{side}/Nm", f"{side}/Pty/Nm", f"Ultmt{side}/Nm", f"Ultmt{side}/Pty/Nm", f"{side}Acct/Nm")
-    who = next(filter(None, (_read_text(detail, f"RltdPties/{one}") for one in named)), "")
-    text = " ".join(one.text or "" for one in detail.findall("RmtInf/Ustrd")) or _read_text(entry, "AddtlNtryInf")
+    side = "Dbtr" if is_incoming != is_return else "Cdtr"
+    paths = (f"{side}/Nm", f"{side}/Pty/Nm", f"Ultmt{side}/Nm", f"Ultmt{side}/Pty/Nm", f"{side}Acct/Nm")
+    name = next(filter(None, (_read_text(detail, f"RltdPties/{path}") for path in paths)), "")
+    text = " ".join(element.text or "" for element in detail.findall("RmtInf/Ustrd")) or _read_text(
+        entry, "AddtlNtryInf"
+    )
     if is_return:
-        text += " " + " ".join(one.text or "" for one in detail.findall("RtrInf/AddtlInf"))
+        text += " " + " ".join(element.text or "" for element in detail.findall("RtrInf/AddtlInf"))
     text = " ".join(text.split())
-    return Payment(day.isoformat(), unit, size if came else -size, who or text, text if who else "")
+    return Payment(day.isoformat(), unit, amount if is_incoming else -amount, name or text, text if name else "")
 
 
-def _read_amount(one: Element) -> tuple[int, str]:
-    unit, value = one.get("Ccy", ""), AmountReader(["0.5"]).read(one.text or "", 0)
+def _read_amount(element: Element) -> tuple[int, str]:
+    unit, value = element.get("Ccy", ""), AmountReader(["0.5"]).read(element.text or "", 0)
     if value is None or not is_money(unit):
         _raise_damaged()
     return to_smallest_unit(Fraction(value), unit, 0), unit
 
 
-def _read_text(one: Element, path: str) -> str:
-    return " ".join((one.findtext(path) or "").split())
+def _read_text(element: Element, path: str) -> str:
+    return " ".join((element.findtext(path) or "").split())
 
 
 def _parse_xml(data: bytes) -> Element:
     """Parse XML without namespaces, since each edition of the format has its own."""
-    built, parser = TreeBuilder(), expat.ParserCreate(namespace_separator="}")
+    builder, parser = TreeBuilder(), expat.ParserCreate(namespace_separator="}")
     parser.buffer_text = True
-    parser.StartElementHandler = lambda name, given: built.start(name.rpartition("}")[2], given)
-    parser.EndElementHandler = lambda name: built.end(name.rpartition("}")[2])
-    parser.CharacterDataHandler = built.data
+    parser.StartElementHandler = lambda name, attributes: builder.start(name.rpartition("}")[2], attributes)
+    parser.EndElementHandler = lambda name: builder.end(name.rpartition("}")[2])
+    parser.CharacterDataHandler = builder.data
     parser.StartDoctypeDeclHandler = _reject_doctype
     try:
         parser.Parse(data, True)
-        return built.close()
+        return builder.close()
     except (expat.ExpatError, ValueError, LookupError):
         _raise_damaged()
 

@@ -25,43 +25,43 @@ class Table(NamedTuple):
     above: Sequence[Row]
     below: Sequence[Row]
 
-    def cell(self, row: Sequence[str], sort: str) -> str:
-        """Return a row's cell in the column for `sort`, such as `amount`, or an empty string if there is none."""
-        place = self.columns.get(sort)
-        return row[place] if place is not None and place < len(row) else ""
+    def cell(self, row: Sequence[str], kind: str) -> str:
+        """Return a row's cell in the column for `kind`, such as `amount`, or an empty string if there is none."""
+        index = self.columns.get(kind)
+        return row[index] if index is not None and index < len(row) else ""
 
 
 def find_table(
-    rows: Sequence[Row], called: Mapping[str, Collection[str]], enough: Callable[[Collection[str]], bool]
+    rows: Sequence[Row], headings: Mapping[str, Collection[str]], is_header: Callable[[Collection[str]], bool]
 ) -> Table | None:
     """Find the header row among `rows`, and return a `Table` with the columns identified. None if there is none.
 
-    called: kind of content, such as `amount` -> its possible headings.
-    enough: takes the kinds of content whose headings a row has, and returns whether they make it the header row.
+    headings: kind of content, such as `amount` -> its possible headings.
+    is_header: takes the kinds of content whose headings a row has, and returns whether they make it the header row.
     """
-    for place, (_, header) in enumerate(rows):
-        columns = _find_columns(header, called)
-        if enough(columns.keys()):
-            return Table(columns, header, rows[:place], rows[place + 1 :])
+    for index, (_, header) in enumerate(rows):
+        columns = _find_columns(header, headings)
+        if is_header(columns.keys()):
+            return Table(columns, header, rows[:index], rows[index + 1 :])
     return None
 
 
-def _find_columns(header: Sequence[str], called: Mapping[str, Collection[str]]) -> dict[str, int]:
+def _find_columns(header: Sequence[str], headings: Mapping[str, Collection[str]]) -> dict[str, int]:
     """Map each kind of content to the index of its column, the first one if there are several.
 
-    called: kind of content -> its possible headings.
+    headings: kind of content -> its possible headings.
     """
-    found, bare = dict[str, int](), list[int]()
+    columns, currency_columns = dict[str, int](), list[int]()
     for column, cell in enumerate(header):
         words, unit = normalize_words(cell), find_currency(cell)
         rest = " ".join(
             word for word in words.split() if unit and word not in (unit.casefold(), *_CURRENCY_PREPOSITIONS)
         )
-        sort = next((sort for sort in called if sort not in found and {words, rest} & set(called[sort])), None)
-        if sort is not None:
-            found[sort] = column
+        kind = next((kind for kind in headings if kind not in columns and {words, rest} & set(headings[kind])), None)
+        if kind is not None:
+            columns[kind] = column
         elif unit is not None and not rest:
-            bare.append(column)
-    if bare and not found.keys() & _AMOUNT_COLUMNS:
-        found["amount"] = bare[0]  # a heading such as `EUR` or `€`
-    return found
+            currency_columns.append(column)
+    if currency_columns and not columns.keys() & _AMOUNT_COLUMNS:
+        columns["amount"] = currency_columns[0]  # The heading is only a currency, such as `EUR` or `€`.
+    return columns

@@ -40,29 +40,29 @@ def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, in
         rows = read_sheets(data)[0][1]
     else:
         rows = parse_rows(decode_lines(data)[0], lists=False)
-    unit = next((said for _, row in rows for cell in row[1:] if (said := find_currency(cell))), unit)
+    unit = next((currency for _, row in rows for cell in row[1:] if (currency := find_currency(cell))), unit)
     if unit is None:
         raise Malformed("homes.unit", "The currency is missing. Add it, such as EUR.")
-    named, paid = _find_columns(rows)
-    figures = AmountReader(row[paid] for _, row in rows if paid < len(row))
-    found: dict[str, int] = {}
+    name_column, amount_column = _find_columns(rows)
+    reader = AmountReader(row[amount_column] for _, row in rows if amount_column < len(row))
+    contributions: dict[str, int] = {}
     for line, row in rows:
-        name = " ".join(row[named].split()) if named < len(row) else ""
-        if not name or normalize_words(name) in TOTAL_WORDS or len(row) <= paid or not row[paid]:
+        name = " ".join(row[name_column].split()) if name_column < len(row) else ""
+        if not name or normalize_words(name) in TOTAL_WORDS or len(row) <= amount_column or not row[amount_column]:
             continue
-        amount = figures.read(row[paid], line)
+        amount = reader.read(row[amount_column], line)
         if amount is None or amount < 0:
-            if not found and not any(map(str.isdecimal, row[paid])):
+            if not contributions and not any(map(str.isdecimal, row[amount_column])):
                 continue
             raise_file_error(
                 line,
                 "homes.amount",
-                f"'{shorten_text(row[paid])}' is not an amount that a household can contribute. Correct it.",
+                f"'{shorten_text(row[amount_column])}' is not an amount that a household can contribute. Correct it.",
             )
-        if name in found:
+        if name in contributions:
             raise_file_error(line, "homes.twice", f"{shorten_text(name)} is listed twice. Delete one of them.")
-        found[name] = to_smallest_unit(amount, unit, line)
-    return unit, found
+        contributions[name] = to_smallest_unit(amount, unit, line)
+    return unit, contributions
 
 
 def _find_columns(rows: Sequence[Row]) -> tuple[int, int]:
@@ -72,28 +72,28 @@ def _find_columns(rows: Sequence[Row]) -> tuple[int, int]:
     """
     width = max(len(row) for _, row in rows)
     cells = [[row[column] if column < len(row) else "" for _, row in rows] for column in range(width)]
-    heads = [next((normalize_words(cell) for cell in some if cell), "") for some in cells]
-    if any(head in _HOUSEHOLD_HEADINGS for head in heads):  # A title can be above the first column.
-        place = next(
-            place
-            for place, (_, row) in enumerate(rows)
+    headings = [next((normalize_words(cell) for cell in column_cells if cell), "") for column_cells in cells]
+    if any(heading in _HOUSEHOLD_HEADINGS for heading in headings):  # A title can be above the first column.
+        header_index = next(
+            index
+            for index, (_, row) in enumerate(rows)
             if any(normalize_words(cell) in _HOUSEHOLD_HEADINGS for cell in row)
         )
-        heads = [normalize_words(some[place]) for some in cells]
-    named = next((column for column, head in enumerate(heads) if head in _HOUSEHOLD_HEADINGS), 0)
-    filled = [
+        headings = [normalize_words(column_cells[header_index]) for column_cells in cells]
+    name_column = next((column for column, heading in enumerate(headings) if heading in _HOUSEHOLD_HEADINGS), 0)
+    numeric = [
         column
         for column in range(width)
-        if column != named and any(any(map(str.isdecimal, one)) for one in cells[column][1:] or cells[column])
+        if column != name_column and any(any(map(str.isdecimal, cell)) for cell in cells[column][1:] or cells[column])
     ]
-    if not filled:
+    if not numeric:
         raise Malformed("homes.amounts", "No column has amounts. Write the contribution beside each household.")
-    for told in (_MONTHLY_HEADINGS, _AMOUNT_HEADINGS):
-        meant = [column for column in filled if not told.isdisjoint(heads[column].split())]
-        if meant:
-            return named, meant[0]
-    if len(filled) > 1:
+    for known in (_MONTHLY_HEADINGS, _AMOUNT_HEADINGS):
+        matching = [column for column in numeric if not known.isdisjoint(headings[column].split())]
+        if matching:
+            return name_column, matching[0]
+    if len(numeric) > 1:
         raise Malformed(
             "homes.columns", "Several columns have numbers. Write 'a month' above the one with the contributions."
         )
-    return named, filled[0]
+    return name_column, numeric[0]

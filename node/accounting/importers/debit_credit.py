@@ -14,21 +14,24 @@ def apply_signs(cells: Sequence[str]) -> Sequence[str]:
 
     If only incoming amounts have a word, those without one are outgoing.
     """
-    found = [_AMOUNT_WITH_SIDE.fullmatch(cell) for cell in cells]
-    sides = {match["side"].casefold() for match in found if match}
-    went = next((went for went, came in _SIDE_WORDS if sides and sides <= went | came), None)
-    if went is None:
+    matches = [_AMOUNT_WITH_SIDE.fullmatch(cell) for cell in cells]
+    sides = {match["side"].casefold() for match in matches if match}
+    out_words = next(
+        (out_words for out_words, in_words in _SIDE_WORDS if sides and sides <= out_words | in_words), None
+    )
+    if out_words is None:
         return cells
-    other = not sides & went and all(
-        match or not cell.lstrip().startswith(("-", "(")) for match, cell in zip(found, cells, strict=True)
+    is_unmarked_outgoing = not sides & out_words and all(
+        match or not cell.lstrip().startswith(("-", "(")) for match, cell in zip(matches, cells, strict=True)
     )
     return [
         _add_minus(
-            cell if match is None else match["amount"], other if match is None else match["side"].casefold() in went
+            cell if match is None else match["amount"],
+            is_unmarked_outgoing if match is None else match["side"].casefold() in out_words,
         )
-        for match, cell in zip(found, cells, strict=True)
+        for match, cell in zip(matches, cells, strict=True)
     ]
 
 
-def _add_minus(amount: str, went: bool) -> str:
-    return f"-{amount.strip()}" if went and any(map(str.isdigit, amount)) else amount.strip()
+def _add_minus(amount: str, is_outgoing: bool) -> str:
+    return f"-{amount.strip()}" if is_outgoing and any(map(str.isdigit, amount)) else amount.strip()

@@ -1,8 +1,8 @@
 """Import who paid what from spreadsheets and other apps, as one balance for each person.
 
-Supported are our own tables, the exports of Splitwise, Tricount, Cospend, ihatemoney and Settle Up, and tables that
-people make themselves: who paid how much, possibly for whom; a column for each person; or how much each person is owed
-or owes.
+It supports Folkmoot's own tables, the exports of Splitwise, Tricount, Cospend, ihatemoney and Settle Up, and tables
+that people make themselves: who paid how much, possibly for whom; a column for each person; or how much each person is
+owed or owes.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -52,14 +52,14 @@ def read_expense_file(
     titles: the column titles of Folkmoot's own exports, in each language in which they may have been written.
     """
     for rows in _list_tables(data):
-        standing = RunningBalances(unit, others, known)
-        if read_folkmoot_table(rows, standing, titles):
-            return ImportedBalances(*standing.finish())
+        balances = RunningBalances(unit, others, known)
+        if read_folkmoot_table(rows, balances, titles):
+            return ImportedBalances(*balances.finish())
         if any(
-            reader(rows, standing)
+            reader(rows, balances)
             for reader in (read_splitwise_table, read_tricount_table, read_expense_list, read_payer_columns)
         ):
-            return ImportedBalances(*standing.finish())
+            return ImportedBalances(*balances.finish())
     raise Malformed(
         "brought.headings",
         "There is no column for who paid, or none for how much. Add the headings 'who' and 'how much', and 'for whom' if it was not for everyone.",

@@ -46,8 +46,8 @@ EXPENSE_HEADINGS: Final = {
 }  # fmt: skip
 """Content of a column -> its headings, as `normalize_words` returns them.
 
-The content `person` is who paid, if no other column says so. `counts` is for how many people the payer counts when an
-expense is for all.
+The column `person` names the payer if there is no `payer` column. `counts` is the payer's weight in expenses that
+everyone shares, such as 2 for a couple.
 """
 
 TOTAL_WORDS: Final = parse_phrases("""
@@ -60,7 +60,7 @@ EVERYBODY_WORDS: Final = parse_phrases("""
     all | everybody | everyone | all of us | alle | wir alle | alle zusammen | tous | tout le monde | nous tous | todos | todas | hepsi |
     herkes | hepimiz | الكل | الجميع | كلنا
 """)
-"""Words for everyone, who shares what is for all."""
+"""Words which say that an expense is shared by everyone."""
 
 INCOME_WORDS: Final = parse_phrases(
     "income | einnahme | revenu | rentrée d'argent | ingreso | gelir | دخل | inkomsten | entrata | receita | przychód"

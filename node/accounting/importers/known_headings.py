@@ -29,34 +29,38 @@ If fewer do, one of the two columns has other numbers.
 """
 
 
-def has_clear_headings(grid: PaymentGrid, way: AmountLayout) -> bool:
+def has_clear_headings(grid: PaymentGrid, layout: AmountLayout) -> bool:
     """Return whether the headings of a bank's table confirm a guess about where its amounts are.
 
     That requires that all important headings are known, that the signs are clear, and that no other column could be the
     amount.
 
-    way: the guess: which columns have the amounts, and what their signs mean.
+    layout: the guess: which columns have the amounts, and what their signs mean.
     """
-    if way.is_in_cents or way.fee is not None or any(grid.has_heading(one, "fee") for one in grid.figures):
+    if layout.is_in_cents or layout.fee is not None or any(grid.has_heading(column, "fee") for column in grid.figures):
         return False
-    if not _fits_balances(grid, way):
+    if not _fits_balances(grid, layout):
         return False
-    if way.outgoing is not None:
-        return _has_in_and_out(grid, way.amount, way.outgoing)
+    if layout.outgoing is not None:
+        return _has_in_and_out(grid, layout.amount, layout.outgoing)
     if grid.is_card:
         return False
-    if not way.is_inverted and way.sign is None and _matches_in_and_out(grid, way.amount):
+    if not layout.is_inverted and layout.sign is None and _matches_in_and_out(grid, layout.amount):
         return True
-    if _has_empty_side(grid, way):
+    if _has_empty_side(grid, layout):
         return True
-    if not _is_only_amount(grid, way.amount):
+    if not _is_only_amount(grid, layout.amount):
         return False
-    ours = _names_own_account(grid) or _mentions_account(grid, [value < 0 for value in grid.figures[way.amount]])
-    if not grid.has_heading(way.amount, "amount") and not (ours and _is_only_possible_amount(grid, way.amount)):
+    is_account = _names_own_account(grid) or _mentions_account(
+        grid, [value < 0 for value in grid.figures[layout.amount]]
+    )
+    if not grid.has_heading(layout.amount, "amount") and not (
+        is_account and _is_only_possible_amount(grid, layout.amount)
+    ):
         return False
-    if way.sign is not None:
-        return _has_known_signs(grid.signs[way.sign], way.plus)
-    return not way.is_inverted and _is_bank_account_table(grid, way.amount)
+    if layout.sign is not None:
+        return _has_known_signs(grid.signs[layout.sign], layout.plus)
+    return not layout.is_inverted and _is_bank_account_table(grid, layout.amount)
 
 
 def _fits_balances(grid: PaymentGrid, layout: AmountLayout) -> bool:
@@ -65,13 +69,12 @@ def _fits_balances(grid: PaymentGrid, layout: AmountLayout) -> bool:
     Most balances have to follow from another one, so a few payments may be missing. True if there are no balances.
     """
     values = compute_amounts(grid, layout)
-    for column, sums in grid.figures.items():
-        said = [
-            place for place, one in enumerate(sums) if one and values[place]
-        ]  # Some banks state it once a day, in a separate row.
-        if grid.has_heading(column, "after") and len({sums[place] for place in said}) > 1:
-            matches = sum(sums[place] - values[place] in sums for place in said)
-            if matches < _MIN_BALANCE_FIT * (len(said) - 1):
+    for column, balances in grid.figures.items():
+        # Some banks state the balance only once a day, in a separate row.
+        indices = [index for index, balance in enumerate(balances) if balance and values[index]]
+        if grid.has_heading(column, "after") and len({balances[index] for index in indices}) > 1:
+            matches = sum(balances[index] - values[index] in balances for index in indices)
+            if matches < _MIN_BALANCE_FIT * (len(indices) - 1):
                 return False
     return True
 
@@ -92,45 +95,46 @@ def _matches_in_and_out(grid: PaymentGrid, amount: int) -> bool:
 
     amount: the index of the column of signed amounts.
     """
-    came, went = (
-        [one for one in grid.figures if one != amount and grid.has_heading(one, sort)] for sort in ("in", "out")
+    in_columns, out_columns = (
+        [column for column in grid.figures if column != amount and grid.has_heading(column, kind)]
+        for kind in ("in", "out")
     )
     return any(
-        compute_amounts(grid, AmountLayout(one, outgoing=other)) == grid.figures[amount]
-        for one in came
-        for other in went
-        if one != other
+        compute_amounts(grid, AmountLayout(incoming, outgoing=outgoing)) == grid.figures[amount]
+        for incoming in in_columns
+        for outgoing in out_columns
+        if incoming != outgoing
     )
 
 
 def _has_empty_side(grid: PaymentGrid, layout: AmountLayout) -> bool:
     """Return whether incoming and outgoing amounts have separate columns, and one of them is completely empty."""
-    out, came = (grid.has_heading(layout.amount, sort) for sort in ("out", "in"))
-    values = [one for one in compute_amounts(grid, layout) if one]
+    is_out, is_in = (grid.has_heading(layout.amount, kind) for kind in ("out", "in"))
+    values = [value for value in compute_amounts(grid, layout) if value]
     return (
-        out != came
-        and any(grid.has_heading(one, "in" if out else "out") for one in grid.blank_columns)
+        is_out != is_in
+        and any(grid.has_heading(column, "in" if is_out else "out") for column in grid.blank_columns)
         and _is_only_amount(grid, layout.amount)
-        and (max(values) < 0 if out else min(values) > 0)
+        and (max(values) < 0 if is_out else min(values) > 0)
     )
 
 
-def _is_only_amount(grid: PaymentGrid, column: int, beside: int | None = None) -> bool:
+def _is_only_amount(grid: PaymentGrid, column: int, ignored: int | None = None) -> bool:
     """Return whether no other column has amounts that could be meant instead of those in `column`.
 
-    Columns with balances, foreign currencies or the same amounts do not matter, and neither does the column `beside`.
+    Columns with balances, foreign currencies or the same amounts do not matter, and neither does the column `ignored`.
     """
-    mine = [abs(one) for one in grid.figures[column]]
-    sorts = [sort for sort in ("amount", "in", "out") if grid.has_heading(column, sort)]
+    sizes = [abs(value) for value in grid.figures[column]]
+    kinds = [kind for kind in ("amount", "in", "out") if grid.has_heading(column, kind)]
     return not any(
-        one not in (column, beside)
-        and not grid.has_heading(one, "after")
+        other not in (column, ignored)
+        and not grid.has_heading(other, "after")
         and FOREIGN_AMOUNT_WORDS.isdisjoint(
-            normalize_words(split_joined_words(grid.header[one])).split() if one < len(grid.header) else ()
+            normalize_words(split_joined_words(grid.header[other])).split() if other < len(grid.header) else ()
         )
-        and (min(values) < 0 or any(grid.has_heading(one, sort) for sort in sorts))
-        and [abs(value) for value in values] != mine
-        for one, values in grid.figures.items()
+        and (min(values) < 0 or any(grid.has_heading(other, kind) for kind in kinds))
+        and [abs(value) for value in values] != sizes
+        for other, values in grid.figures.items()
     )
 
 
@@ -140,8 +144,8 @@ def _is_only_possible_amount(grid: PaymentGrid, amount: int) -> bool:
     Columns of balances and columns with the same values are ignored.
     """
     values = grid.figures[amount]
-    others = [one for one in grid.figures if one != amount and not grid.has_heading(one, "after")]
-    return min(values) < 0 and all(grid.figures[one] == values for one in others)
+    others = [column for column in grid.figures if column != amount and not grid.has_heading(column, "after")]
+    return min(values) < 0 and all(grid.figures[column] == values for column in others)
 
 
 def _names_own_account(grid: PaymentGrid) -> bool:
@@ -174,23 +178,23 @@ def _is_bank_account_table(grid: PaymentGrid, amount: int) -> bool:
 
     amount: the index of the column of amounts.
     """
-    went = [value < 0 for value in grid.figures[amount]]
+    is_outgoing = [value < 0 for value in grid.figures[amount]]
     columns = range(len(grid.header))
-    named = any(grid.has_heading(one, sort) for one in columns for sort in _NAME_COLUMNS)
-    if not any(went):
-        return named and all(
-            any(grid.has_heading(one, sort) for sort in _KNOWN_COLUMNS) for one in columns if grid.header[one]
+    has_names = any(grid.has_heading(column, kind) for column in columns for kind in _NAME_COLUMNS)
+    if not any(is_outgoing):
+        return has_names and all(
+            any(grid.has_heading(column, kind) for kind in _KNOWN_COLUMNS) for column in columns if grid.header[column]
         )
     return (
-        named
-        or any(grid.has_heading(one, "after") for one in columns)
+        has_names
+        or any(grid.has_heading(column, "after") for column in columns)
         or grid.is_account
-        or _mentions_account(grid, went)
-        or (len(went) > 2 and sum(went) * 2 > len(went))
+        or _mentions_account(grid, is_outgoing)
+        or (len(is_outgoing) > 2 and sum(is_outgoing) * 2 > len(is_outgoing))
         or any(_IBAN.fullmatch(cell.replace(" ", "")) for _, row in grid.rows for cell in row)
         or any(
             {normalize_words(word) for word in words} <= OUTGOING_WORDS | INCOMING_WORDS
-            and [word in OUTGOING_WORDS for word in words] == went
+            and [word in OUTGOING_WORDS for word in words] == is_outgoing
             for words in grid.signs.values()
         )
     )
@@ -209,13 +213,13 @@ def _mentions_account(grid: PaymentGrid, is_outgoing: Sequence[bool]) -> bool:
         for cells in zip(*_list_cells(grid), strict=False)
     ):
         return True
-    came = [
+    incoming = [
         f" {normalize_words(' '.join(row))} "
-        for row, gone in zip(_list_cells(grid), is_outgoing, strict=True)
-        if not gone
+        for row, is_out in zip(_list_cells(grid), is_outgoing, strict=True)
+        if not is_out
     ]
-    sent = sum(any(f" {one} " in row for one in TRANSFER_WORDS) for row in came)
-    return sent > 1 and sent * 2 > len(came)
+    transfers = sum(any(f" {word} " in row for word in TRANSFER_WORDS) for row in incoming)
+    return transfers > 1 and transfers * 2 > len(incoming)
 
 
 def _list_cells(grid: PaymentGrid) -> list[Sequence[str]]:

@@ -39,13 +39,13 @@ _GERMAN_TAGS: Final = re.compile(r"(EREF|KREF|MREF|CRED|DEBT|COAM|OAMT|SVWZ|ABWA
 _BALANCE: Final = re.compile(r"([CD])(\d\d)(\d\d)(\d\d)([A-Z]{3})(\d{1,15}(?:[,.]\d{0,3})?)\s*", re.ASCII)
 
 
-def read_mt940(lines: Sequence[str], usual: str | None = None) -> Statement:
+def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Statement:
     """Parse an MT940 bank statement, and return its payments and its closing balance.
 
-    usual: the currency to assume if the file names none before the payments.
+    default_currency: the currency to assume if the file names none before the payments.
     """
     payments = list[Payment]()
-    unit, open_, account = usual or "", False, ""
+    unit, expects_details, account = default_currency or "", False, ""
     balances = list[StatedBalance]()
     for number, field, text in _list_fields(lines):
         if field == "25":
@@ -57,19 +57,19 @@ def read_mt940(lines: Sequence[str], usual: str | None = None) -> Statement:
             )
             balance = Balance(f"20{match[2]}-{match[3]}-{match[4]}", unit, amount)
             balances.append(StatedBalance(account, field[:2] == "62", balance))
-        elif field == "34F":  # an interim report has no balance, but a minimum amount
+        elif field == "34F":  # An interim report has no balance, but its minimum amount names the currency.
             unit = text[:3]
         elif field == "61":
             payments.append(_parse_payment(number, text, unit))
-            open_ = True
-        elif field == "86" and open_:
-            who, what = _split_details(text)
-            if not who:
-                who, what = _split_repeated_name(payments[-1].who, what)
-            if who or what:
-                payments[-1] = payments[-1]._replace(who=who or what, text=what if who else "")
-            open_ = False
-    return add_closing_balance(Statement([one for one in payments if one.amount]), balances)
+            expects_details = True
+        elif field == "86" and expects_details:
+            name, purpose = _split_details(text)
+            if not name:
+                name, purpose = _split_repeated_name(payments[-1].who, purpose)
+            if name or purpose:
+                payments[-1] = payments[-1]._replace(who=name or purpose, text=purpose if name else "")
+            expects_details = False
+    return add_closing_balance(Statement([payment for payment in payments if payment.amount]), balances)
 
 
 def _list_fields(lines: Sequence[str]) -> Iterator[tuple[int, str, str]]:
@@ -77,17 +77,17 @@ def _list_fields(lines: Sequence[str]) -> Iterator[tuple[int, str, str]]:
 
     A field begins with its tag, such as `61` in `:61:`. Its text includes the lines that continue it.
     """
-    begun, name, text = 0, "", list[str]()
+    start, tag, text = 0, "", list[str]()
     for number, line in enumerate(lines, 1):
         match = _FIELD.fullmatch(line)
         if match or line.strip() == "-" or line.startswith(_STATEMENT_ENDS):
-            if name:
-                yield begun, name, "\n".join(text)
-            begun, name, text = (number, match[1] if match else "", [match[2]] if match else [])
+            if tag:
+                yield start, tag, "\n".join(text)
+            start, tag, text = (number, match[1] if match else "", [match[2]] if match else [])
         else:
             text.append(line)
-    if name:
-        yield begun, name, "\n".join(text)
+    if tag:
+        yield start, tag, "\n".join(text)
 
 
 def _parse_payment(number: int, text: str, unit: str) -> Payment:
@@ -100,18 +100,20 @@ def _parse_payment(number: int, text: str, unit: str) -> Payment:
             "bank.mt940",
             "the payment cannot be read. Download the file from your bank again, or use CSV or CAMT.053.",
         )
-    year, month, day, booked, back, sign, size, more = match.groups()
+    year, month, day, booked, reversal, sign, digits, details = match.groups()
     try:
-        # Banks can count 30 days in February.
-        counts = date(
+        # Some banks give February 30 days.
+        value_date = date(
             2000 + int(year), int(month), min(int(day), 28) if int(month) == 2 and int(day) <= 30 else int(day)
         )
-        on = _find_booking_day(counts, int(booked[:2]), int(booked[2:])) if booked and booked.strip() else counts
+        booking_date = (
+            _find_booking_day(value_date, int(booked[:2]), int(booked[2:])) if booked and booked.strip() else value_date
+        )
     except ValueError:
         raise_file_error(number, "bank.day", "there is no such date. Download the file from your bank again.")
-    amount = to_smallest_unit(Fraction(size.replace(",", ".")), unit, number)
-    came = (sign == "C") != (back == "R")
-    return Payment(on.isoformat(), unit, amount if came else -amount, " ".join(more.split()), "")
+    amount = to_smallest_unit(Fraction(digits.replace(",", ".")), unit, number)
+    is_incoming = (sign == "C") != (reversal == "R")
+    return Payment(booking_date.isoformat(), unit, amount if is_incoming else -amount, " ".join(details.split()), "")
 
 
 def _find_booking_day(value_date: date, month: int, day: int) -> date:
@@ -120,7 +122,8 @@ def _find_booking_day(value_date: date, month: int, day: int) -> date:
     The file gives no year for it.
     """
     return min(
-        (date(value_date.year + one, month, day) for one in (-1, 0, 1)), key=lambda one: abs((one - value_date).days)
+        (date(value_date.year + offset, month, day) for offset in (-1, 0, 1)),
+        key=lambda candidate: abs((candidate - value_date).days),
     )
 
 
@@ -130,16 +133,20 @@ def _split_details(text: str) -> tuple[str, str]:
     German banks number the parts: `?20` to `?29` and `?60` to `?63` are the purpose, `?32` and `?33` the name.
     """
     flat = text.replace("\n", "")
-    sign = _DETAIL_SEPARATOR.match(flat)
-    if sign is None:
-        told = dict(_DUTCH_DETAILS.findall(flat))
-        return (told["NAME"].strip(), told.get("REMI", "").strip()) if "NAME" in told else ("", " ".join(text.split()))
-    parts = re.split(rf"{re.escape(sign[1])}(\d\d)", flat)
-    named = dict(zip(parts[1::2], parts[2::2], strict=True))
-    what = "".join(named[one] for one in sorted(named) if one[0] == "2" or one[0] == "6")
-    tags = _GERMAN_TAGS.split(what)
-    what = dict(zip(tags[1::2], tags[2::2], strict=True)).get("SVWZ", "").strip() or what
-    return " ".join((named.get("32", "") + named.get("33", "")).split()), " ".join(what.split())
+    separator = _DETAIL_SEPARATOR.match(flat)
+    if separator is None:
+        fields = dict(_DUTCH_DETAILS.findall(flat))
+        return (
+            (fields["NAME"].strip(), fields.get("REMI", "").strip())
+            if "NAME" in fields
+            else ("", " ".join(text.split()))
+        )
+    parts = re.split(rf"{re.escape(separator[1])}(\d\d)", flat)
+    numbered = dict(zip(parts[1::2], parts[2::2], strict=True))
+    purpose = "".join(numbered[code] for code in sorted(numbered) if code[0] == "2" or code[0] == "6")
+    tags = _GERMAN_TAGS.split(purpose)
+    purpose = dict(zip(tags[1::2], tags[2::2], strict=True)).get("SVWZ", "").strip() or purpose
+    return " ".join((numbered.get("32", "") + numbered.get("33", "")).split()), " ".join(purpose.split())
 
 
 def _split_repeated_name(name: str, text: str) -> tuple[str, str]:
@@ -147,5 +154,5 @@ def _split_repeated_name(name: str, text: str) -> tuple[str, str]:
 
     Return `("", text)` if the text does not have the counterparty's `name` in that position.
     """
-    before, found, after = text.partition(f"{name} ") if name else ("", "", "")
-    return (name, after.strip()) if found and " " not in before.strip() else ("", text)
+    before, separator, after = text.partition(f"{name} ") if name else ("", "", "")
+    return (name, after.strip()) if separator and " " not in before.strip() else ("", text)

@@ -43,24 +43,30 @@ class _Record(NamedTuple):
     values: Mapping[str, str]
 
 
-def read_ofx(lines: Sequence[str], usual: str | None) -> Statement:
+def read_ofx(lines: Sequence[str], default_currency: str | None) -> Statement:
     """Parse the lines of an OFX bank statement, and return the payments that the bank has booked.
 
-    usual: the currency, if the file names none.
+    default_currency: the currency, if the file names none.
     """
-    parts = list(_list_records(lines, usual))
-    moved = [one for one in parts if one.name == "STMTTRN"]
-    if not moved and all(one.name != "BANKTRANLIST" for one in parts):
+    records = list(_list_records(lines, default_currency))
+    booked = [record for record in records if record.name == "STMTTRN"]
+    if not booked and all(record.name != "BANKTRANLIST" for record in records):
         raise Malformed("bank.camt", "The file is not a bank statement. Download the payments from your bank again.")
-    figures = AmountReader(one.values.get("TRNAMT", "") for one in moved)
-    payments = [payment for one in moved if (payment := _parse_payment(one, figures)).amount]
-    if all(one.amount > 0 for one in payments):  # Some banks write no minus, only the type of the payment.
-        sorts = [one.values.get("TRNTYPE", "").upper() for one in moved if figures.read(one.values["TRNAMT"], one.line)]
-        payments = [
-            one._replace(amount=-one.amount) if sort in _OUTGOING_TYPES else one
-            for one, sort in zip(payments, sorts, strict=True)
+    reader = AmountReader(record.values.get("TRNAMT", "") for record in booked)
+    payments = [payment for record in booked if (payment := _parse_payment(record, reader)).amount]
+    if all(payment.amount > 0 for payment in payments):  # Some banks write no minus, only the type of the payment.
+        kinds = [
+            record.values.get("TRNTYPE", "").upper()
+            for record in booked
+            if reader.read(record.values["TRNAMT"], record.line)
         ]
-    return add_closing_balance(Statement(payments, sum(one.name == "STMTTRNP" for one in parts)), _list_balances(parts))
+        payments = [
+            payment._replace(amount=-payment.amount) if kind in _OUTGOING_TYPES else payment
+            for payment, kind in zip(payments, kinds, strict=True)
+        ]
+    return add_closing_balance(
+        Statement(payments, sum(record.name == "STMTTRNP" for record in records)), _list_balances(records)
+    )
 
 
 def _list_records(lines: Sequence[str], default_currency: str | None) -> Iterator[_Record]:
@@ -68,57 +74,61 @@ def _list_records(lines: Sequence[str], default_currency: str | None) -> Iterato
 
     default_currency: the currency to assume if the file names none.
     """
-    unit, account, begun, name, values, other = default_currency, "", 0, "", dict[str, str](), False
+    unit, account, start, name, values, is_foreign = default_currency, "", 0, "", dict[str, str](), False
     for number, line in enumerate(lines, 1):
         for closing, tag, text in _TAG.findall(_CDATA.sub(lambda match: escape(match[1]), line)):
             tag, text = tag.upper(), unescape(text).strip()
             if text and not closing:
                 if tag == "CURDEF":
                     unit = text.upper()
-                elif tag == "ACCTID" and name != "STMTTRN":  # In a payment, it is that of the other side.
+                elif tag == "ACCTID" and name != "STMTTRN":  # Inside a payment, it is the counterparty's account.
                     account = text
-                values.setdefault("UNIT" if other and tag == "CURSYM" else tag, text)
+                values.setdefault("UNIT" if is_foreign and tag == "CURSYM" else tag, text)
                 continue
-            other = tag == "CURRENCY" and not closing  # then this payment is in another currency
+            is_foreign = tag == "CURRENCY" and not closing  # This tag marks a payment in another currency.
             if tag in ("STMTTRN", "STMTTRNP", "BANKTRANLIST", "LEDGERBAL"):
                 if name:
-                    yield _Record(begun, name, account, unit, values)
-                begun, name, values = number, "" if closing else tag, {}
+                    yield _Record(start, name, account, unit, values)
+                start, name, values = number, "" if closing else tag, {}
     if name:
-        yield _Record(begun, name, account, unit, values)
+        yield _Record(start, name, account, unit, values)
 
 
-def _parse_payment(part: _Record, figures: AmountReader) -> Payment:
-    line, _, _, unit, values = part
+def _parse_payment(record: _Record, reader: AmountReader) -> Payment:
+    line, _, _, unit, values = record
     unit = values.get("UNIT", unit)
-    written = values.get("TRNAMT", "")
-    amount = figures.read(written, line)
+    raw_amount = values.get("TRNAMT", "")
+    amount = reader.read(raw_amount, line)
     if amount is None:
-        raise_file_error(line, "bank.amount", f"'{shorten_text(written)}' is not an amount. Correct it.", written)
+        raise_file_error(line, "bank.amount", f"'{shorten_text(raw_amount)}' is not an amount. Correct it.", raw_amount)
     if unit is None:
         raise_file_error(line, "bank.unit", "the currency is missing. Add it, such as EUR.")
     posted = values.get("DTPOSTED", "")
     day = _parse_day(posted)
     if day is None:
         raise_file_error(line, "bank.day", f"'{shorten_text(posted)}' is not a date. Correct it.", posted)
-    who, text = (" ".join(values.get(one, "").split()) for one in ("NAME", "MEMO"))
-    return Payment(day, unit, to_smallest_unit(Fraction(amount), unit, line), who or text, text if who else "")
+    name, text = (" ".join(values.get(tag, "").split()) for tag in ("NAME", "MEMO"))
+    return Payment(day, unit, to_smallest_unit(Fraction(amount), unit, line), name or text, text if name else "")
 
 
-def _list_balances(parts: Sequence[_Record]) -> list[StatedBalance]:
+def _list_balances(records: Sequence[_Record]) -> list[StatedBalance]:
     """Return the closing balance of each account in the records of an OFX file.
 
     The list is empty if any balance is incomplete, or is dated after the period that the payments cover.
     """
-    ends = max((one.values.get("DTEND", "")[:8] for one in parts if one.name == "BANKTRANLIST"), default="")
-    found = list[StatedBalance]()
-    for line, _, account, unit, values in (one for one in parts if one.name == "LEDGERBAL"):
-        written, on = values.get("BALAMT", ""), values.get("DTASOF", "")
-        amount, day = AmountReader([written]).read(written, line), _parse_day(on)
-        if unit is None or amount is None or day is None or (ends and on[:8] > ends):
+    period_end = max(
+        (record.values.get("DTEND", "")[:8] for record in records if record.name == "BANKTRANLIST"), default=""
+    )
+    balances = list[StatedBalance]()
+    for line, _, account, unit, values in (record for record in records if record.name == "LEDGERBAL"):
+        raw_amount, raw_date = values.get("BALAMT", ""), values.get("DTASOF", "")
+        amount, day = AmountReader([raw_amount]).read(raw_amount, line), _parse_day(raw_date)
+        if unit is None or amount is None or day is None or (period_end and raw_date[:8] > period_end):
             return []
-        found.append(StatedBalance(account, True, Balance(day, unit, to_smallest_unit(Fraction(amount), unit, line))))
-    return found
+        balances.append(
+            StatedBalance(account, True, Balance(day, unit, to_smallest_unit(Fraction(amount), unit, line)))
+        )
+    return balances
 
 
 def _parse_day(text: str) -> str | None:

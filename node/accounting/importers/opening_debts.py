@@ -13,9 +13,7 @@ from node.accounting.settlement import settle_balances
 from protocol.codec import encode
 
 OPENING_DEBT_HEADING: Final = "from before"
-"""The heading of accounting entries for debts from before these accounts began. They are not expenses of this
-council.
-"""
+"""The heading of accounting entries for debts that predate a council's accounts. They are not its expenses."""
 _ABSENT_PREFIX: Final = b"gone "
 
 
@@ -42,37 +40,41 @@ def find_member_by_name(name: str, known: Mapping[str, str]) -> str | None:
 
     known: each member's name -> their membership id.
     """
-    asked = name.casefold().split()
-    called = {one: other.casefold().split() for other, one in known.items()}
-    same = [one for one, words in called.items() if words == asked]
-    first = [one for one, words in called.items() if words[:1] == asked[:1] and 1 in (len(words), len(asked))]
-    found = same or first
-    return found[0] if len(found) == 1 else None
+    wanted = name.casefold().split()
+    name_words = {member: full_name.casefold().split() for full_name, member in known.items()}
+    exact = [member for member, words in name_words.items() if words == wanted]
+    by_first_name = [
+        member for member, words in name_words.items() if words[:1] == wanted[:1] and 1 in (len(words), len(wanted))
+    ]
+    matches = exact or by_first_name
+    return matches[0] if len(matches) == 1 else None
 
 
 def list_opening_debts(
-    brought: ImportedBalances, who: Mapping[str, str], marks: Collection[bytes] = ()
+    imported: ImportedBalances, memberships: Mapping[str, str], marks: Collection[bytes] = ()
 ) -> list[OpeningDebt]:
-    """Convert imported balances (`brought`) into a few debts between people that result in the same balances.
+    """Convert imported balances into a few debts between people that result in the same balances.
 
-    who: name in the file -> membership, for those who are members.
+    memberships: name in the file -> membership, for those who are members.
     marks: the hashes of the debts that the council's accounts already have, which are left out.
     """
-    found = list[OpeningDebt]()
-    for unit, balances in sorted(brought.balances.items()):
-        stands, names = Counter[bytes](), dict[bytes, str]()
+    debts = list[OpeningDebt]()
+    for unit, balances in sorted(imported.balances.items()):
+        totals, names = Counter[bytes](), dict[bytes, str]()
         for name, amount in balances.items():
-            key = who[name].encode() if name in who else _ABSENT_PREFIX + name.encode()
-            stands[key] += amount
+            key = memberships[name].encode() if name in memberships else _ABSENT_PREFIX + name.encode()
+            totals[key] += amount
             names[key] = name
-        for one in settle_balances(stands):
+        for debt in settle_balances(totals):
             mark = sha256(
-                encode(["folkmoot brought", unit, _list_items(balances.items()), names[one.who], names[one.whom]])
+                encode(["folkmoot brought", unit, _list_items(balances.items()), names[debt.who], names[debt.whom]])
             ).digest()
             if mark not in marks:
-                ends = [None if key.startswith(_ABSENT_PREFIX) else key.decode() for key in (one.who, one.whom)]
-                found.append(OpeningDebt(ends[0], ends[1], one.amount, unit, mark, (names[one.who], names[one.whom])))
-    return found
+                parties = [None if key.startswith(_ABSENT_PREFIX) else key.decode() for key in (debt.who, debt.whom)]
+                debts.append(
+                    OpeningDebt(parties[0], parties[1], debt.amount, unit, mark, (names[debt.who], names[debt.whom]))
+                )
+    return debts
 
 
 def _list_items(items: Iterable[tuple[str, int]]) -> list[list[str | int]]:

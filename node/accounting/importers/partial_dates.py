@@ -24,7 +24,7 @@ _DAY_NUMBER: Final = re.compile(r"[34]\d{4}")
 _SPREADSHEET_EPOCH: Final = date(1899, 12, 30)
 """The date that spreadsheets store as the number 0."""
 _MIN_CELLS: Final = 3
-"""The lowest number of cells in a payment: a day, a text and an amount."""
+"""The minimum number of cells in a payment: a day, a text and an amount."""
 
 
 def complete_dates(rows: Sequence[Row]) -> list[Row] | None:
@@ -40,13 +40,13 @@ def _convert_day_numbers(rows: Sequence[Row]) -> list[Row] | None:
 
     Return None if there is no such column.
     """
-    for place, (_, header) in enumerate(rows):
-        for column in (one for one, cell in enumerate(header) if normalize_words(cell) in COLUMN_HEADINGS["day"]):
-            below = [(line, row) for line, row in rows[place + 1 :] if column < len(row) and row[column]]
+    for header_index, (_, header) in enumerate(rows):
+        for column in (index for index, cell in enumerate(header) if normalize_words(cell) in COLUMN_HEADINGS["day"]):
+            below = [(line, row) for line, row in rows[header_index + 1 :] if column < len(row) and row[column]]
             if below and all(_DAY_NUMBER.fullmatch(row[column]) for _, row in below):
                 days = {line: str(_SPREADSHEET_EPOCH + timedelta(int(row[column]))) for line, row in below}
                 return [
-                    *rows[: place + 1],
+                    *rows[: header_index + 1],
                     *((line, [*row[:column], days[line], *row[column + 1 :]]) for line, row in below),
                 ]
     return None
@@ -60,19 +60,23 @@ def _add_years(rows: Sequence[Row]) -> list[Row] | None:
     """
     for column in range(max(len(row) for _, row in rows)):
         cells = {line: row[column] for line, row in rows if column < len(row) and sum(map(bool, row)) >= _MIN_CELLS}
-        bare = {line: match for line, cell in cells.items() if (match := _DATE_WITHOUT_YEAR.fullmatch(cell))}
-        if len(bare) < 2 or len(bare) * 2 <= len(cells):
+        partial = {line: match for line, cell in cells.items() if (match := _DATE_WITHOUT_YEAR.fullmatch(cell))}
+        if len(partial) < 2 or len(partial) * 2 <= len(cells):
             continue
-        around = [one for line, row in rows if line not in bare for cell in row for one in _COMPLETE_DATE.findall(cell)]
-        known = [[day for one in around if (day := _parse_day(order, one)) is not None] for order in _DATE_READERS]
-        both = zip(_DATE_READERS, known, strict=True)
-        found = [
-            _complete_days(list(bare.values()), some, order)
-            for order, some in both
-            if len(some) == max(map(len, known))
+        full_dates = [
+            text for line, row in rows if line not in partial for cell in row for text in _COMPLETE_DATE.findall(cell)
         ]
-        if around and found[0] == found[-1] and None not in found[0]:
-            days = dict(zip(bare, found[0], strict=True))
+        known = [
+            [day for text in full_dates if (day := _parse_day(reader, text)) is not None] for reader in _DATE_READERS
+        ]
+        readings = zip(_DATE_READERS, known, strict=True)
+        candidates = [
+            _complete_days(list(partial.values()), dates, reader)
+            for reader, dates in readings
+            if len(dates) == max(map(len, known))
+        ]
+        if full_dates and candidates[0] == candidates[-1] and None not in candidates[0]:
+            days = dict(zip(partial, candidates[0], strict=True))
             return [
                 (line, [*row[:column], str(days[line]), *row[column + 1 :]] if line in days else row)
                 for line, row in rows
@@ -80,26 +84,30 @@ def _add_years(rows: Sequence[Row]) -> list[Row] | None:
     return None
 
 
-def _complete_days(bare: Sequence[re.Match[str]], known: Sequence[date], order: DateReader) -> list[date | None]:
-    """Add the year to each date in `bare`, so that it lies between the first and the last date in `known`.
+def _complete_days(partial: Sequence[re.Match[str]], known: Sequence[date], reader: DateReader) -> list[date | None]:
+    """Add the year to each date in `partial`, so that it lies between the first and the last date in `known`.
 
     Returns None in place of a date for which there is no such year.
 
-    order: reads dates with the day or the month first.
+    reader: reads dates with the day or the month first.
     """
     first, last = min(known, default=date.min), max(known, default=date.min)
     years = range(first.year, last.year + 1) if timedelta() < last - first <= _MAX_PERIOD else ()
     return [
         next(
-            (day for year in years if (day := _parse_day(order, f"{one[1]}{one[2]}{year}")) and first <= day <= last),
+            (
+                day
+                for year in years
+                if (day := _parse_day(reader, f"{match[1]}{match[2]}{year}")) and first <= day <= last
+            ),
             None,
         )
-        for one in bare
+        for match in partial
     ]
 
 
-def _parse_day(order: DateReader, text: str) -> date | None:
+def _parse_day(reader: DateReader, text: str) -> date | None:
     try:
-        return order.read(text, 0)
+        return reader.read(text, 0)
     except Malformed:
         return None

@@ -56,13 +56,13 @@ _CENTS: Final = re.compile(r"\d[.,]\d{1,2}(?:\D.*)?", re.DOTALL)
 _CURRENCY_IN_BRACKETS: Final = re.compile(
     r"(?<=\w) ?\((?:[^\W\d_]{0,3}[^\w\s]|円|元|원|[Kk]r\.?|Kč|zł|Ft|Rp|RM|Rs\.?|lei|din)\)$"
 )
-"""A currency behind a heading that is not a three-letter code."""
+"""A currency in brackets after a heading, if it is not a three-letter code."""
 _SPACED_DATE: Final = re.compile(r"^(\d{4})[ :](\d\d)[ :](\d\d)\b", re.ASCII)
 _ORDINAL: Final = re.compile(r"^(\d\d?)(?:st|nd|rd|th)\b", re.IGNORECASE)
 _AMERICAN_DATE: Final = re.compile(r"\d\d-\d\d-\d{4}", re.ASCII)
-_INTENDED_AMOUNT: Final = re.compile(r"\D{0,12}\d[\d.,' ]*[.,]\d\d\D{0,12}|#[A-Z].*")
+_AMOUNT_LIKE: Final = re.compile(r"\D{0,12}\d[\d.,' ]*[.,]\d\d\D{0,12}|#[A-Z].*")
 """An amount with other letters around it, or an error value of a spreadsheet."""
-_CENTS_ALONE: Final = re.compile(r"\D{0,4}\d[\d.,' ]*[.,]\d\d\D{0,4}")
+_AMOUNT_WITH_CENTS: Final = re.compile(r"\D{0,4}\d[\d.,' ]*[.,]\d\d\D{0,4}")
 _INVALID_DATE: Final = re.compile(r"#+|(?!0+\D0+\D0+$)\d{1,4}([./-])\d{1,2}\1\d{1,4}")
 _MISSING_VALUES: Final = frozenset({"nan", "n a", "inf", "infinity", "null"})
 _EMPTY_CELLS: Final = frozenset({"", "-", "–", "—", "--"})
@@ -101,16 +101,16 @@ class PaymentGrid:
     These can show purchases without a minus, and the debt as a balance, so balances do not prove the signs.
     """
 
-    def has_heading(self, column: int | None, sort: str) -> bool:
+    def has_heading(self, column: int | None, kind: str) -> bool:
         """Return whether a column has a heading for a kind of content, such as `amount` or `payer`."""
         if column is None or column >= len(self.header):
             return False
         words = _strip_currency(self.header[column])
-        if words in COLUMN_HEADINGS[sort] or (sort == "after" and any(one in words for one in BALANCE_WORDS)):
+        if words in COLUMN_HEADINGS[kind] or (kind == "after" and any(word in words for word in BALANCE_WORDS)):
             return True
-        if sort == "amount":
+        if kind == "amount":
             return is_amount_heading(words) or (not words and find_currency(self.header[column]) is not None)
-        return sort in ("who", "payer", "payee") and find_side(split_joined_words(self.header[column])) == sort
+        return kind in ("who", "payer", "payee") and find_side(split_joined_words(self.header[column])) == kind
 
     def take_first_rows(self) -> "PaymentGrid":
         """Return the grid with its first `_SAMPLE_ROWS` rows only."""
@@ -118,19 +118,19 @@ class PaymentGrid:
             self,
             rows=self.rows[:_SAMPLE_ROWS],
             days=self.days[:_SAMPLE_ROWS],
-            figures={one: values[:_SAMPLE_ROWS] for one, values in self.figures.items()},
-            signs={one: words[:_SAMPLE_ROWS] for one, words in self.signs.items()},
+            figures={column: values[:_SAMPLE_ROWS] for column, values in self.figures.items()},
+            signs={column: words[:_SAMPLE_ROWS] for column, words in self.signs.items()},
         )
 
 
 def check_amount_columns(grid: PaymentGrid) -> None:
     """Raise `Malformed` for the first cell that prevents a column from being read as amounts."""
-    cells = _CellParser()
+    parser = _CellParser()
     for column in range(len(grid.header)):
-        if any(grid.has_heading(column, sort) for sort in ("amount", "in", "out")):
+        if any(grid.has_heading(column, kind) for kind in ("amount", "in", "out")):
             for line, row in grid.rows:
                 cell = row[column] if column < len(row) else ""
-                if cells.amount(cell, ",") is None and cells.amount(cell, ".") is None:
+                if parser.amount(cell, ",") is None and parser.amount(cell, ".") is None:
                     raise_file_error(line, "bank.amount", f"'{shorten_text(cell)}' is not an amount. Correct it.", cell)
 
 
@@ -139,15 +139,15 @@ def check_ignored_columns(grid: PaymentGrid) -> None:
 
     Without this check, the payment in that row would silently be missing.
     """
-    cells = _CellParser()
+    parser = _CellParser()
     for column in range(len(grid.header)):
         if column in grid.figures or column in grid.signs or column in grid.day_columns:
             continue
-        if any(grid.has_heading(column, sort) for sort in ("amount", "in", "out")):
+        if any(grid.has_heading(column, kind) for kind in ("amount", "in", "out")):
             for line, row in grid.rows:
                 cell = row[column] if column < len(row) else ""
-                wrong = cells.amount(cell, ",") is None and cells.amount(cell, ".") is None
-                if wrong and (_INTENDED_AMOUNT.fullmatch(cell) or normalize_words(cell) in _MISSING_VALUES):
+                is_invalid = parser.amount(cell, ",") is None and parser.amount(cell, ".") is None
+                if is_invalid and (_AMOUNT_LIKE.fullmatch(cell) or normalize_words(cell) in _MISSING_VALUES):
                     raise_file_error(line, "bank.amount", f"'{shorten_text(cell)}' is not an amount. Correct it.", cell)
 
 
@@ -169,11 +169,11 @@ def check_day_column(rows: Sequence[Row]) -> None:
 
     Call this for a table in which no payments were found, to tell the user which cell to correct.
     """
-    cells = _CellParser()
+    parser = _CellParser()
     for (_, header), (line, row) in pairwise(rows):
         for column, cell in enumerate(header):
             if normalize_words(cell) in COLUMN_HEADINGS["day"] and column < len(row) and row[column]:
-                if any(cells.day(row[column], month_first) for month_first in (False, True)):
+                if any(parser.day(row[column], month_first) for month_first in (False, True)):
                     return
                 raise_file_error(
                     line, "bank.day", f"'{shorten_text(row[column])}' is not a date. Correct it.", row[column]
@@ -182,12 +182,12 @@ def check_day_column(rows: Sequence[Row]) -> None:
 
 def check_has_payments(rows: Sequence[Row]) -> None:
     """Raise `Malformed` if a table has the column headings of a bank statement, but no payments below them."""
-    for place, (_, header) in enumerate(rows):
+    for index, (_, header) in enumerate(rows):
         words = {_strip_currency(cell) for cell in header}
         if words & COLUMN_HEADINGS["day"] and words & (
             COLUMN_HEADINGS["amount"] | COLUMN_HEADINGS["in"] | COLUMN_HEADINGS["out"]
         ):
-            if not any(any(map(str.isdecimal, cell)) for _, row in rows[place + 1 :] for cell in row):
+            if not any(any(map(str.isdecimal, cell)) for _, row in rows[index + 1 :] for cell in row):
                 raise Malformed("bank.empty", "There are no payments in this file. Choose more days at your bank.")
             return
 
@@ -206,41 +206,41 @@ def _strip_currency(heading: str) -> str:
 
 def list_grids(rows: Sequence[Row]) -> Iterator[PaymentGrid]:
     """Yield each distinct way to parse a bank's table: day or month first, with a decimal comma or point."""
-    known, cells = set[tuple[object, ...]](), _CellParser()
-    exact = {match[1] for _, row in rows for cell in row if (match := _CLEAR_DECIMALS.fullmatch(cell))}
+    seen, parser = set[tuple[object, ...]](), _CellParser()
+    points = {match[1] for _, row in rows for cell in row if (match := _CLEAR_DECIMALS.fullmatch(cell))}
     for month_first in (False, True):
-        for point in exact if len(exact) == 1 else ",.":
-            found = _GridReader(cells, month_first, point).grid(rows)
-            if found is not None:
-                same = (tuple(found.days), tuple(map(tuple, found.figures.values())))
-                if same not in known:
-                    known.add(same)
-                    yield found
+        for point in points if len(points) == 1 else ",.":
+            grid = _GridReader(parser, month_first, point).grid(rows)
+            if grid is not None:
+                key = (tuple(grid.days), tuple(map(tuple, grid.figures.values())))
+                if key not in seen:
+                    seen.add(key)
+                    yield grid
 
 
 class _CellParser:
     """Parses the cells of a table. Results are cached, since the table is read in several ways."""
 
     def __init__(self) -> None:
-        self._days = {order: DateReader(["1/13/2026" if order else "13/1/2026"]) for order in (False, True)}
-        self._figures = {point: AmountReader([f"0{point}5"]) for point in ",."}
-        self._seen: dict[tuple[str, object], date | None] = {}
-        self._read: dict[tuple[str, object], int | None] = {}
+        self._date_readers = {order: DateReader(["1/13/2026" if order else "13/1/2026"]) for order in (False, True)}
+        self._amount_readers = {point: AmountReader([f"0{point}5"]) for point in ",."}
+        self._day_cache: dict[tuple[str, object], date | None] = {}
+        self._amount_cache: dict[tuple[str, object], int | None] = {}
 
     def day(self, cell: str, month_first: bool) -> date | None:
         month_first = month_first and ("/" in cell or "-" in cell)
-        if (cell, month_first) not in self._seen:
+        if (cell, month_first) not in self._day_cache:
             text = _ORDINAL.sub(r"\1", _SPACED_DATE.sub(r"\1-\2-\3", cell))
             if month_first and _AMERICAN_DATE.match(text):
                 text = text.replace("-", "/", 2)
             try:
-                found = self._days[month_first].read(text, 0)
+                parsed = self._date_readers[month_first].read(text, 0)
             except Malformed:
-                found = None
-            self._seen[cell, month_first] = (
-                found if found is not None and _FIRST_YEAR <= found.year < _YEAR_LIMIT else None
+                parsed = None
+            self._day_cache[cell, month_first] = (
+                parsed if parsed is not None and _FIRST_YEAR <= parsed.year < _YEAR_LIMIT else None
             )
-        return self._seen[cell, month_first]
+        return self._day_cache[cell, month_first]
 
     def amount(self, cell: str, point: str) -> int | None:
         """Parse a cell as money, in ten-thousandths of the currency. 0 for an empty cell, None if it is not an amount.
@@ -248,118 +248,137 @@ class _CellParser:
         point: the decimal separator to assume if the cell is ambiguous, such as `1,234`.
         """
         point = point if _THOUSANDS.search(cell) else ","
-        if (cell, point) not in self._read:
+        if (cell, point) not in self._amount_cache:
             try:
-                value = Fraction() if cell in _EMPTY_CELLS else self._figures[point].read(cell, 0)
+                value = Fraction() if cell in _EMPTY_CELLS else self._amount_readers[point].read(cell, 0)
             except Malformed:
                 value = None
-            whole = value is not None and (value * PARTS_PER_UNIT).denominator == 1 and abs(value) < _AMOUNT_LIMIT
-            self._read[cell, point] = int(value * PARTS_PER_UNIT) if value is not None and whole else None
-        return self._read[cell, point]
+            is_valid = value is not None and (value * PARTS_PER_UNIT).denominator == 1 and abs(value) < _AMOUNT_LIMIT
+            self._amount_cache[cell, point] = int(value * PARTS_PER_UNIT) if value is not None and is_valid else None
+        return self._amount_cache[cell, point]
 
 
 class _GridReader:
-    def __init__(self, cells: _CellParser, month_first: bool, point: str) -> None:
-        self._cells, self._month_first, self._point = cells, month_first, point
+    def __init__(self, parser: _CellParser, month_first: bool, point: str) -> None:
+        self._parser, self._month_first, self._point = parser, month_first, point
 
     def grid(self, rows: Sequence[Row]) -> PaymentGrid | None:
-        dated = self._find_day_columns(rows)
-        if not dated:
+        day_columns = self._find_day_columns(rows)
+        if not day_columns:
             return None
-        begins, header = self._find_header(rows, dated[0])
-        day = next(
-            (one for one in dated if one < len(header) and _strip_currency(header[one]) in COLUMN_HEADINGS["day"]),
-            dated[0],
+        start, header = self._find_header(rows, day_columns[0])
+        day_column = next(
+            (
+                column
+                for column in day_columns
+                if column < len(header) and _strip_currency(header[column]) in COLUMN_HEADINGS["day"]
+            ),
+            day_columns[0],
         )
-        body = self._align_rows(_remove_total_rows(self._join_split_rows(rows[begins:], day)))
+        body = self._align_rows(_remove_total_rows(self._join_split_rows(rows[start:], day_column)))
         if not body:
             return None
         texts = {
-            one: [row[one] if one < len(row) else "" for _, row in body]
-            for one in range(max(len(row) for _, row in body))
-            if one not in dated
+            column: [row[column] if column < len(row) else "" for _, row in body]
+            for column in range(max(len(row) for _, row in body))
+            if column not in day_columns
         }
         figures = self._find_amount_columns(header, texts)
         signs = {
-            one: words
-            for one, cells in texts.items()
-            if one not in figures and _is_direction_column(words := [normalize_words(cell) or cell for cell in cells])
+            column: words
+            for column, cells in texts.items()
+            if column not in figures
+            and _is_direction_column(words := [normalize_words(cell) or cell for cell in cells])
         }
-        beside = [*rows[:begins], *(row for row in rows[begins:] if not self._parse_day(row[1], day))]
-        around = [
-            (normalize_words(" ".join(row)), read[0])
-            for _, row in beside[:_SAMPLE_ROWS]
+        other_rows = [*rows[:start], *(row for row in rows[start:] if not self._parse_day(row[1], day_column))]
+        surrounding = [
+            (normalize_words(" ".join(row)), amounts[0])
+            for _, row in other_rows[:_SAMPLE_ROWS]
             for cell in row
-            if (read := self._parse_amounts([cell])) is not None
+            if (amounts := self._parse_amounts([cell])) is not None
         ]
-        empty = [one for one, cells in texts.items() if sum(map(bool, cells)) * 2 < len(cells) and one < len(header)]
-        # `Card holder` above an empty column is not a sign of a card.
-        heads = [cell for one, cell in enumerate(header) if one not in empty]
-        above = normalize_words(" ".join(chain(heads, *(row for _, row in beside[:_SAMPLE_ROWS] if row is not header))))
-        told = f" {above} {normalize_words(' '.join(chain.from_iterable(row for _, row in body[:_SAMPLE_ROWS])))} "
+        empty = [
+            column for column, cells in texts.items() if sum(map(bool, cells)) * 2 < len(cells) and column < len(header)
+        ]
+        # A heading such as `Card holder` does not indicate a card if its column is mostly empty.
+        headings = [cell for column, cell in enumerate(header) if column not in empty]
+        above = normalize_words(
+            " ".join(chain(headings, *(row for _, row in other_rows[:_SAMPLE_ROWS] if row is not header)))
+        )
+        all_text = f" {above} {normalize_words(' '.join(chain.from_iterable(row for _, row in body[:_SAMPLE_ROWS])))} "
         return PaymentGrid(
             header,
             body,
-            [found for _, row in body if (found := self._parse_day(row, day))],
+            [day for _, row in body if (day := self._parse_day(row, day_column))],
             figures,
             signs,
-            around,
-            [line for line, cut in rows[begins:] if not self._parse_day(cut, day) and self._has_amount(cut, figures)],
-            dated,
+            surrounding,
+            [
+                line
+                for line, row in rows[start:]
+                if not self._parse_day(row, day_column) and self._has_amount(row, figures)
+            ],
+            day_columns,
             self._month_first,
             self._point,
             frozenset(
-                one for one, cells in texts.items() if all(self._cells.amount(cell, self._point) == 0 for cell in cells)
+                column
+                for column, cells in texts.items()
+                if all(self._parser.amount(cell, self._point) == 0 for cell in cells)
             ),
-            any(f" {one} " in f" {above} " for one in ACCOUNT_WORDS),
-            any(f" {card} " in told for card in CARD_WORDS)
-            or any(normalize_words(one) in CARD_NUMBER_HEADINGS for one in heads),
+            any(f" {word} " in f" {above} " for word in ACCOUNT_WORDS),
+            any(f" {card} " in all_text for card in CARD_WORDS)
+            or any(normalize_words(heading) in CARD_NUMBER_HEADINGS for heading in headings),
         )
 
-    def _join_split_rows(self, rows: Sequence[Row], day: int) -> list[Row]:
-        """Return the rows that have a date in the column `day`.
+    def _join_split_rows(self, rows: Sequence[Row], day_column: int) -> list[Row]:
+        """Return the rows that have a date in the column `day_column`.
 
         If most are followed by a second line with more text, such as the payer, it is added to the same cells.
         """
-        body, more = list[Row](), list[tuple[int, Row]]()
+        body, continuations = list[Row](), list[tuple[int, Row]]()
         for row in rows:
-            if self._parse_day(row[1], day):
+            if self._parse_day(row[1], day_column):
                 body.append(row)
-            elif body and any(row[1]) and not any(map(_is_figure, row[1])):
-                more.append((len(body) - 1, row))
-        if len({place for place, _ in more}) * 2 > len(body):
-            for place, (_, words) in more:
-                line, cells = body[place]
-                beside = [*words, *[""] * (len(cells) - len(words))]
-                body[place] = (line, [f"{cell} {word}".strip() for cell, word in zip(cells, beside, strict=False)])
+            elif body and any(row[1]) and not any(map(_is_number, row[1])):
+                continuations.append((len(body) - 1, row))
+        if len({index for index, _ in continuations}) * 2 > len(body):
+            for index, (_, words) in continuations:
+                line, cells = body[index]
+                padded = [*words, *[""] * (len(cells) - len(words))]
+                body[index] = (line, [f"{cell} {word}".strip() for cell, word in zip(cells, padded, strict=False)])
         return body
 
     def _find_day_columns(self, rows: Sequence[Row]) -> list[int]:
         width = min(_MAX_COLUMNS, max(len(row) for _, row in rows))
-        many = [sum(self._parse_day(row, one) is not None for _, row in rows) for one in range(width)]
-        return [one for one, days in enumerate(many) if days and days * 5 >= max(many) * 4]
+        counts = [sum(self._parse_day(row, column) is not None for _, row in rows) for column in range(width)]
+        return [column for column, count in enumerate(counts) if count and count * 5 >= max(counts) * 4]
 
-    def _find_header(self, rows: Sequence[Row], dated: int) -> tuple[int, Sequence[str]]:
+    def _find_header(self, rows: Sequence[Row], day_column: int) -> tuple[int, Sequence[str]]:
         """Return the index of the first payment row in a bank's table, and the column headings, if there are any.
 
         The headings are the last row of words above the first dated row that has about as many filled cells as most.
 
-        dated: the index of the date column.
+        day_column: the index of the date column.
         """
-        full = sorted(sum(map(bool, row)) for _, row in rows if self._parse_day(row, dated))
-        days = [place for place, (_, row) in enumerate(rows) if self._parse_day(row, dated)]
-        first = next(place for place in days if sum(map(bool, rows[place][1])) * 5 >= full[len(full) // 2] * 3)
-        heads = [
-            place
-            for place, (_, row) in enumerate(rows[:first])
+        filled_counts = sorted(sum(map(bool, row)) for _, row in rows if self._parse_day(row, day_column))
+        dated_rows = [index for index, (_, row) in enumerate(rows) if self._parse_day(row, day_column)]
+        first = next(
+            index
+            for index in dated_rows
+            if sum(map(bool, rows[index][1])) * 5 >= filled_counts[len(filled_counts) // 2] * 3
+        )
+        candidates = [
+            index
+            for index, (_, row) in enumerate(rows[:first])
             if sum(any(map(str.isalpha, cell)) for cell in row) > 1
-            and place not in days
-            and not any(map(_CENTS_ALONE.fullmatch, row))  # `OPEN BALANCE` beside its amount
+            and index not in dated_rows
+            and not any(map(_AMOUNT_WITH_CENTS.fullmatch, row))  # This excludes `OPEN BALANCE` beside its amount.
         ]
-        return (heads[-1] + 1, rows[heads[-1]][1]) if heads else (days[0], [])
+        return (candidates[-1] + 1, rows[candidates[-1]][1]) if candidates else (dated_rows[0], [])
 
     def _parse_day(self, row: Sequence[str], column: int) -> date | None:
-        return self._cells.day(row[column], self._month_first) if column < len(row) else None
+        return self._parser.day(row[column], self._month_first) if column < len(row) else None
 
     def _find_amount_columns(self, header: Sequence[str], texts: dict[int, list[str]]) -> Mapping[int, Sequence[int]]:
         """Return the columns of a bank's table that hold amounts of money, as column index -> the amount in each row.
@@ -368,33 +387,37 @@ class _GridReader:
 
         texts: column index -> its cells.
         """
-        found = {one: read for one, cells in texts.items() if (read := self._parse_amounts(cells)) is not None}
-        sorts = ("amount", "in", "out", "fee", "after")
-        named = {
-            one
-            for one in found
-            if one < len(header) and any(_strip_currency(header[one]) in COLUMN_HEADINGS[sort] for sort in sorts)
+        numeric = {
+            column: amounts for column, cells in texts.items() if (amounts := self._parse_amounts(cells)) is not None
         }
-        likely = sorted(named | {one for one in found if any(map(_CENTS.search, texts[one]))}) or list(found)
-        return {one: found[one] for one in likely[:_MAX_AMOUNT_COLUMNS]}
+        kinds = ("amount", "in", "out", "fee", "after")
+        named = {
+            column
+            for column in numeric
+            if column < len(header) and any(_strip_currency(header[column]) in COLUMN_HEADINGS[kind] for kind in kinds)
+        }
+        likely = sorted(named | {column for column in numeric if any(map(_CENTS.search, texts[column]))}) or list(
+            numeric
+        )
+        return {column: numeric[column] for column in likely[:_MAX_AMOUNT_COLUMNS]}
 
     def _parse_amounts(self, cells: Sequence[str]) -> list[int] | None:
         """Return the amounts of a column, or None if a cell is not an amount, or if all are 0."""
-        found = list[int]()
+        amounts = list[int]()
         cells = apply_signs(cells)
         for cell in cells:
-            amount = self._cells.amount(cell, self._point)
+            amount = self._parser.amount(cell, self._point)
             if amount is None:
                 return None
-            found.append(amount)
+            amounts.append(amount)
         # One character cannot be the decimal separator in one cell and the thousands separator in another.
-        cents = {match[1] for cell in cells if (match := _POINT.search(cell))}
-        if cents - {self._point} and any(map(_THOUSANDS.search, cells)) and len(cents) == 1:
+        points = {match[1] for cell in cells if (match := _POINT.search(cell))}
+        if points - {self._point} and any(map(_THOUSANDS.search, cells)) and len(points) == 1:
             return None
-        return found if any(found) else None
+        return amounts if any(amounts) else None
 
     def _has_amount(self, row: Sequence[str], columns: Mapping[int, Sequence[int]]) -> bool:
-        return any(one < len(row) and self._parse_amounts([row[one]]) for one in columns)
+        return any(column < len(row) and self._parse_amounts([row[column]]) for column in columns)
 
     def _align_rows(self, body: list[Row]) -> list[Row]:
         """Move the last cells of rows that are longer or shorter than most into the columns where they belong.
@@ -402,9 +425,9 @@ class _GridReader:
         A row is longer if a text contains the delimiter, and shorter if a cell is missing.
         """
         width = Counter(len(row) for _, row in body).most_common(1)[0][0] if body else 0
-        even = [row for _, row in body if len(row) == width]
-        first = next((one for one in range(width) if self._parse_amounts([row[one] for row in even])), None)
-        if not first or len(even) * 2 <= len(body):
+        regular = [row for _, row in body if len(row) == width]
+        first = next((column for column in range(width) if self._parse_amounts([row[column] for row in regular])), None)
+        if not first or len(regular) * 2 <= len(body):
             return body
         return [(line, row if len(row) == width else self._align_row(row, first, width - first)) for line, row in body]
 
@@ -426,19 +449,19 @@ def _remove_total_rows(body: list[Row]) -> list[Row]:
 
     Such a row has a word like `total` and more amounts than most rows, for example one incoming and one outgoing sum.
     """
-    many = [sum(_CENTS_ALONE.fullmatch(cell) is not None for cell in row) for _, row in body]
-    usual = Counter(many).most_common(1)[0][0] if many else 0
+    counts = [sum(_AMOUNT_WITH_CENTS.fullmatch(cell) is not None for cell in row) for _, row in body]
+    usual = Counter(counts).most_common(1)[0][0] if counts else 0
     return [
         (line, row)
-        for (line, row), one in zip(body, many, strict=True)
-        if one <= usual or NON_PAYMENT_WORDS.isdisjoint(map(normalize_words, row))
+        for (line, row), count in zip(body, counts, strict=True)
+        if count <= usual or NON_PAYMENT_WORDS.isdisjoint(map(normalize_words, row))
     ]
 
 
-def _is_figure(cell: str) -> bool:
+def _is_number(cell: str) -> bool:
     """Return whether a cell is a number, or an amount with its currency. `flat 3 April` is not."""
     return any(map(str.isdecimal, cell)) and (
-        not any(map(str.isalpha, cell)) or _INTENDED_AMOUNT.fullmatch(cell) is not None
+        not any(map(str.isalpha, cell)) or _AMOUNT_LIKE.fullmatch(cell) is not None
     )
 
 
@@ -447,9 +470,9 @@ def _is_direction_column(words: Sequence[str]) -> bool:
 
     It could if it has only two different short words, or only one that is known to mean a direction.
     """
-    both = set(words)
-    if "" in both or len(both) > 2 or max(map(len, both)) > _MAX_SIGN_LENGTH:
+    distinct = set(words)
+    if "" in distinct or len(distinct) > 2 or max(map(len, distinct)) > _MAX_SIGN_LENGTH:
         return False
-    return bool(both & (OUTGOING_WORDS | INCOMING_WORDS)) or (
-        len(both) == 2 and (len(words) > 4 or max(map(len, both)) < 4)
+    return bool(distinct & (OUTGOING_WORDS | INCOMING_WORDS)) or (
+        len(distinct) == 2 and (len(words) > 4 or max(map(len, distinct)) < 4)
     )

@@ -69,43 +69,45 @@ def match_payments(
     lines: Iterable[tuple[Payment, bytes]],
     payers: Mapping[str, CounterAccount],
     accounts: Mapping[str, CounterAccount],
-    there: Sequence[BankEntry],
+    bank_entries: Sequence[BankEntry],
     sums: Mapping[bytes, int] = MappingProxyType({}),
     due: Mapping[str, int] = MappingProxyType({}),
 ) -> list[MatchedPayment]:
-    """Return each payment in a bank's file with the accounting entry that already records it, or the account to which
-    it belongs.
+    """Match each bank payment with the accounting entry that already records it, or with an account to book it to.
 
     The keys of `payers`, `accounts` and `due` are as `normalize_words` returns them.
 
     lines: the payments, each with the hash that identifies it.
     payers: the counterparty as the bank wrote it -> the account that was chosen the last time.
     accounts: a name that people write on their payments, such as `flat 07` -> its account.
-    there: the existing entries about the bank account.
+    bank_entries: the existing entries about the bank account.
     sums: hash of a payment -> the total that the bank booked for it and others.
     due: a name in `accounts` -> its monthly contribution. A payment that names a household and has exactly this amount
         counts as that household's.
     """
     lines = list(lines)
-    known = _match_entries([payment for payment, _ in lines], there)
-    known |= _match_sums(lines, [one for one in there if one.entry not in known.values()], sums)
-    found = []
-    for place, (payment, mark) in enumerate(lines):
-        if place in known:
-            found.append(MatchedPayment(payment, mark, entry=known[place]))
+    entry_ids = _match_entries([payment for payment, _ in lines], bank_entries)
+    entry_ids |= _match_sums(lines, [entry for entry in bank_entries if entry.entry not in entry_ids.values()], sums)
+    matches = []
+    for index, (payment, mark) in enumerate(lines):
+        if index in entry_ids:
+            matches.append(MatchedPayment(payment, mark, entry=entry_ids[index]))
             continue
-        who = normalize_words(payment.who)
-        said = (
-            payers.get(who) if who not in INCOMING_WORDS | OUTGOING_WORDS else None
-        )  # some banks write `CREDIT` there, no matter who paid
+        counterparty = normalize_words(payment.who)
+        # Some banks write `CREDIT` in place of the counterparty, no matter who paid.
+        chosen = payers.get(counterparty) if counterparty not in INCOMING_WORDS | OUTGOING_WORDS else None
         name, named = _find_named_account(payment, accounts)
-        # Someone may pay for another household once. Otherwise the earlier choice counts more than a word in the text.
-        other = said is not None and named is not None and named.sort == said.sort and named.name != said.name
+        # The earlier choice outweighs a word in the text, unless the payer may be paying for another household.
+        has_conflict = (
+            chosen is not None and named is not None and named.sort == chosen.sort and named.name != chosen.name
+        )
         if named is not None and payment.amount > 0 and due.get(name) == payment.amount:
-            said, other = named, False
-        sure = said is not None and not other
-        found.append(MatchedPayment(payment, mark, side=said if sure else None, guess=None if sure else named or said))
-    return found
+            chosen, has_conflict = named, False
+        is_sure = chosen is not None and not has_conflict
+        matches.append(
+            MatchedPayment(payment, mark, side=chosen if is_sure else None, guess=None if is_sure else named or chosen)
+        )
+    return matches
 
 
 def _match_sums(
@@ -119,16 +121,18 @@ def _match_sums(
     lines: the payments, each with its hash.
     sums: hash of a payment -> the total that the bank booked for it and others.
     """
-    found = dict[int, str]()
-    for place, (payment, mark) in enumerate(lines if bank_entries else ()):
-        same = [one for one in bank_entries if one.who and (one.day, one.unit) == (payment.day, payment.unit)]
-        whole = next((one for one in same if one.amount == sums.get(mark)), None)
-        parts = [one for one in same if (one.amount > 0) == (payment.amount > 0)]
-        if whole is not None:
-            found[place] = whole.entry
-        elif len(parts) > 1 and sum(one.amount for one in parts) == payment.amount:
-            found[place] = parts[0].entry
-    return found
+    entry_ids = dict[int, str]()
+    for index, (payment, mark) in enumerate(lines if bank_entries else ()):
+        same_day = [
+            entry for entry in bank_entries if entry.who and (entry.day, entry.unit) == (payment.day, payment.unit)
+        ]
+        total_entry = next((entry for entry in same_day if entry.amount == sums.get(mark)), None)
+        parts = [entry for entry in same_day if (entry.amount > 0) == (payment.amount > 0)]
+        if total_entry is not None:
+            entry_ids[index] = total_entry.entry
+        elif len(parts) > 1 and sum(entry.amount for entry in parts) == payment.amount:
+            entry_ids[index] = parts[0].entry
+    return entry_ids
 
 
 def _match_entries(payments: Sequence[Payment], bank_entries: Sequence[BankEntry]) -> dict[int, str]:
@@ -137,18 +141,21 @@ def _match_entries(payments: Sequence[Payment], bank_entries: Sequence[BankEntry
     The most similar pairs are matched first, so that of two similar payments the right one counts as new.
     """
     pairs = sorted(
-        (_measure_difference(one, entry), place, entry.day, entry.entry)
-        for place, one in enumerate(payments)
+        (_measure_difference(payment, entry), index, entry.day, entry.entry)
+        for index, payment in enumerate(payments)
         for entry in bank_entries
-        if one[1:3] == (entry.unit, entry.amount)
-        and (one.day == entry.day or (not entry.who and _count_days_between(one.day, entry.day) <= _MAX_DAYS_APART))
+        if payment[1:3] == (entry.unit, entry.amount)
+        and (
+            payment.day == entry.day
+            or (not entry.who and _count_days_between(payment.day, entry.day) <= _MAX_DAYS_APART)
+        )
     )
-    found, used = dict[int, str](), set[str]()
-    for _, place, _, entry in pairs:
-        if place not in found and entry not in used:
-            found[place] = entry
+    entry_ids, used = dict[int, str](), set[str]()
+    for _, index, _, entry in pairs:
+        if index not in entry_ids and entry not in used:
+            entry_ids[index] = entry
             used.add(entry)
-    return found
+    return entry_ids
 
 
 def _measure_difference(payment: Payment, entry: BankEntry) -> tuple[bool, int]:
@@ -156,8 +163,10 @@ def _measure_difference(payment: Payment, entry: BankEntry) -> tuple[bool, int]:
 
     The key is `(whether the counterparties' names differ, days apart)`.
     """
-    mine, other = (set(normalize_words(text).split()) for text in (f"{payment.who} {payment.text}", entry.who))
-    return bool(entry.who) and mine.isdisjoint(other), _count_days_between(payment.day, entry.day)
+    payment_words, entry_words = (
+        set(normalize_words(text).split()) for text in (f"{payment.who} {payment.text}", entry.who)
+    )
+    return bool(entry.who) and payment_words.isdisjoint(entry_words), _count_days_between(payment.day, entry.day)
 
 
 def _find_named_account(payment: Payment, accounts: Mapping[str, CounterAccount]) -> tuple[str, CounterAccount | None]:
@@ -172,5 +181,5 @@ def _find_named_account(payment: Payment, accounts: Mapping[str, CounterAccount]
     return (longest[0], accounts[longest[0]]) if len(longest) == 1 else ("", None)
 
 
-def _count_days_between(one: str, other: str) -> int:
-    return abs((date.fromisoformat(one) - date.fromisoformat(other)).days)
+def _count_days_between(first: str, second: str) -> int:
+    return abs((date.fromisoformat(first) - date.fromisoformat(second)).days)

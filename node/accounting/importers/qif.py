@@ -8,7 +8,7 @@ from node.spreadsheets.text_tables import Row
 
 _FILE_STARTS: Final = ("!type:", "!account", "!option:", "!clear:")
 _PAYMENT_SECTIONS: Final = ("bank", "cash", "ccard", "oth a", "oth l")
-"""Sections with payments. Others are lists of categories, or shares."""
+"""Sections with payments. The others list categories or investments."""
 _YEAR_SEPARATOR: Final = re.compile(r"\s*['/]\s*")
 """The separator before the year, as in `1/ 5'27`, which is 1/5/27."""
 _FIELD_LETTERS: Final = "DPMT"
@@ -27,19 +27,19 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
     Dates and amounts stay text, because QIF does not define the date order or the decimal separator.
     """
     rows, kind = [(0, _HEADINGS)], ""
-    begun, found = 1, dict[str, str]()
+    start, fields = 1, dict[str, str]()
     for number, line in enumerate(lines, 1):
         line = line.strip()
         if line.startswith("!"):
             kind = line.casefold().removeprefix("!type:").strip()
-            begun, found = number + 1, {}
+            start, fields = number + 1, {}
         elif line.startswith("^"):
-            if kind in _PAYMENT_SECTIONS and found:
-                if found.get("M") == found.get("P"):  # some banks have only one text, and write it twice
-                    found.pop("M", None)
-                rows.append((begun, [found.get(one, "") for one in _FIELD_LETTERS]))
-            begun, found = number + 1, {}
+            if kind in _PAYMENT_SECTIONS and fields:
+                if fields.get("M") == fields.get("P"):  # Some banks repeat the payee as the memo.
+                    fields.pop("M", None)
+                rows.append((start, [fields.get(letter, "") for letter in _FIELD_LETTERS]))
+            start, fields = number + 1, {}
         elif line:
-            sort, text = line[0].upper(), line[1:].strip()
-            found.setdefault("T" if sort == "U" else sort, _YEAR_SEPARATOR.sub("/", text) if sort == "D" else text)
+            code, text = line[0].upper(), line[1:].strip()
+            fields.setdefault("T" if code == "U" else code, _YEAR_SEPARATOR.sub("/", text) if code == "D" else text)
     return rows

@@ -37,58 +37,58 @@ def read_share_columns(
     costs: the price of each row, if known.
     """
     known = {normalize_words(name) for name in names if normalize_words(name)}
-    mine = [
-        place
-        for place, cell in enumerate(header)
-        if place not in taken and any(f" {normalize_words(cell)}".endswith(f" {name}") for name in known)
+    named_columns = [
+        column
+        for column, cell in enumerate(header)
+        if column not in taken and any(f" {normalize_words(cell)}".endswith(f" {name}") for name in known)
     ]
     values = {
-        place: found
-        for place in range(len(header))
-        if place not in taken and header[place] and (found := _read_shares(rows, place)) is not None
+        column: shares
+        for column in range(len(header))
+        if column not in taken and header[column] and (shares := _read_shares(rows, column)) is not None
     }
-    if not mine or not all(place in values for place in mine):
+    if not named_columns or not all(column in values for column in named_columns):
         return {}
-    first, last = mine[0], mine[-1]
+    first, last = named_columns[0], named_columns[-1]
     while first - 1 in values:
         first -= 1
     while last + 1 in values:
         last += 1
-    columns = [place for place in range(first, last + 1) if place in values]
-    sums = [sum((values[place][at] for place in columns), Fraction()) for at in range(len(rows))]
-    even = not any(sums) or sums == list(costs)
-    if len(mine) < 2 and (len(columns) < 2 or not even):  # a single name can be above anything
+    columns = [column for column in range(first, last + 1) if column in values]
+    sums = [sum((values[column][index] for column in columns), Fraction()) for index in range(len(rows))]
+    adds_up = not any(sums) or sums == list(costs)
+    if len(named_columns) < 2 and (len(columns) < 2 or not adds_up):  # One name alone can head any column.
         return {}
-    before = _count_shared_words([header[place] for place in mine])
-    called = {place: " ".join(header[place].split()[before:]) for place in columns}
+    prefix_length = _count_shared_words([header[column] for column in named_columns])
+    people = {column: " ".join(header[column].split()[prefix_length:]) for column in columns}
     return {
-        line: {called[place]: part for place in columns if (part := values[place][at])}
-        for at, (line, _) in enumerate(rows)
+        line: {people[column]: part for column in columns if (part := values[column][index])}
+        for index, (line, _) in enumerate(rows)
     }
 
 
 def _count_shared_words(cells: Sequence[str]) -> int:
     """Return how many leading words the column headings in `cells` share: 2 for `Share of Ana` and `Share of Ben`."""
     words = zip(*(cell.split()[:-1] for cell in cells), strict=False)
-    return sum(1 for _ in takewhile(lambda some: len(set(some)) == 1, words))
+    return sum(1 for _ in takewhile(lambda group: len(set(group)) == 1, words))
 
 
-def _read_shares(rows: Sequence[Row], place: int) -> list[Fraction] | None:
-    """Return one person's share of each expense, from the column with the index `place`.
+def _read_shares(rows: Sequence[Row], column: int) -> list[Fraction] | None:
+    """Return one person's share of each expense, from the column with the index `column`.
 
     A word for yes counts as 1, and a word for no as 0. Return None if a cell is neither such a word nor a number, or if
     all shares are 0.
     """
-    cells = [row[place] if place < len(row) else "" for _, row in rows]
-    figures = AmountReader(cells)
-    found = []
+    cells = [row[column] if column < len(row) else "" for _, row in rows]
+    reader = AmountReader(cells)
+    shares = []
     for cell in cells:
         words = normalize_words(cell) or cell
         try:
-            part = Fraction(1) if words in _YES_WORDS else Fraction() if words in _NO_WORDS else figures.read(cell, 0)
+            part = Fraction(1) if words in _YES_WORDS else Fraction() if words in _NO_WORDS else reader.read(cell, 0)
         except Malformed:
             part = None
         if part is None:
             return None
-        found.append(part)
-    return found if any(found) else None
+        shares.append(part)
+    return shares if any(shares) else None

@@ -21,7 +21,7 @@ _MIN_BALANCE_FIT: Final = 0.7
 _ACCOUNT_OR_CURRENCY: Final = re.compile(r"[A-Z]{3}|[A-Z]{2}\d\d[\dA-Z ]{9,}|[\dX*-]{6,}")
 """A currency, or an account number."""
 _MAX_EDGE_ROWS: Final = 4
-"""The highest number of rows at the end that can be balances and totals."""
+"""The maximum number of rows at the end that can be balances and totals."""
 
 
 class AmountLayout(NamedTuple):
@@ -63,27 +63,27 @@ class Proof(NamedTuple):
     is_weak: bool = False
 
 
-def compute_amounts(grid: PaymentGrid, way: AmountLayout) -> list[int]:
+def compute_amounts(grid: PaymentGrid, layout: AmountLayout) -> list[int]:
     """Return the amount of each payment in a table, negative if outgoing.
 
-    way: the columns that have the amounts.
+    layout: the columns that have the amounts.
     """
-    amounts = grid.figures[way.amount]
-    if way.outgoing is not None:
-        both = zip(_remove_signs(amounts), _remove_signs(grid.figures[way.outgoing]), strict=True)
-        found = [abs(came) - abs(went) if way.is_inverted else came - went for came, went in both]
-    elif way.sign is not None:
-        signs = grid.signs[way.sign]
-        found = [one if sign == way.plus else -one for one, sign in zip(amounts, signs, strict=True)]
+    amounts = grid.figures[layout.amount]
+    if layout.outgoing is not None:
+        pairs = zip(_remove_signs(amounts), _remove_signs(grid.figures[layout.outgoing]), strict=True)
+        values = [abs(credit) - abs(debit) if layout.is_inverted else credit - debit for credit, debit in pairs]
+    elif layout.sign is not None:
+        signs = grid.signs[layout.sign]
+        values = [value if sign == layout.plus else -value for value, sign in zip(amounts, signs, strict=True)]
     else:
-        found = [-one for one in amounts] if way.is_inverted else list(amounts)
-    if way.is_in_cents:
-        found = [one // 100 for one in found]
-    if way.fee is None:
-        return found
-    fees = grid.figures[way.fee]
-    cost = 1 if min(fees) < 0 else -1  # some write it with a minus
-    return [one + cost * fee for one, fee in zip(found, fees, strict=True)]
+        values = [-value for value in amounts] if layout.is_inverted else list(amounts)
+    if layout.is_in_cents:
+        values = [value // 100 for value in values]
+    if layout.fee is None:
+        return values
+    fees = grid.figures[layout.fee]
+    fee_sign = 1 if min(fees) < 0 else -1  # Some banks write fees with a minus.
+    return [value + fee_sign * fee for value, fee in zip(values, fees, strict=True)]
 
 
 def _remove_signs(amounts: Sequence[int]) -> Sequence[int]:
@@ -91,7 +91,7 @@ def _remove_signs(amounts: Sequence[int]) -> Sequence[int]:
 
     Some banks write a minus in a separate column for outgoing amounts, and others do not.
     """
-    return [-one for one in amounts] if max(amounts) <= 0 else amounts
+    return [-amount for amount in amounts] if max(amounts) <= 0 else amounts
 
 
 def is_incoming_word(words: Iterable[str], plus: str) -> bool | None:
@@ -100,11 +100,11 @@ def is_incoming_word(words: Iterable[str], plus: str) -> bool | None:
     Returns None if neither word is known, or if both indicate the same direction.
     """
     others = set(words) - {plus}
-    came, went = (
+    is_in, is_out = (
         plus in INCOMING_WORDS or bool(others & OUTGOING_WORDS),
         plus in OUTGOING_WORDS or bool(others & INCOMING_WORDS),
     )
-    return None if came == went else came
+    return None if is_in == is_out else is_in
 
 
 def list_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
@@ -112,18 +112,18 @@ def list_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
 
     Columns with the heading of a balance are not amounts.
     """
-    figures = {one: values for one, values in grid.figures.items() if not grid.has_heading(one, "after")}
-    for one, values in figures.items():
-        yield AmountLayout(one)
-        yield AmountLayout(one, is_inverted=True)
+    figures = {column: values for column, values in grid.figures.items() if not grid.has_heading(column, "after")}
+    for column, values in figures.items():
+        yield AmountLayout(column)
+        yield AmountLayout(column, is_inverted=True)
         if min(values) >= 0:
             for sign, words in grid.signs.items():
-                yield from (AmountLayout(one, sign=sign, plus=plus) for plus in sorted(set(words)))
-        for other, more in figures.items():
-            if other != one and not any(a and b for a, b in zip(values, more, strict=True)):
-                yield AmountLayout(one, outgoing=other)
-                if any(min(column) < 0 < max(column) for column in (values, more)):
-                    yield AmountLayout(one, outgoing=other, is_inverted=True)
+                yield from (AmountLayout(column, sign=sign, plus=plus) for plus in sorted(set(words)))
+        for other, other_values in figures.items():
+            if other != column and not any(a and b for a, b in zip(values, other_values, strict=True)):
+                yield AmountLayout(column, outgoing=other)
+                if any(min(column) < 0 < max(column) for column in (values, other_values)):
+                    yield AmountLayout(column, outgoing=other, is_inverted=True)
 
 
 def list_proofs(grid: PaymentGrid) -> list[Proof]:
@@ -131,29 +131,31 @@ def list_proofs(grid: PaymentGrid) -> list[Proof]:
 
     Ways that result in the same payments are returned once.
     """
-    first, ways = grid.take_first_rows(), list(list_layouts(grid))
-    found: dict[tuple[tuple[int, ...], tuple[int, ...]], Proof] = {}
-    for way in ways:
+    sample, layouts = grid.take_first_rows(), list(list_layouts(grid))
+    proofs: dict[tuple[tuple[int, ...], tuple[int, ...]], Proof] = {}
+    for layout in layouts:
         for fee in (None, *grid.figures):
-            costs = way._replace(fee=fee)
-            if fee is None or _is_fee_column(first, way, fee):
+            with_fee = layout._replace(fee=fee)
+            if fee is None or _is_fee_column(sample, layout, fee):
                 for balance in grid.figures:
-                    if balance not in (way.amount, way.outgoing, fee) and _fits_first_rows(first, costs, balance):
-                        proof = _prove_by_running_balance(grid, costs, balance) or _prove_by_running_balance(
-                            grid, costs, balance, before=True
+                    if balance not in (layout.amount, layout.outgoing, fee) and _fits_first_rows(
+                        sample, with_fee, balance
+                    ):
+                        proof = _prove_by_running_balance(grid, with_fee, balance) or _prove_by_running_balance(
+                            grid, with_fee, balance, before=True
                         )
                         if proof is not None:
-                            found.setdefault((proof.rows, proof.values), proof)
-    if not found:
-        for way in ways:
+                            proofs.setdefault((proof.rows, proof.values), proof)
+    if not proofs:
+        for layout in layouts:
             proof = (
                 None
-                if not _has_clear_direction(grid, way)
-                else _prove_by_edge_rows(grid, way) or _prove_by_surrounding_balances(grid, way)
+                if not _has_clear_direction(grid, layout)
+                else _prove_by_edge_rows(grid, layout) or _prove_by_surrounding_balances(grid, layout)
             )
             if proof is not None:
-                found.setdefault((proof.rows, proof.values), proof)
-    return list(found.values())
+                proofs.setdefault((proof.rows, proof.values), proof)
+    return list(proofs.values())
 
 
 def _is_fee_column(grid: PaymentGrid, layout: AmountLayout, column: int) -> bool:
@@ -163,8 +165,8 @@ def _is_fee_column(grid: PaymentGrid, layout: AmountLayout, column: int) -> bool
     """
     if column in (layout.amount, layout.outgoing) or grid.has_heading(column, "after") or not any(grid.figures[column]):
         return False
-    both = zip(grid.figures[column], compute_amounts(grid, layout), strict=True)
-    return grid.has_heading(column, "fee") or all(not cost or abs(cost) < abs(value) for cost, value in both)
+    pairs = zip(grid.figures[column], compute_amounts(grid, layout), strict=True)
+    return grid.has_heading(column, "fee") or all(not fee or abs(fee) < abs(value) for fee, value in pairs)
 
 
 def _fits_first_rows(grid: PaymentGrid, layout: AmountLayout, balance_column: int) -> bool:
@@ -176,79 +178,78 @@ def _fits_first_rows(grid: PaymentGrid, layout: AmountLayout, balance_column: in
     """
     values, balances = compute_amounts(grid, layout), grid.figures[balance_column]
     rows = _list_balance_rows(grid, balance_column)
-    matches = sum(
-        abs(balances[one] - balances[other]) in (abs(values[one]), abs(values[other])) for one, other in pairwise(rows)
-    )
+    matches = sum(abs(balances[a] - balances[b]) in (abs(values[a]), abs(values[b])) for a, b in pairwise(rows))
     return len(rows) > 1 and matches * 2 >= len(rows) - 1
 
 
-def measure_balance_fit(grid: PaymentGrid, way: AmountLayout) -> float:
+def measure_balance_fit(grid: PaymentGrid, layout: AmountLayout) -> float:
     """Return the fraction of payments whose amount leads from one balance in the table to the next.
 
     It is nearly 1 if only a few lines are missing.
 
-    way: the columns that have the amounts.
+    layout: the columns that have the amounts.
     """
-    return min(max(_measure_columns(grid, way, compute_amounts(grid, way)).values(), default=0.0), 1.0)
+    return min(max(_measure_columns(grid, layout, compute_amounts(grid, layout)).values(), default=0.0), 1.0)
 
 
-def _measure_columns(grid: PaymentGrid, way: AmountLayout, values: Sequence[int]) -> dict[int, float]:
+def _measure_columns(grid: PaymentGrid, layout: AmountLayout, values: Sequence[int]) -> dict[int, float]:
     """Map each column that could hold the running balance to how well it matches the payments, from 0 to about 1.
 
     The score is the fraction of payments whose amount is the difference between their row's balance and another row's.
 
-    way: the columns that have the amounts.
+    layout: the columns that have the amounts.
     values: the amount of each row.
     """
     fits = {}
-    for balance, sums in grid.figures.items():
-        rows = _list_balance_rows(grid, balance)
-        if balance not in (way.amount, way.outgoing, way.fee) and len(rows) > 2:
-            after = {sums[place] for place in rows}
+    for column, balances in grid.figures.items():
+        rows = _list_balance_rows(grid, column)
+        if column not in (layout.amount, layout.outgoing, layout.fee) and len(rows) > 2:
+            after = {balances[row] for row in rows}
             matches = sum(
-                not after.isdisjoint((sums[one] - values[one], sums[one] + values[one])) for one in rows if values[one]
+                not after.isdisjoint((balances[row] - values[row], balances[row] + values[row]))
+                for row in rows
+                if values[row]
             )
-            fits[balance] = matches / (len(rows) - 1)
+            fits[column] = matches / (len(rows) - 1)
     return fits
 
 
-def find_closing_balance(grid: PaymentGrid, way: AmountLayout, rows: Sequence[int]) -> tuple[int, int] | None:
+def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence[int]) -> tuple[int, int] | None:
     """Return `(last balance, the part of it that the payments do not explain)` for a bank's table.
 
     Returns None if most of the balances do not fit the payments.
 
-    way: the columns that have the amounts.
+    layout: the columns that have the amounts.
     rows: the indexes of the payments.
     """
-    values, payments = compute_amounts(grid, way), set(rows)
-    for balance, fit in sorted(_measure_columns(grid, way, values).items(), key=lambda column: -column[1]):
-        sums = grid.figures[balance]
-        told = [place for place in _list_balance_rows(grid, balance) if place in payments]
-        if len(told) < 4 or fit < _MIN_BALANCE_FIT:
+    values, payments = compute_amounts(grid, layout), set(rows)
+    for balance, fit in sorted(_measure_columns(grid, layout, values).items(), key=lambda column: -column[1]):
+        balances = grid.figures[balance]
+        stated = [row for row in _list_balance_rows(grid, balance) if row in payments]
+        if len(stated) < 4 or fit < _MIN_BALANCE_FIT:
             continue
-        if any(_group_by_account(grid, told)):
-            return None  # the last balance is only that of one account
-        there = set(sums)
-        matches = [sum(sums[place] + sign * values[place] in there for place in told) for sign in (-1, 1)]
-        sums = _list_closing_balances(sums, values, matches[1] > matches[0])
-        down = grid.days[told[0]] > grid.days[told[-1]]
-        last, first = (told[0], told[-1]) if down else (told[-1], told[0])
-        moved = sum(values[place] for place in rows if told[0] <= place <= told[-1])  # some state it once a day
-        return sums[last], sums[last] - sums[first] + values[first] - moved
+        if any(_group_by_account(grid, stated)):
+            return None  # The last balance would cover only one of the accounts.
+        distinct = set(balances)
+        matches = [sum(balances[row] + sign * values[row] in distinct for row in stated) for sign in (-1, 1)]
+        balances = _list_closing_balances(balances, values, matches[1] > matches[0])
+        is_newest_first = grid.days[stated[0]] > grid.days[stated[-1]]
+        last, first = (stated[0], stated[-1]) if is_newest_first else (stated[-1], stated[0])
+        # Include the rows without a balance, because some banks state it only once a day.
+        change = sum(values[row] for row in rows if stated[0] <= row <= stated[-1])
+        return balances[last], balances[last] - balances[first] + values[first] - change
     return None
 
 
-def _list_balance_rows(grid: PaymentGrid, balance: int) -> list[int]:
-    """Return the indexes of the rows with a number in the column `balance`. Pending payments have none.
+def _list_balance_rows(grid: PaymentGrid, column: int) -> list[int]:
+    """Return the indexes of the rows with a number in the column `column`. Pending payments have none.
 
     Empty if the column's heading shows that it contains payments or fees, not balances.
     """
-    if any(grid.has_heading(balance, sort) for sort in ("amount", "in", "out", "fee")):
+    if any(grid.has_heading(column, kind) for kind in ("amount", "in", "out", "fee")):
         return []
     return [
-        place
-        for place, (_, row) in enumerate(grid.rows)
-        if balance < len(row) and any(map(str.isdecimal, row[balance]))
+        index for index, (_, row) in enumerate(grid.rows) if column < len(row) and any(map(str.isdecimal, row[column]))
     ]
 
 
@@ -269,29 +270,29 @@ def _prove_by_running_balance(
         if all(end is not None for end in ends):
             closing = _add_closing_balances(grid, parts, [end for end in ends if end is not None])
             break
-    others = [one for one in grid.figures if one not in (layout.amount, layout.outgoing, layout.fee, balance_column)]
-    bare = any(not values[place] and any(grid.figures[one][place] for one in others) for place in rows)
-    moved = tuple(place for place in rows if values[place])
-    after = {balances[place] for place in rows}
-    links = [values[place] for place in rows if values[place] and balances[place] - values[place] in after]
-    named = not before and grid.has_heading(
-        balance_column, "after"
-    )  # Row numbers grow evenly too, and a column beside them may say `1` piece.
-    led = 2 + sum(map(_count_digits, ([one] for one in links))) if named else _count_digits(links)
-    if closing is None or bare or not links:
+    others = [
+        column for column in grid.figures if column not in (layout.amount, layout.outgoing, layout.fee, balance_column)
+    ]
+    has_other_amounts = any(not values[row] and any(grid.figures[column][row] for column in others) for row in rows)
+    payment_rows = tuple(row for row in rows if values[row])
+    after = {balances[row] for row in rows}
+    links = [values[row] for row in rows if values[row] and balances[row] - values[row] in after]
+    has_heading = not before and grid.has_heading(balance_column, "after")
+    # Without a heading, equal amounts count only once: row numbers beside a quantity of 1 would look like balances.
+    digits = 2 + sum(map(_count_digits, ([link] for link in links))) if has_heading else _count_digits(links)
+    if closing is None or has_other_amounts or not links:
         return None
-    few = led < _MIN_DIGITS or (not named and len(links) == 1)
-    pending = sum(value != 0 for value in values) - len(moved)
-    # Nothing leads to the first payment, so its sign is only as certain as that of the others if the file writes signs.
-    # And on a single day, nothing shows whether the balances are those before or after the payments, and all signs
-    # could be reversed.
-    bare_signs = layout.outgoing is None and layout.sign is None and min(grid.figures[layout.amount]) >= 0
-    # If the first and the last balance are the same, balances before and after each payment are the same ones too.
-    circle = not named and not sum(values[place] for place in moved)
-    weak = few or bare_signs or circle or len({grid.days[place] for place in rows}) == 1
-    if before and weak:
+    has_few_digits = digits < _MIN_DIGITS or (not has_heading and len(links) == 1)
+    pending = sum(value != 0 for value in values) - len(payment_rows)
+    # No balance precedes the first payment, so its sign is unproven unless the file writes signs. If all payments are
+    # on one day, the balances could be those before or after them, and all signs could be reversed.
+    is_unsigned = layout.outgoing is None and layout.sign is None and min(grid.figures[layout.amount]) >= 0
+    # If the payments add up to 0, the balances before them cannot be distinguished from the balances after them.
+    is_circular = not has_heading and not sum(values[row] for row in payment_rows)
+    is_weak = has_few_digits or is_unsigned or is_circular or len({grid.days[row] for row in rows}) == 1
+    if before and is_weak:
         return None
-    return Proof(layout, moved, tuple(values[place] for place in moved), closing, pending, weak)
+    return Proof(layout, payment_rows, tuple(values[row] for row in payment_rows), closing, pending, is_weak)
 
 
 def _list_closing_balances(balances: Sequence[int], amounts: Sequence[int], before: bool) -> Sequence[int]:
@@ -299,7 +300,7 @@ def _list_closing_balances(balances: Sequence[int], amounts: Sequence[int], befo
 
     before: whether `balances` are those before each payment.
     """
-    return [one + value for one, value in zip(balances, amounts, strict=True)] if before else balances
+    return [balance + value for balance, value in zip(balances, amounts, strict=True)] if before else balances
 
 
 def _find_last_balance(
@@ -312,17 +313,17 @@ def _find_last_balance(
 
     values, balances: the amount in each row of the table, and the balance after it.
     """
-    before = Counter(balances[place] - values[place] for place in rows)
-    after = Counter(balances[place] for place in rows)
+    before = Counter(balances[row] - values[row] for row in rows)
+    after = Counter(balances[row] for row in rows)
     begins, ends = before - after, after - before
-    days = [grid.days[place] for place in rows]
+    days = [grid.days[row] for row in rows]
     if len(rows) < 2 or begins.total() > 1:
         return None
     if not begins:
-        return balances[max(rows, key=lambda place: grid.days[place])]
+        return balances[max(rows, key=lambda row: grid.days[row])]
     begin, end = next(iter(begins)), next(iter(ends))
-    starts = any(balances[one] - values[one] == begin and grid.days[one] == min(days) for one in rows)
-    closes = any(balances[one] == end and grid.days[one] == max(days) for one in rows)
+    starts = any(balances[row] - values[row] == begin and grid.days[row] == min(days) for row in rows)
+    closes = any(balances[row] == end and grid.days[row] == max(days) for row in rows)
     return end if starts and closes else None
 
 
@@ -331,47 +332,46 @@ def _group_by_account(grid: PaymentGrid, rows: Sequence[int]) -> Iterator[list[l
 
     Yields nothing if the table covers a single account.
     """
-    for column in range(min((len(grid.rows[place][1]) for place in rows), default=0)):
-        parts: dict[str, list[int]] = {}
-        for place in rows:
-            parts.setdefault(grid.rows[place][1][column], []).append(place)
+    for column in range(min((len(grid.rows[row][1]) for row in rows), default=0)):
+        groups: dict[str, list[int]] = {}
+        for row in rows:
+            groups.setdefault(grid.rows[row][1][column], []).append(row)
         if (
             column not in grid.day_columns
-            and 1 < len(parts) <= max(2, len(rows) // 3)
-            and all(map(_ACCOUNT_OR_CURRENCY.fullmatch, parts))
+            and 1 < len(groups) <= max(2, len(rows) // 3)
+            and all(map(_ACCOUNT_OR_CURRENCY.fullmatch, groups))
         ):
-            yield list(parts.values())
+            yield list(groups.values())
 
 
-def _add_closing_balances(grid: PaymentGrid, parts: Sequence[Sequence[int]], ends: Sequence[int]) -> int:
+def _add_closing_balances(grid: PaymentGrid, groups: Sequence[Sequence[int]], balances: Sequence[int]) -> int:
     """Return the total closing balance of a statement that covers one or more bank accounts.
 
     Accounts whose currency differs from that of the first are left out.
 
-    parts: the row indexes of each account.
-    ends: the closing balance of each account.
+    groups: the row indexes of each account.
+    balances: the closing balance of each account.
     """
-    monies = [{cell for cell in grid.rows[part[0]][1] if is_money(cell)} for part in parts]
-    return sum(end for end, money in zip(ends, monies, strict=True) if money == monies[0])
+    currencies = [{cell for cell in grid.rows[rows[0]][1] if is_money(cell)} for rows in groups]
+    return sum(balance for balance, currency in zip(balances, currencies, strict=True) if currency == currencies[0])
 
 
-def contradicts_headings(grid: PaymentGrid, way: AmountLayout) -> bool:
+def contradicts_headings(grid: PaymentGrid, layout: AmountLayout) -> bool:
     """Return whether the headings of a table contradict a guess about which amounts are incoming and which outgoing.
 
     If so, the balances may match the guess by coincidence.
 
-    way: the guess.
+    layout: the guess.
     """
-    if way.outgoing is not None:
-        return grid.has_heading(way.amount, "out") or grid.has_heading(way.outgoing, "in")
-    if way.sign is not None:
-        return is_incoming_word(grid.signs[way.sign], way.plus) is False
-    out, came = (grid.has_heading(way.amount, sort) for sort in ("out", "in"))
-    if out != came:
-        return way.is_inverted != (
-            out and min(grid.figures[way.amount]) >= 0
-        )  # an amount with a minus is outgoing, whatever the heading
-    return way.is_inverted and grid.has_heading(way.amount, "amount")
+    if layout.outgoing is not None:
+        return grid.has_heading(layout.amount, "out") or grid.has_heading(layout.outgoing, "in")
+    if layout.sign is not None:
+        return is_incoming_word(grid.signs[layout.sign], layout.plus) is False
+    is_out, is_in = (grid.has_heading(layout.amount, kind) for kind in ("out", "in"))
+    if is_out != is_in:
+        # An amount with a minus is outgoing, whatever the heading says.
+        return layout.is_inverted != (is_out and min(grid.figures[layout.amount]) >= 0)
+    return layout.is_inverted and grid.has_heading(layout.amount, "amount")
 
 
 def _has_clear_direction(grid: PaymentGrid, layout: AmountLayout) -> bool:
@@ -395,16 +395,22 @@ def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> Proof | None
     last rows may also include totals.
     """
     values = compute_amounts(grid, layout)
-    everything = list(range(len(values)))
-    for parts in ([everything], *_group_by_account(grid, everything)):
+    all_rows = list(range(len(values)))
+    for parts in ([all_rows], *_group_by_account(grid, all_rows)):
         ends = [_split_edge_rows(grid, part, values) for part in parts]
         if all(end is not None for end in ends):
-            kept = sorted(place for end in ends if end is not None for place in end[0] if values[place])
-            outer = [row for place, (_, row) in enumerate(grid.rows) if place not in kept and values[place]]
-            named = all(not NON_PAYMENT_WORDS.isdisjoint(map(normalize_words, row)) for row in outer)
-            if kept and (named or _count_digits(values[place] for place in kept) >= _MIN_DIGITS):
+            payment_rows = sorted(index for end in ends if end is not None for index in end[0] if values[index])
+            outer = [row for index, (_, row) in enumerate(grid.rows) if index not in payment_rows and values[index]]
+            is_labeled = all(not NON_PAYMENT_WORDS.isdisjoint(map(normalize_words, row)) for row in outer)
+            if payment_rows and (is_labeled or _count_digits(values[index] for index in payment_rows) >= _MIN_DIGITS):
                 closing = _add_closing_balances(grid, parts, [end[1] for end in ends if end is not None])
-                return Proof(layout, tuple(kept), tuple(values[place] for place in kept), closing, is_weak=not named)
+                return Proof(
+                    layout,
+                    tuple(payment_rows),
+                    tuple(values[index] for index in payment_rows),
+                    closing,
+                    is_weak=not is_labeled,
+                )
     return None
 
 
@@ -419,10 +425,10 @@ def _split_edge_rows(grid: PaymentGrid, rows: Sequence[int], values: Sequence[in
     for first in range(2):
         for last in range(2 - first, min(_MAX_EDGE_ROWS, len(rows) - first) + 1):
             inner, outer = (rows[first : len(rows) - last], [*rows[:first], *rows[len(rows) - last :]])
-            total = sum(values[place] for place in inner)
-            for one, other in ((a, b) for a in outer for b in outer if (grid.days[a], a) < (grid.days[b], b)):
-                if values[one] + total == values[other] and _has_distinct_column(grid, inner, outer):
-                    return inner, values[other]
+            total = sum(values[row] for row in inner)
+            for opening, closing in ((a, b) for a in outer for b in outer if (grid.days[a], a) < (grid.days[b], b)):
+                if values[opening] + total == values[closing] and _has_distinct_column(grid, inner, outer):
+                    return inner, values[closing]
     return None
 
 
@@ -432,12 +438,14 @@ def _has_distinct_column(grid: PaymentGrid, inner: Sequence[int], outer: Sequenc
     Such a column distinguishes a bank table's payments (`inner`) from the balance rows around them (`outer`).
     """
 
-    def cell(place: int, column: int) -> str:
-        row = grid.rows[place][1]
+    def get_cell(index: int, column: int) -> str:
+        row = grid.rows[index][1]
         return row[column] if column < len(row) else ""
 
     columns = range(max(len(row) for _, row in grid.rows))
-    return any(not any(cell(a, one) for a in outer) and all(cell(b, one) for b in inner) for one in columns)
+    return any(
+        not any(get_cell(a, column) for a in outer) and all(get_cell(b, column) for b in inner) for column in columns
+    )
 
 
 def _prove_by_surrounding_balances(grid: PaymentGrid, layout: AmountLayout) -> Proof | None:
@@ -448,17 +456,17 @@ def _prove_by_surrounding_balances(grid: PaymentGrid, layout: AmountLayout) -> P
     values = compute_amounts(grid, layout)
     before = [amount for words, amount in grid.surrounding_amounts if _mentions_heading(words, "before")]
     after = {amount for words, amount in grid.surrounding_amounts if _mentions_heading(words, "after all")}
-    closing = next((one + sum(values) for one in before if one + sum(values) in after), None)
+    closing = next((opening + sum(values) for opening in before if opening + sum(values) in after), None)
     if closing is None or not sum(values) or _count_digits(values) < _MIN_DIGITS:
         return None
-    rows = tuple(place for place, value in enumerate(values) if value)
-    return Proof(layout, rows, tuple(values[place] for place in rows), closing)
+    rows = tuple(row for row, value in enumerate(values) if value)
+    return Proof(layout, rows, tuple(values[row] for row in rows), closing)
 
 
-def _mentions_heading(words: str, sort: str) -> bool:
-    return any(f" {one} " in f" {words} " for one in COLUMN_HEADINGS[sort])
+def _mentions_heading(words: str, kind: str) -> bool:
+    return any(f" {heading} " in f" {words} " for heading in COLUMN_HEADINGS[kind])
 
 
 def _count_digits(values: Iterable[int]) -> int:
     """Return the total number of digits in the distinct amounts, without signs and trailing zeros."""
-    return sum(len(str(one).rstrip("0")) for one in {abs(value) for value in values if value})
+    return sum(len(str(amount).rstrip("0")) for amount in {abs(value) for value in values if value})

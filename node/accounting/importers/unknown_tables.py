@@ -53,7 +53,7 @@ from protocol.errors import Malformed
 _DELIMITERS: Final = ";,\t|"
 _PROVEN_SUFFIX: Final = " proved"
 _ACCOUNT_NUMBER: Final = re.compile(r"[A-Z]{2}\d\d[\dA-Z ]{8,}|[\d ./*-]{6,}")
-"""An account number, if another column has the name."""
+"""An account number. A cell that matches is used as the counterparty only if no other cell has a name."""
 _CURRENCY_SIGN: Final = re.compile(r"(?<![^\W\d_])(?:[A-Za-z]{1,2}\$|\$|¥|[Kk]r|Kč|zł|Ft|lei)(?![^\W\d_])")
 _CURRENCIES_BY_SIGN: Final = {
     "$": "USD CAD AUD NZD SGD HKD TWD MXN ARS CLP COP UYU",
@@ -77,86 +77,93 @@ _NAME_HEADINGS: Final = parse_phrases("name | nom | naam | nombre | nome | náze
 _CENTS: Final = re.compile(r"\d[.,]\d\d?(?!\d)")
 _MIN_ROWS: Final = 3
 _MIN_LETTERS: Final = 3
-"""The lowest number of letters in a name. Cells with fewer letters are numbers of something."""
+"""The minimum number of letters in a name. Cells with fewer letters are codes or reference numbers."""
 _DAYS_PER_MONTH: Final = 31
 _MONTH_FIRST_CURRENCIES: Final = ("USD", "CAD", "PHP")
 _DAY_FIRST_CURRENCIES: Final = ("GBP", "AUD", "NZD", "INR", "ZAR", "SGD")
-"""Currencies of countries where people write English, and the day first."""
+"""Currencies of English-speaking countries that write the day before the month."""
 _DAY_FIRST_WORDS: Final = parse_phrases("""
     montant | libellé | solde | opération | betrag | buchungstag | buchungsdatum | buchung | umsatz | datum | saldo | fecha | importe | concepto | data |
     importo | descrizione | valor | descrição | bedrag | omschrijving | kwota | opis | částka | tarih | tutar | belopp | beløp | beløb | dato | summa | összeg
 """)
 """Words in languages whose countries never write the month first."""
 _MAX_CHOICES: Final = 4
-"""The highest number of possible readings that people can choose from."""
+"""The maximum number of readings that the user can choose from."""
 
 
 def split_by_delimiter(lines: Sequence[str]) -> Iterator[list[Row]]:
     """Yield the rows of a text for each possible delimiter."""
-    for sign in _DELIMITERS:
-        if any(sign in line for line in lines):
-            reader = csv.reader((f"{line}\n" for line in lines), delimiter=sign, skipinitialspace=True)
-            rows, begins = list[Row](), 1
+    for delimiter in _DELIMITERS:
+        if any(delimiter in line for line in lines):
+            reader = csv.reader((f"{line}\n" for line in lines), delimiter=delimiter, skipinitialspace=True)
+            rows, start = list[Row](), 1
             for row in reader:
-                rows.append((begins, [clean_cell(cell) for cell in row]))
-                begins = reader.line_num + 1
+                rows.append((start, [clean_cell(cell) for cell in row]))
+                start = reader.line_num + 1
             yield collect_rows(rows)
 
 
-def read_tables(found: Iterable[Sequence[Row]], unit: str | None, said: str | None, now: date) -> Statement | None:
+def read_tables(
+    splits: Iterable[Sequence[Row]], unit: str | None, layout_text: str | None, now: date
+) -> Statement | None:
     """Return the bank statement in a file whose lines can be split into cells in several ways.
 
     The result comes from the split that the file's balances confirm, or else from the one with the most payments.
     Return None if no row has a date and an amount.
 
-    found: the rows that result from each split.
+    splits: the rows that result from each split.
     unit: the currency, if the file names none.
-    said: the `layout_text` of the reading that the user chose, if any.
+    layout_text: the `layout_text` of the reading that the user chose, if any.
     now: no payment can be later.
     """
-    found = [rows for rows in found if rows]
-    read = [one for rows in found if (one := _read_table(rows, unit, said, now)) is not None]
-    if not read:
-        whole = [dated for rows in found if (dated := complete_dates(rows)) is not None]
-        read = [one for dated in whole if (one := _read_table(dated, unit, said, now)) is not None]
-    if not read:
-        for rows in found:
+    splits = [rows for rows in splits if rows]
+    statements = [statement for rows in splits if (statement := _read_table(rows, unit, layout_text, now)) is not None]
+    if not statements:
+        completed = [dated for rows in splits if (dated := complete_dates(rows)) is not None]
+        statements = [
+            statement for dated in completed if (statement := _read_table(dated, unit, layout_text, now)) is not None
+        ]
+    if not statements:
+        for rows in splits:
             check_day_column(rows)
             check_has_payments(rows)
-    return max(read, key=lambda one: (not one.choices, len(one.payments)), default=None)
+    return max(statements, key=lambda statement: (not statement.choices, len(statement.payments)), default=None)
 
 
-def _read_table(rows: Sequence[Row], unit: str | None, said: str | None, now: date) -> Statement | None:
-    meant = list(list_grids(rows))
-    meant = [grid for grid in meant if max(grid.days) <= now] or meant  # `3/12/2026` is not in the future
-    most = max((len(grid.rows) for grid in meant), default=0)
-    full = [grid for grid in meant if len(grid.rows) == most]
-    if said is None:
-        full = _drop_unlikely_date_order(full, unit)
-    meant = [grid for grid in full if grid.figures]
-    if not meant:
-        if full:
-            check_amount_columns(full[0])
+def _read_table(rows: Sequence[Row], unit: str | None, layout_text: str | None, now: date) -> Statement | None:
+    grids = list(list_grids(rows))
+    # Read an ambiguous date such as `3/12/2026` so that it is not in the future.
+    grids = [grid for grid in grids if max(grid.days) <= now] or grids
+    max_rows = max((len(grid.rows) for grid in grids), default=0)
+    longest = [grid for grid in grids if len(grid.rows) == max_rows]
+    if layout_text is None:
+        longest = _drop_unlikely_date_order(longest, unit)
+    grids = [grid for grid in longest if grid.figures]
+    if not grids:
+        if longest:
+            check_amount_columns(longest[0])
         return None
-    check_undated_rows(rows, meant[0])
-    proofs = [(grid, proof) for grid in meant for proof in list_proofs(grid)]
+    check_undated_rows(rows, grids[0])
+    proofs = [(grid, proof) for grid in grids for proof in list_proofs(grid)]
     readings = _list_distinct(_list_proven(proofs, unit))
-    doubtful = any(grid.is_card or proof.is_weak or contradicts_headings(grid, proof.layout) for grid, proof in proofs)
-    known_by = _get_layout_key(meant[0])
-    if len(readings) != 1 or doubtful:
-        check_ignored_columns(meant[0])
-        told = _read_by_headings(meant, unit)
-        if told is not None and all(_has_same_payments(told, one) for one in readings):
-            return _build_statement(next(iter(readings), told), known_by, meant[0], [])
-        if doubtful or not readings:
-            readings = _list_distinct([*((99.0, one) for one in readings), *_list_guesses(meant, unit)])
-        readings = [one for one in readings if one.layout_text == said] or readings[:_MAX_CHOICES]
+    is_doubtful = any(
+        grid.is_card or proof.is_weak or contradicts_headings(grid, proof.layout) for grid, proof in proofs
+    )
+    layout_key = _get_layout_key(grids[0])
+    if len(readings) != 1 or is_doubtful:
+        check_ignored_columns(grids[0])
+        by_headings = _read_by_headings(grids, unit)
+        if by_headings is not None and all(_has_same_payments(by_headings, reading) for reading in readings):
+            return _build_statement(next(iter(readings), by_headings), layout_key, grids[0], [])
+        if is_doubtful or not readings:
+            readings = _list_distinct([*((99.0, reading) for reading in readings), *_list_guesses(grids, unit)])
+        readings = [reading for reading in readings if reading.layout_text == layout_text] or readings[:_MAX_CHOICES]
         if not readings:
-            check_amount_columns(meant[0])
+            check_amount_columns(grids[0])
             return None
-        if readings[0].layout_text != said:
-            return _build_statement(readings[0], known_by, meant[0], readings)
-    return _build_statement(readings[0], known_by, meant[0], [])
+        if readings[0].layout_text != layout_text:
+            return _build_statement(readings[0], layout_key, grids[0], readings)
+    return _build_statement(readings[0], layout_key, grids[0], [])
 
 
 def _drop_unlikely_date_order(grids: list[PaymentGrid], unit: str | None) -> list[PaymentGrid]:
@@ -166,50 +173,50 @@ def _drop_unlikely_date_order(grids: list[PaymentGrid], unit: str | None) -> lis
 
     grids: the same table, read with each date order.
     """
-    found = {grid.month_first: grid for grid in grids}
-    if len(found) < 2 or not found[False].figures:
+    by_order = {grid.month_first: grid for grid in grids}
+    if len(by_order) < 2 or not by_order[False].figures:
         return grids
-    grid = found[False]
-    money = _find_row_currency(grid, grid.rows[0][1], _list_currency_columns(grid)) or unit
-    words = {word for one in grid.header for word in normalize_words(one).split()}
-    days, months = ((max(one.days) - min(one.days)).days for one in (grid, found[True]))
-    if words & _DAY_FIRST_WORDS or money in _DAY_FIRST_CURRENCIES:
-        likely = days <= months
+    grid = by_order[False]
+    currency = _find_row_currency(grid, grid.rows[0][1], _list_currency_columns(grid)) or unit
+    words = {word for heading in grid.header for word in normalize_words(heading).split()}
+    day_first_span, month_first_span = (
+        (max(candidate.days) - min(candidate.days)).days for candidate in (grid, by_order[True])
+    )
+    if words & _DAY_FIRST_WORDS or currency in _DAY_FIRST_CURRENCIES:
+        is_day_first = day_first_span <= month_first_span
     else:  # Many countries use dollars, and a monthly fee has the same day each month.
         amounts = next(iter(grid.figures.values()))
-        likely = (
-            money not in (None, *_MONTH_FIRST_CURRENCIES)
-            and days <= _DAYS_PER_MONTH < months
+        is_day_first = (
+            currency not in (None, *_MONTH_FIRST_CURRENCIES)
+            and day_first_span <= _DAYS_PER_MONTH < month_first_span
             and len(set(amounts)) * 2 > len(amounts)
         )
-    return [one for one in grids if not one.month_first] if likely else grids
+    return [candidate for candidate in grids if not candidate.month_first] if is_day_first else grids
 
 
 def _read_by_headings(grids: Sequence[PaymentGrid], unit: str | None) -> Reading | None:
-    """Return the payments of a bank's table as its headings describe them, or None unless the headings allow exactly
-    one reading.
-    """
-    ways = (
-        (_score_layout(grid, way), _read_by_layout(grid, way, unit))
+    """Return the reading of a bank's table that its headings describe, or None unless they allow exactly one."""
+    scored = (
+        (_score_layout(grid, layout), _read_by_layout(grid, layout, unit))
         for grid in grids
-        for way in list_layouts(grid)
-        if has_clear_headings(grid, way)
+        for layout in list_layouts(grid)
+        if has_clear_headings(grid, layout)
     )
-    found = _list_distinct(ways)
-    return found[0] if len(found) == 1 and found[0].payments else None
+    readings = _list_distinct(scored)
+    return readings[0] if len(readings) == 1 and readings[0].payments else None
 
 
-def _has_same_payments(one: Reading, other: Reading) -> bool:
-    return [payment[:3] for payment in one.payments] == [payment[:3] for payment in other.payments]
+def _has_same_payments(first: Reading, second: Reading) -> bool:
+    return [payment[:3] for payment in first.payments] == [payment[:3] for payment in second.payments]
 
 
-def _build_statement(first: Reading, known_by: str, grid: PaymentGrid, choices: list[Reading]) -> Statement:
+def _build_statement(reading: Reading, layout_key: str, grid: PaymentGrid, choices: list[Reading]) -> Statement:
     return Statement(
-        first.payments,
-        first.pending,
-        balance=first.balance,
-        missing=first.missing,
-        layout_key=known_by,
+        reading.payments,
+        reading.pending,
+        balance=reading.balance,
+        missing=reading.missing,
+        layout_key=layout_key,
         choices=choices,
         undated_lines=list(grid.undated_lines),
     )
@@ -225,38 +232,38 @@ def _get_layout_key(grid: PaymentGrid) -> str:
     return f"{max(len(row) for _, row in grid.rows)}:{grid.day_columns}:{list(grid.figures)}"
 
 
-def _list_distinct(found: Iterable[tuple[float, Reading]]) -> list[Reading]:
+def _list_distinct(scored: Iterable[tuple[float, Reading]]) -> list[Reading]:
     """Return the possible readings of a file, the most likely first. Readings with the same payments are returned once.
 
-    found: each reading with its score.
+    scored: each reading with its score.
     """
-    apart: dict[tuple[object, ...], Reading] = {}
-    for _, one in sorted(found, key=lambda one: -one[0]):
-        apart.setdefault(tuple(payment[:3] for payment in one.payments), one)
-    return list(apart.values())
+    distinct: dict[tuple[object, ...], Reading] = {}
+    for _, reading in sorted(scored, key=lambda pair: -pair[0]):
+        distinct.setdefault(tuple(payment[:3] for payment in reading.payments), reading)
+    return list(distinct.values())
 
 
 def _list_proven(proofs: Sequence[tuple[PaymentGrid, Proof]], unit: str | None) -> Iterator[tuple[float, Reading]]:
-    faults, found = list[Malformed](), 0
+    errors, count = list[Malformed](), 0
     for grid, proof in proofs:
         try:
             yield _score_layout(grid, proof.layout), _read_by_proof(grid, proof, unit)
-            found += 1
-        except Malformed as fault:  # `27,550` yen are not 27.55
-            faults.append(fault)
-    if faults and not found:
-        raise faults[0]
+            count += 1
+        except Malformed as error:  # For example, `27,550` yen cannot mean 27.55.
+            errors.append(error)
+    if errors and not count:
+        raise errors[0]
 
 
 def _read_by_proof(grid: PaymentGrid, proof: Proof, unit: str | None) -> Reading:
     payments = list(_list_payments(grid, proof.rows, proof.values, unit))
-    day = max(grid.days[place] for place in proof.rows)
+    day = max(grid.days[row] for row in proof.rows)
     closing = to_smallest_unit(Fraction(proof.closing, PARTS_PER_UNIT), payments[0].unit, 0)
     # If only the balances show that some rows are not payments, the next file has to prove it again.
-    meant = _format_layout(grid, proof.layout) + _PROVEN_SUFFIX * (
+    layout_text = _format_layout(grid, proof.layout) + _PROVEN_SUFFIX * (
         _list_payment_rows(grid, proof.layout) != list(proof.rows)
     )
-    return Reading(meant, payments, proof.pending, Balance(day.isoformat(), payments[0].unit, closing))
+    return Reading(layout_text, payments, proof.pending, Balance(day.isoformat(), payments[0].unit, closing))
 
 
 def _format_layout(grid: PaymentGrid, layout: AmountLayout) -> str:
@@ -264,34 +271,34 @@ def _format_layout(grid: PaymentGrid, layout: AmountLayout) -> str:
 
     This is the `layout_text` with which the bank's next file can be read in the same way.
     """
-    return " ".join(str(one) for one in (*layout, grid.month_first, grid.point))
+    return " ".join(str(value) for value in (*layout, grid.month_first, grid.point))
 
 
 def _list_guesses(grids: Sequence[PaymentGrid], unit: str | None) -> Iterator[tuple[float, Reading]]:
-    ways = ((_score_layout(grid, way), grid, way) for grid in grids for way in _list_possible_layouts(grid))
-    faults, found = list[Malformed](), 0
-    for likely, grid, way in sorted(ways, key=lambda one: -one[0])[:40]:
-        if likely > 0:
+    scored = ((_score_layout(grid, layout), grid, layout) for grid in grids for layout in _list_possible_layouts(grid))
+    errors, count = list[Malformed](), 0
+    for score, grid, layout in sorted(scored, key=lambda item: -item[0])[:40]:
+        if score > 0:
             try:
-                yield likely, _read_by_layout(grid, way, unit)
-                found += 1
-            except Malformed as fault:  # no currency has such amounts, so it is another column
-                faults.append(fault)
-    if faults and not found:
-        raise faults[0]
+                yield score, _read_by_layout(grid, layout, unit)
+                count += 1
+            except Malformed as error:  # The currency has no such amounts, so this is the wrong column.
+                errors.append(error)
+    if errors and not count:
+        raise errors[0]
 
 
 def _list_possible_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
-    fees = [None, *(one for one in grid.figures if grid.has_heading(one, "fee"))]
-    whole = all(not value % PARTS_PER_UNIT for values in grid.figures.values() for value in values) and not any(
-        _CENTS.search(row[one]) for _, row in grid.rows for one in grid.figures if one < len(row)
+    fees = [None, *(column for column in grid.figures if grid.has_heading(column, "fee"))]
+    has_no_cents = all(not value % PARTS_PER_UNIT for values in grid.figures.values() for value in values) and not any(
+        _CENTS.search(row[column]) for _, row in grid.rows for column in grid.figures if column < len(row)
     )
-    for way in list_layouts(grid):
+    for layout in list_layouts(grid):
         for fee in fees:
-            if fee is None or fee not in (way.amount, way.outgoing):
-                yield way._replace(fee=fee)
-                if whole:
-                    yield way._replace(fee=fee, is_in_cents=True)
+            if fee is None or fee not in (layout.amount, layout.outgoing):
+                yield layout._replace(fee=fee)
+                if has_no_cents:
+                    yield layout._replace(fee=fee, is_in_cents=True)
 
 
 def _score_layout(grid: PaymentGrid, layout: AmountLayout) -> float:
@@ -311,11 +318,13 @@ def _score_layout(grid: PaymentGrid, layout: AmountLayout) -> float:
     elif layout.sign is not None:
         score += {True: 8, None: -2, False: -5}[is_incoming_word(grid.signs[layout.sign], layout.plus)]
     else:
-        owed = grid.is_card and sum(one > 0 for one in values) * 2 <= len(values)
-        score += 4 * (min(values) < 0 < max(values)) - 3 * layout.is_inverted + 4 * (layout.is_inverted and owed)
+        may_be_inverted = grid.is_card and sum(value > 0 for value in values) * 2 <= len(values)
+        score += (
+            4 * (min(values) < 0 < max(values)) - 3 * layout.is_inverted + 4 * (layout.is_inverted and may_be_inverted)
+        )
         if grid.has_heading(layout.amount, "out") != grid.has_heading(layout.amount, "in"):
             score += -8 if contradicts_headings(grid, layout) else 8
-    ordered = sum(one <= other for one, other in pairwise(grid.days))
+    ordered = sum(day <= next_day for day, next_day in pairwise(grid.days))
     score += abs(2 * ordered - len(grid.days) + 1) / len(grid.days)
     return (
         score
@@ -328,38 +337,42 @@ def _score_layout(grid: PaymentGrid, layout: AmountLayout) -> float:
 
 def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -> Reading:
     values, rows = compute_amounts(grid, layout), _list_payment_rows(grid, layout)
-    payments = list(_list_payments(grid, rows, [values[place] for place in rows], unit))
-    waits = sum(_list_pending(grid))
+    payments = list(_list_payments(grid, rows, [values[row] for row in rows], unit))
+    pending = sum(_list_pending(grid))
     ends = find_closing_balance(grid, layout, rows) if payments else None
     if ends is None:
-        return Reading(_format_layout(grid, layout), payments, waits)
-    closing, missing = (to_smallest_unit(Fraction(one, PARTS_PER_UNIT), payments[0].unit, 0) for one in ends)
+        return Reading(_format_layout(grid, layout), payments, pending)
+    closing, missing = (to_smallest_unit(Fraction(value, PARTS_PER_UNIT), payments[0].unit, 0) for value in ends)
     balance = Balance(max(payment.day for payment in payments), payments[0].unit, closing)
-    return Reading(_format_layout(grid, layout), payments, waits, balance, missing)
+    return Reading(_format_layout(grid, layout), payments, pending, balance, missing)
 
 
 def _list_payment_rows(grid: PaymentGrid, layout: AmountLayout) -> list[int]:
     """Return the rows that are payments, without pending ones, balances and totals."""
-    waits, values = _list_pending(grid), compute_amounts(grid, layout)
+    is_pending, values = _list_pending(grid), compute_amounts(grid, layout)
     return [
-        place for place, value in enumerate(values) if value and not waits[place] and not _is_sum(grid, place, values)
+        row
+        for row, value in enumerate(values)
+        if value and not is_pending[row] and not _is_total_row(grid, row, values)
     ]
 
 
-def _is_sum(grid: PaymentGrid, place: int, values: Sequence[int]) -> bool:
+def _is_total_row(grid: PaymentGrid, index: int, values: Sequence[int]) -> bool:
     """Return whether a row is a total or a balance, and not a payment, judging by its words.
 
     If the word could be a name, the row must also have fewer cells than others, or be the sum of all others.
 
-    place: the row's index.
+    index: the row's index.
     values: the amounts of all rows.
     """
-    said = [normalize_words(cell) for cell in grid.rows[place][1]]
-    words = NON_PAYMENT_WORDS.intersection(said)
+    cells = [normalize_words(cell) for cell in grid.rows[index][1]]
+    words = NON_PAYMENT_WORDS.intersection(cells)
     if not words or words - AMBIGUOUS_TOTAL_WORDS:
-        return bool(words) or any(map(is_balance, said))
-    full = sorted(sum(map(bool, row)) for _, row in grid.rows)
-    return sum(map(bool, grid.rows[place][1])) < full[len(full) // 2] or values[place] * 2 == sum(values)
+        return bool(words) or any(map(is_balance, cells))
+    filled_counts = sorted(sum(map(bool, row)) for _, row in grid.rows)
+    return sum(map(bool, grid.rows[index][1])) < filled_counts[len(filled_counts) // 2] or values[index] * 2 == sum(
+        values
+    )
 
 
 def _list_pending(grid: PaymentGrid) -> list[bool]:
@@ -367,15 +380,17 @@ def _list_pending(grid: PaymentGrid) -> list[bool]:
 
     A row is pending if a status column says so, or if its cell for the booking date is empty.
     """
-    states = [one for one, head in enumerate(grid.header) if normalize_words(head) in COLUMN_HEADINGS["state"]]
-    booked = [
-        one
-        for one in grid.day_columns
-        if one < len(grid.header) and normalize_words(grid.header[one]) in BOOKING_DATE_HEADINGS
+    status_columns = [
+        column for column, heading in enumerate(grid.header) if normalize_words(heading) in COLUMN_HEADINGS["state"]
+    ]
+    booking_columns = [
+        column
+        for column in grid.day_columns
+        if column < len(grid.header) and normalize_words(grid.header[column]) in BOOKING_DATE_HEADINGS
     ]
     return [
-        any(one < len(row) and normalize_words(row[one]) in PENDING_WORDS for one in states)
-        or any(one >= len(row) or not row[one] for one in booked)
+        any(column < len(row) and normalize_words(row[column]) in PENDING_WORDS for column in status_columns)
+        or any(column >= len(row) or not row[column] for column in booking_columns)
         for _, row in grid.rows
     ]
 
@@ -383,39 +398,43 @@ def _list_pending(grid: PaymentGrid) -> list[bool]:
 def _list_payments(
     grid: PaymentGrid, rows: Sequence[int], values: Sequence[int], unit: str | None
 ) -> Iterator[Payment]:
-    who, what, letters = _find_text_columns(grid)
-    monies = _list_currency_columns(grid)
-    for place, value in zip(rows, values, strict=True):
-        line, row = grid.rows[place]
-        money = _find_row_currency(grid, row, monies) or _find_currency_by_sign(grid, row, unit)
-        if money is None:
+    name_columns, purpose_columns, text_columns = _find_text_columns(grid)
+    currency_columns = _list_currency_columns(grid)
+    for index, value in zip(rows, values, strict=True):
+        line, row = grid.rows[index]
+        currency = _find_row_currency(grid, row, currency_columns) or _find_currency_by_sign(grid, row, unit)
+        if currency is None:
             raise_file_error(line, "bank.unit", "the currency is missing. Add it, such as EUR.")
-        names = [row[one] for one in who[value > 0] if one < len(row) and row[one]]
-        named = next((one for one in names if not _ACCOUNT_NUMBER.fullmatch(one)), next(iter(names), ""))
-        texts = (row[one] for one in (what if named else [*what, *letters]) if one < len(row))
-        text = next((one for one in texts if one and one != named), "")
-        named, text = " ".join(named.split()), " ".join(text.split())
-        amount = to_smallest_unit(Fraction(value, PARTS_PER_UNIT), money, line)
-        yield Payment(grid.days[place].isoformat(), money, amount, named or text, text if named else "")
+        names = [row[column] for column in name_columns[value > 0] if column < len(row) and row[column]]
+        name = next((cell for cell in names if not _ACCOUNT_NUMBER.fullmatch(cell)), next(iter(names), ""))
+        texts = (
+            row[column]
+            for column in (purpose_columns if name else [*purpose_columns, *text_columns])
+            if column < len(row)
+        )
+        text = next((cell for cell in texts if cell and cell != name), "")
+        name, text = " ".join(name.split()), " ".join(text.split())
+        amount = to_smallest_unit(Fraction(value, PARTS_PER_UNIT), currency, line)
+        yield Payment(grid.days[index].isoformat(), currency, amount, name or text, text if name else "")
 
 
 def _list_currency_columns(grid: PaymentGrid) -> list[int]:
     """Return the columns where every row names its currency, those with a known heading first."""
     columns = [
-        one
-        for one in range(min(len(row) for _, row in grid.rows))
-        if all(is_money(cells[one].upper()) and find_currency(cells[one].upper()) for _, cells in grid.rows)
+        column
+        for column in range(min(len(row) for _, row in grid.rows))
+        if all(is_money(cells[column].upper()) and find_currency(cells[column].upper()) for _, cells in grid.rows)
     ]
-    return sorted(columns, key=lambda one: not grid.has_heading(one, "money"))
+    return sorted(columns, key=lambda column: not grid.has_heading(column, "money"))
 
 
-def _find_row_currency(grid: PaymentGrid, row: Sequence[str], monies: Sequence[int]) -> str | None:
-    if monies:
-        return find_currency(row[monies[0]].upper())
-    cells = [row[one] for one in grid.figures if one < len(row)]
-    heads = [grid.header[one] for one in grid.figures if one < len(grid.header)]
-    beside = [words.upper() for words, _ in grid.surrounding_amounts]
-    return next((code for text in (*cells, *heads, *beside) if (code := find_currency(text))), None)
+def _find_row_currency(grid: PaymentGrid, row: Sequence[str], currency_columns: Sequence[int]) -> str | None:
+    if currency_columns:
+        return find_currency(row[currency_columns[0]].upper())
+    cells = [row[column] for column in grid.figures if column < len(row)]
+    headings = [grid.header[column] for column in grid.figures if column < len(grid.header)]
+    surrounding = [words.upper() for words, _ in grid.surrounding_amounts]
+    return next((code for text in (*cells, *headings, *surrounding) if (code := find_currency(text))), None)
 
 
 def _find_currency_by_sign(grid: PaymentGrid, row: Sequence[str], default_currency: str | None) -> str | None:
@@ -424,12 +443,12 @@ def _find_currency_by_sign(grid: PaymentGrid, row: Sequence[str], default_curren
     This is `default_currency` unless a symbol contradicts it, and otherwise the first currency with that symbol. Return
     None for `kr`, which several countries use, and for dollars if there is no default.
     """
-    cells = [*(row[one] for one in grid.figures if one < len(row)), *grid.header]
+    cells = [*(row[column] for column in grid.figures if column < len(row)), *grid.header]
     signs = {sign.casefold() for cell in cells for sign in _CURRENCY_SIGN.findall(cell)} & _CURRENCIES_BY_SIGN.keys()
-    having = [_CURRENCIES_BY_SIGN[sign].split() for sign in sorted(signs)]
-    if all(default_currency in some for some in having):
+    candidates = [_CURRENCIES_BY_SIGN[sign].split() for sign in sorted(signs)]
+    if all(default_currency in codes for codes in candidates):
         return default_currency
-    return None if "kr" in signs or (default_currency is None and len(having[0]) > 1) else having[0][0]
+    return None if "kr" in signs or (default_currency is None and len(candidates[0]) > 1) else candidates[0][0]
 
 
 def _has_few_letters(cells: Sequence[str]) -> bool:
@@ -443,36 +462,46 @@ def _find_text_columns(grid: PaymentGrid) -> tuple[tuple[list[int], list[int]], 
     with the most likely column first. Headings decide first, then how varied the cells are and the number of letters.
     """
 
-    def named(*sorts: str) -> list[int]:
+    def find_columns(*kinds: str) -> list[int]:
         return [
-            one
-            for sort in sorts
-            for one in range(len(grid.header))
-            if grid.has_heading(one, sort) and one not in grid.signs
+            index
+            for kind in kinds
+            for index in range(len(grid.header))
+            if grid.has_heading(index, kind) and index not in grid.signs
         ]
 
     others = [
-        one
-        for one in range(max(len(row) for _, row in grid.rows))
-        if one not in grid.figures and one not in grid.signs and one not in grid.day_columns
+        index
+        for index in range(max(len(row) for _, row in grid.rows))
+        if index not in grid.figures and index not in grid.signs and index not in grid.day_columns
     ]
-    cells = {one: [row[one] for _, row in grid.rows if one < len(row)] for one in others}
-    # A column that says the same in most rows, such as `transfer`, is neither the other side nor the purpose.
-    longest = sorted(
+    cells = {index: [row[index] for _, row in grid.rows if index < len(row)] for index in others}
+    # A column with the same text in most rows, such as `transfer`, is neither the counterparty nor the purpose.
+    ranked = sorted(
         others,
-        key=lambda one: (
-            len(set(cells[one])) * 2 <= len(cells[one]),
-            _has_few_letters(cells[one]),
-            -len(set(cells[one])),
-            -sum(sum(map(str.isalpha, cell)) for cell in cells[one]),
+        key=lambda index: (
+            len(set(cells[index])) * 2 <= len(cells[index]),
+            _has_few_letters(cells[index]),
+            -len(set(cells[index])),
+            -sum(sum(map(str.isalpha, cell)) for cell in cells[index]),
         ),
     )
-    # If it is the same in each row, it is the owner of the account.
-    called = [one for one in named("called") if len(set(cells.get(one, ()))) > 1 or not named("who", "payer", "payee")]
-    # A column called description may be that of our account, the same in each row.
-    texts = [one for one in named("text", "more") if len(cells.get(one, ())) < _MIN_ROWS or len(set(cells[one])) > 1]
-    texts.sort(key=lambda one: one not in cells or _has_few_letters(cells[one]))  # a reference may be a number
+    # A name that is the same in each row is that of the account's owner.
+    names = [
+        index
+        for index in find_columns("called")
+        if len(set(cells.get(index, ()))) > 1 or not find_columns("who", "payer", "payee")
+    ]
+    # A description that is the same in each row describes the account and not the payment.
+    texts = [
+        index
+        for index in find_columns("text", "more")
+        if len(cells.get(index, ())) < _MIN_ROWS or len(set(cells[index])) > 1
+    ]
+    texts.sort(key=lambda index: index not in cells or _has_few_letters(cells[index]))  # A reference may be a number.
     # Some banks only have a column for the payer, and give it that name no matter who paid.
-    payer, payee = named("payer"), named("payee")
-    others = sorted(named("who"), key=lambda one: _NAME_HEADINGS.isdisjoint(normalize_words(grid.header[one]).split()))
-    return (([*others, *(payee or payer), *called], [*others, *(payer or payee), *called]), texts or longest, longest)
+    payer, payee = find_columns("payer"), find_columns("payee")
+    others = sorted(
+        find_columns("who"), key=lambda index: _NAME_HEADINGS.isdisjoint(normalize_words(grid.header[index]).split())
+    )
+    return (([*others, *(payee or payer), *names], [*others, *(payer or payee), *names]), texts or ranked, ranked)

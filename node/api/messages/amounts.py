@@ -11,21 +11,27 @@ _HOUR: Final = 60
 
 def format_duration(minutes: int, language: Language) -> str:
     """Format a duration: `2 hours`, `30 minutes`, `1 hour and 15 minutes`."""
-    whole, rest = divmod(minutes, _HOUR)
-    hours = language.ngettext("%(number)s hour", "%(number)s hours", whole, number=language.number(whole))
+    whole_hours, rest = divmod(minutes, _HOUR)
+    hours = language.ngettext("%(number)s hour", "%(number)s hours", whole_hours, number=language.number(whole_hours))
     if not rest:
         return hours
-    left = language.ngettext("%(number)s minute", "%(number)s minutes", rest, number=rest)
-    return language.gettext("%(hours)s and %(minutes)s", hours=hours, minutes=left) if whole else left
+    minutes_text = language.ngettext("%(number)s minute", "%(number)s minutes", rest, number=rest)
+    return (
+        language.gettext("%(hours)s and %(minutes)s", hours=hours, minutes=minutes_text)
+        if whole_hours
+        else minutes_text
+    )
 
 
-def describe_amount_error(fault: UnclearAmount, language: Language) -> str:
+def describe_amount_error(error: UnclearAmount, language: Language) -> str:
     """Explain why an amount could not be read, and what to write instead."""
-    what = {"typed": fault.typed, "instead": " / ".join(fault.suggestions)}
-    if fault.rule == "ways":
-        return language.gettext("“%(typed)s” could mean two different amounts. Write: %(instead)s", **what)
-    if fault.rule == "small" and fault.suggestions:
-        return language.gettext("“%(typed)s” has too many decimal places. Write: %(instead)s", **what)
-    if fault.rule == "unit":
-        return language.gettext("Which currency is “%(typed)s” in? Add its three-letter code, such as 30 EUR.", **what)
-    return language.gettext("“%(typed)s” is not a clear amount. Write it like 12.34.", **what)
+    fields = {"typed": error.typed, "instead": " / ".join(error.suggestions)}
+    if error.rule == "ways":
+        return language.gettext("“%(typed)s” could mean two different amounts. Write: %(instead)s", **fields)
+    if error.rule == "small" and error.suggestions:
+        return language.gettext("“%(typed)s” has too many decimal places. Write: %(instead)s", **fields)
+    if error.rule == "unit":
+        return language.gettext(
+            "Which currency is “%(typed)s” in? Add its three-letter code, such as 30 EUR.", **fields
+        )
+    return language.gettext("“%(typed)s” is not a clear amount. Write it like 12.34.", **fields)

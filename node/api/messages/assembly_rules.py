@@ -36,22 +36,22 @@ _DAY: Final = 24 * _HOUR
 
 def describe_majority(settings: MajoritySettings, language: Language) -> str:
     """Describe how many have to agree, as in `more than half of the votes`."""
-    words = _describe_threshold(settings, language)
+    phrase = _describe_threshold(settings, language)
     if settings.of == "shares":
-        return language.gettext("%(majority)s, counted by shares", majority=words)
+        return language.gettext("%(majority)s, counted by shares", majority=phrase)
     if settings.of == "both":
-        return language.gettext("%(majority)s, counted by members and by shares", majority=words)
-    return words
+        return language.gettext("%(majority)s, counted by members and by shares", majority=phrase)
+    return phrase
 
 
 def _describe_threshold(settings: MajoritySettings, language: Language) -> str:
-    (sort, a, b), base = (settings.threshold.sort, settings.threshold.a, settings.threshold.b), settings.base
+    (kind, a, b), base = (settings.threshold.sort, settings.threshold.a, settings.threshold.b), settings.base
     if a == b:
         return language.gettext(_ALL[base])
-    if sort == "more_than" and a * 2 == b:
+    if kind == "more_than" and a * 2 == b:
         return language.gettext(_MORE_THAN_HALF[base])
-    words = _AT_LEAST if sort == "at_least" else _MORE_THAN
-    return language.gettext(words[base], a=language.number(a), b=language.number(b))
+    phrases = _AT_LEAST if kind == "at_least" else _MORE_THAN
+    return language.gettext(phrases[base], a=language.number(a), b=language.number(b))
 
 
 def format_span(seconds: int, language: Language) -> str:
@@ -91,16 +91,16 @@ def _format_share(quorum: Threshold, language: Language) -> str:
 
 
 def _describe_second_vote(second: SecondCall, people: int, language: Language) -> str:
-    after = format_span(second.after, language)
+    delay = format_span(second.after, language)
     if second.of in ("shares", "both"):
         return language.gettext(
             "If too few take part, the question can be asked again %(time)s later. Then people with %(share)s of all shares have to take part.",
-            time=after,
+            time=delay,
             share=_format_share(second.quorum, language),
         )
     return language.gettext(
         "If too few take part, the question can be asked again %(time)s later. Members needed then: %(needed)s.",
-        time=after,
+        time=delay,
         needed=language.number(second.quorum.needed(people)),
     )
 
@@ -110,7 +110,7 @@ def describe_assembly_rules(rules: AssemblyRules, people: int, language: Languag
 
     people: the number of members.
     """
-    told = [
+    sentences = [
         language.gettext(
             "Everyone gets the agenda at least %(time)s before the assembly.", time=format_span(rules.notice, language)
         )
@@ -120,8 +120,8 @@ def describe_assembly_rules(rules: AssemblyRules, people: int, language: Languag
         describe_quorum(rules, people, language),
     ]
     if rules.second is not None:
-        told.append(_describe_second_vote(rules.second, people, language))
-    told.append(
+        sentences.append(_describe_second_vote(rules.second, people, language))
+    sentences.append(
         language.gettext(
             "To approve an item, it takes %(majorities)s. The agenda says which applies.",
             majorities=_list_majorities(rules.majorities, language),
@@ -131,7 +131,7 @@ def describe_assembly_rules(rules: AssemblyRules, people: int, language: Languag
             "To approve an item, it takes %(majorities)s.", majorities=_list_majorities(rules.majorities, language)
         )
     )
-    told.append(
+    sentences.append(
         language.ngettext(
             "Each member can vote for %(number)s other person who asks them to.",
             "Each member can vote for up to %(number)s other people who ask them to.",
@@ -141,11 +141,11 @@ def describe_assembly_rules(rules: AssemblyRules, people: int, language: Languag
         if rules.proxies
         else language.gettext("No one can vote for someone else.")
     )
-    return told
+    return sentences
 
 
 def _list_majorities(majorities: list[Majority], language: Language) -> str:
-    phrases = dict.fromkeys(describe_majority(one.settings, language) for one in majorities)
+    phrases = dict.fromkeys(describe_majority(majority.settings, language) for majority in majorities)
     *first, last = phrases
     if not first:
         return last
@@ -157,26 +157,26 @@ def parse_assembly_rules(data: Any) -> AssemblyRules | None:
     try:
         return None if data is None else msgspec.convert(data, AssemblyRules, strict=True)
     except msgspec.ValidationError:
-        return None  # members can propose anything
+        return None  # Members can propose invalid rules.
 
 
-def describe_assembly_change(was: Any, will: Any, people: int, language: Language) -> list[str]:
+def describe_assembly_change(old_data: Any, new_data: Any, people: int, language: Language) -> list[str]:
     """Describe new rules for assemblies, one sentence for each that changes. Empty if nothing changes.
 
-    was, will: the charter's part about assemblies before and after, as plain data; None if there is none.
+    old_data, new_data: the charter's part about assemblies before and after, as plain data; None if there is none.
     people: the number of members.
     """
-    if was == will:
+    if old_data == new_data:
         return []
-    if will is None:
+    if new_data is None:
         return [language.gettext("General assemblies can no longer decide anything.")]
-    new, old = parse_assembly_rules(will), parse_assembly_rules(was)
+    new, old = parse_assembly_rules(new_data), parse_assembly_rules(old_data)
     if new is None:
         return [language.gettext("Another rule changes too: %(rule)s.", rule="assembly")]
-    told = describe_assembly_rules(new, people, language)
+    sentences = describe_assembly_rules(new, people, language)
     if old is None:
-        return [language.gettext("General assemblies can decide, with short votes on an agenda."), *told]
-    before = describe_assembly_rules(old, people, language)
-    changed = [sentence for sentence in told if sentence not in before]
+        return [language.gettext("General assemblies can decide, with short votes on an agenda."), *sentences]
+    old_sentences = describe_assembly_rules(old, people, language)
+    changed = [sentence for sentence in sentences if sentence not in old_sentences]
     # An invitation is only valid under the rules with which it was sent.
     return [*changed, language.gettext("Invitations to assemblies that were sent before this change become invalid.")]

@@ -14,30 +14,32 @@ _PROGRESS_TEXTS: Final = {
 
 
 def describe_assignment(answer: UndertakingAnswer | None, reader: Reader) -> str:
-    """Say who carries out a decision, and how far it is: `Tom will do this by 1 March. It is under way.`
+    """Say who carries out a decision, and its progress: `Tom will do this by 1 March. It is under way.`
 
     answer: None if no one has taken the task on.
     """
     language = reader.language
     if answer is None:
         return language.gettext("No one has taken this on yet.")
-    names = join_names([one.name for one in answer.people], language) if answer.people else ""
-    many, done = len(answer.people), answer.stands == "done"
-    told = [] if answer.stands is None else [language.gettext(_PROGRESS_TEXTS[answer.stands])]
-    if done and names:
-        told = [language.gettext("Done by %(people)s.", people=names)]
+    names = join_names([person.name for person in answer.people], language) if answer.people else ""
+    count, is_done = len(answer.people), answer.stands == "done"
+    sentences = [] if answer.stands is None else [language.gettext(_PROGRESS_TEXTS[answer.stands])]
+    if is_done and names:
+        sentences = [language.gettext("Done by %(people)s.", people=names)]
     elif names and answer.by is not None:
         day = language.format_calendar_day(answer.by, reader.now)
-        words = language.ngettext(
-            "%(people)s will do this by %(day)s.", "%(people)s will do this by %(day)s.", many, people=names, day=day
+        sentence = language.ngettext(
+            "%(people)s will do this by %(day)s.", "%(people)s will do this by %(day)s.", count, people=names, day=day
         )
-        told.insert(0, words)
+        sentences.insert(0, sentence)
     elif names:
-        told.insert(0, language.ngettext("%(people)s is doing this.", "%(people)s are doing this.", many, people=names))
-    elif answer.by is not None and not done:
+        sentences.insert(
+            0, language.ngettext("%(people)s is doing this.", "%(people)s are doing this.", count, people=names)
+        )
+    elif answer.by is not None and not is_done:
         day = language.format_calendar_day(answer.by, reader.now)
-        told.insert(0, language.gettext("This is due by %(day)s, and no one has taken it on yet.", day=day))
-    return " ".join([*told, *([review] if (review := describe_review(answer, reader)) else [])])
+        sentences.insert(0, language.gettext("This is due by %(day)s, and no one has taken it on yet.", day=day))
+    return " ".join([*sentences, *([review] if (review := describe_review(answer, reader)) else [])])
 
 
 def describe_review(answer: UndertakingAnswer | None, reader: Reader) -> str:

@@ -45,21 +45,21 @@ def list_attached_files(
     if not indexes:
         return []
     envelope = service.find_envelope(council.id, operation)
-    named = council.beside.names(operation)
-    written = (
+    naming = council.beside.names(operation)
+    names_text = (
         None
-        if named is None or not isinstance(named.body, NameFiles)
-        else attachment_text(service, council, named.id, named.body.names)
+        if naming is None or not isinstance(naming.body, NameFiles)
+        else attachment_text(service, council, naming.id, naming.body.names)
     )
-    names = (written or "").split("\n")
+    names = (names_text or "").split("\n")
     return [
         FileAnswer(
             index=index,
             size=0 if envelope is None else envelope.operation.contents[index].size,
             state=content_state(service, council, operation, index),
-            name=" ".join(names[place].split()) or None if place < len(names) else None,
+            name=" ".join(names[position].split()) or None if position < len(names) else None,
         )
-        for place, index in enumerate(indexes)
+        for position, index in enumerate(indexes)
     ]
 
 
@@ -68,9 +68,13 @@ def list_ballot_files(service: CouncilService, council: Council, ballot: bytes) 
     envelope = service.find_envelope(council.id, ballot)
     if envelope is None:
         return []
-    asked = envelope.operation
-    written = {asked.body.get("title"), asked.body.get("text")}
-    attached = [place for place, one in enumerate(asked.contents) if one.sort == ATTACHMENT and place not in written]
+    opening = envelope.operation
+    text_indexes = {opening.body.get("title"), opening.body.get("text")}
+    attached = [
+        index
+        for index, content in enumerate(opening.contents)
+        if content.sort == ATTACHMENT and index not in text_indexes
+    ]
     return list_attached_files(service, council, ballot, attached)
 
 
@@ -87,12 +91,12 @@ def proposal_title(
         version = versions.get(adopted.version) if adopted is not None else None
     if version is None:
         version = list_latest_versions(council, proposal)[-1]
-    named = proposal.titled(version.id)
-    while named is not None:
-        written = load_title(service, council, named.id, named.body.title)
-        if written is not None:
-            return written
-        named = proposal.titled(named.replaces or b"")  # that title was erased, or is not here yet
+    titled = proposal.titled(version.id)
+    while titled is not None:
+        title = load_title(service, council, titled.id, titled.body.title)
+        if title is not None:
+            return title
+        titled = proposal.titled(titled.replaces or b"")  # That title was erased, or has not arrived yet.
     return None
 
 
@@ -101,25 +105,25 @@ def list_latest_versions(council: Council, proposal: Proposal) -> list[Version]:
 
     Erased versions are ignored, unless nothing else is left.
     """
-    every, texts = proposal.latest(), proposal.versions
-    if len(texts) == 1 or not (council.talk.erasures or council.head.erased):
-        return every
-    held = council.head.adopted.get(proposal.id)
-    kept = {None if held is None else held.version}
-    kept |= {id for id, one in texts.items() if one.body.text not in council.erased(id)}
-    if all(one.id in kept for one in every):
-        return every
-    before = set[bytes]()
-    for id in texts.keys() & kept:
-        earlier = texts[id].replaces
-        while earlier in texts and earlier not in before:
-            before.add(earlier)
-            earlier = texts[earlier].replaces
-    return [one for one in proposal.ordered() if one.id in kept - before] or every
+    latest, versions = proposal.latest(), proposal.versions
+    if len(versions) == 1 or not (council.talk.erasures or council.head.erased):
+        return latest
+    adopted = council.head.adopted.get(proposal.id)
+    kept = {None if adopted is None else adopted.version}
+    kept |= {id for id, version in versions.items() if version.body.text not in council.erased(id)}
+    if all(version.id in kept for version in latest):
+        return latest
+    replaced = set[bytes]()
+    for id in versions.keys() & kept:
+        earlier = versions[id].replaces
+        while earlier in versions and earlier not in replaced:
+            replaced.add(earlier)
+            earlier = versions[earlier].replaces
+    return [version for version in proposal.ordered() if version.id in kept - replaced] or latest
 
 
 _TITLE_CACHE: "WeakKeyDictionary[Council, dict[bytes, str]]" = WeakKeyDictionary()
-"""The titles of versions and ballots. Lists show many of them, and each is stored in a place of its own on the disk."""
+"""The titles of versions and ballots. They are cached because lists show many, and each needs a separate disk read."""
 
 
 def load_title(service: CouncilService, council: Council, id: bytes, index: int | None) -> str | None:
@@ -129,14 +133,14 @@ def load_title(service: CouncilService, council: Council, id: bytes, index: int 
 
     id, index: the operation, and the index of its attachment that contains the title.
     """
-    known = _TITLE_CACHE.setdefault(council, {})
-    if id in known and id not in council.talk.erasures and (id, index) not in council.head.erased:
-        return known[id]
-    written = attachment_text(service, council, id, index)
-    if written is None:
+    titles = _TITLE_CACHE.setdefault(council, {})
+    if id in titles and id not in council.talk.erasures and (id, index) not in council.head.erased:
+        return titles[id]
+    text = attachment_text(service, council, id, index)
+    if text is None:
         return None
-    known[id] = " ".join(written.split())
-    return known[id]
+    titles[id] = " ".join(text.split())
+    return titles[id]
 
 
 def version_number(proposal: Proposal, version: bytes) -> int:
@@ -153,10 +157,10 @@ def describe_version(service: CouncilService, council: Council, version: bytes) 
         audience_language(service),
         council.talk.proposals.get(council.talk.proposal_of.get(version, b"")),
     )
-    named = format_version_title(service, council, version)
+    title = format_version_title(service, council, version)
     if proposal is None or not language.is_precise or len(proposal.versions) == 1:
-        return named if proposal is None else language.gettext("“%(title)s”", title=named)
-    return language.gettext("version %(number)s of “%(title)s”", number=version_number(proposal, version), title=named)
+        return title if proposal is None else language.gettext("“%(title)s”", title=title)
+    return language.gettext("version %(number)s of “%(title)s”", number=version_number(proposal, version), title=title)
 
 
 def format_version_label(service: CouncilService, council: Council, version: bytes) -> str:
@@ -180,7 +184,7 @@ def format_version_title(service: CouncilService, council: Council, version: byt
     )
     if proposal is None:
         return language.gettext("a text that is not available here")
-    named = proposal_title(service, council, proposal, proposal.versions.get(version)) or language.gettext(
+    title = proposal_title(service, council, proposal, proposal.versions.get(version)) or language.gettext(
         "an untitled proposal"
     )
-    return named if len(named) <= _MAX_TITLE_LENGTH else f"{named[: _MAX_TITLE_LENGTH - 1]}…"
+    return title if len(title) <= _MAX_TITLE_LENGTH else f"{title[: _MAX_TITLE_LENGTH - 1]}…"

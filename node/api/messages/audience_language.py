@@ -16,7 +16,7 @@ class _VisitorService(CouncilService):
     __slots__ = ("say",)  # in addition to the shared state
 
     def __init__(self, service: CouncilService, language: Language) -> None:
-        self.__dict__ = service.__dict__  # both share one state, so changes in one appear in the other
+        self.__dict__ = service.__dict__  # Share the state, so that changes in one appear in the other.
         self.say = language
 
     def petnames(self) -> dict[bytes, str]:

@@ -30,14 +30,14 @@ from protocol.council.voting.ballot import Ballot
 
 def describe_ballot(service: CouncilService, council: Council, ballot: Ballot | None) -> str:
     """Return a ballot's name for use within a sentence: `the vote “Heat the hall”`, or `a vote` if it has no title."""
-    language, named = (
+    language, title = (
         audience_language(service),
         None if ballot is None else attachment_text(service, council, ballot.id, ballot.body.title),
     )
     return (
         language.gettext("a vote")
-        if named is None
-        else language.gettext("the vote “%(title)s”", title=" ".join(named.split()))
+        if title is None
+        else language.gettext("the vote “%(title)s”", title=" ".join(title.split()))
     )
 
 
@@ -46,19 +46,19 @@ def describe_withdrawal(names: PeopleNames, ballot: Ballot) -> str | None:
 
     None if no one wants to withdraw it, or if it was counted.
     """
-    by, whom = ballot.called_off(), "the council" if ballot.body.committee is None else "the members who could vote"
+    by, voters = ballot.called_off(), "the council" if ballot.body.committee is None else "the members who could vote"
     if ballot.withdrawn():
         return (
             f"withdrawn by {names.person(ballot.opener).name} before anyone else voted"
             if by == "opener"
-            else f"withdrawn by {whom}"
+            else f"withdrawn by {voters}"
         )
     if not ballot.withdrawals or ballot.certified:
         return None
-    who = sorted({names.person(said.who).name for said in ballot.withdrawals.values()})
+    requesters = sorted({names.person(withdrawal.who).name for withdrawal in ballot.withdrawals.values()})
     if by is None:
-        return f"{names.language.format_list(who)} asked to withdraw it. {len(ballot.roll) // 2 + 1} of the members who can vote have to ask for that"
-    return f"{names.language.format_list(who)} asked to withdraw it, and the tellers will close it"
+        return f"{names.language.format_list(requesters)} asked to withdraw it. {len(ballot.roll) // 2 + 1} of the members who can vote have to ask for that"
+    return f"{names.language.format_list(requesters)} asked to withdraw it, and the tellers will close it"
 
 
 def describe_ballot_operation(
@@ -70,43 +70,43 @@ def describe_ballot_operation(
 
     id, body, author: the operation's id, its body, and the key that signed it.
     """
-    who = names.person(council.membership_of(id), author).name
-    named = getattr(body, "ballot", None) or getattr(body, "of", None)
-    about = describe_ballot(service, council, council.box.ballots.get(named or id))
+    name = names.person(council.membership_of(id), author).name
+    ballot_id = getattr(body, "ballot", None) or getattr(body, "of", None)
+    subject = describe_ballot(service, council, council.box.ballots.get(ballot_id or id))
     match body:
         case Support(proposal):
-            known = council.talk.proposals.get(council.talk.proposal_of.get(proposal, b""))
-            what = None if known is None else proposal_title(service, council, known)
-            return f"{who} wants a vote on {'a proposal' if what is None else repr(what)}"
+            supported = council.talk.proposals.get(council.talk.proposal_of.get(proposal, b""))
+            title = None if supported is None else proposal_title(service, council, supported)
+            return f"{name} wants a vote on {'a proposal' if title is None else repr(title)}"
         case OpenBallot():
-            return f"{who} opened {about}"
+            return f"{name} opened {subject}"
         case CastBody(revision=revision):
-            return f"{who} {'changed their vote' if revision else 'voted'} in {about}"
+            return f"{name} {'changed their vote' if revision else 'voted'} in {subject}"
         case WithdrawBallot():
-            return f"{who} asked to withdraw {about}"
+            return f"{name} asked to withdraw {subject}"
         case EndEarly():
-            return f"{who} asked to end {about} once everyone has voted"
+            return f"{name} asked to end {subject} once everyone has voted"
         case HeedEarly():
-            return f"{who} will close {about} once everyone has voted"
+            return f"{name} will close {subject} once everyone has voted"
         case Accept():
-            return f"{who} accepts {about}"
+            return f"{name} accepts {subject}"
         case Decline(rule=rule):
-            return f"{who} declines {about} ({rule})"
+            return f"{name} declines {subject} ({rule})"
         case Seen():
-            return f"{who} has received votes in {about} on time"
+            return f"{name} has received votes in {subject} on time"
         case CloseBody(attended=attended):
-            return f"{who} closes {about}" + ("" if attended else ", but was off at the deadline")
+            return f"{name} closes {subject}" + ("" if attended else ", but was off at the deadline")
         case BallotKey():
-            return f"{who} can open secret votes"
+            return f"{name} can open secret votes"
         case Unseal():
-            return f"{who} shuffles the secret votes of {about}"
+            return f"{name} shuffles the secret votes of {subject}"
         case SignCount():
-            return f"{who} signs the result of {about}"
+            return f"{name} signs the result of {subject}"
         case Certify():
-            return f"{who} certifies the result of {about}"
+            return f"{name} certifies the result of {subject}"
         case Propose() | Prevote() | Precommit():
-            if named not in council.box.ballots:
-                about = "the next epoch"
+            if ballot_id not in council.box.ballots:
+                subject = "the next epoch"
             step = {Propose: "proposes", Prevote: "votes", Precommit: "commits"}[type(body)]
-            return f"{who} {step} in round {body.round} of the agreement on {about}"
+            return f"{name} {step} in round {body.round} of the agreement on {subject}"
     return None

@@ -55,19 +55,19 @@ def is_running(ballot: BallotLine, now: int) -> bool:
 
     A void ballot, which can no longer have an effect, stays in that list until a week after its deadline.
     """
-    over = ballot.void is not None and now >= ballot.deadline + _WEEK
-    return ballot.state in ("waiting", "open", "closed") and not over
+    is_expired = ballot.void is not None and now >= ballot.deadline + _WEEK
+    return ballot.state in ("waiting", "open", "closed") and not is_expired
 
 
 def _describe_unsent_vote(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
     language = reader.language
     if ballot.deadline - reader.now < _HOUR:
         # Name the hour rather than the time left, because the page may have been opened long before.
-        words = language.gettext(
+        text = language.gettext(
             "Your vote has not reached the hall yet, and voting ends at %(hour)s. Go to the hall, or somewhere with a connection.",
             hour=language.hour(ballot.deadline),
         )
-        return StatusText("kept-late", words)
+        return StatusText("kept-late", text)
     return StatusText(
         "kept",
         language.gettext(
@@ -83,12 +83,12 @@ def _count_tellers(ballot: BallotAnswer | BallotLine) -> int:
 
 
 def _describe_waiting(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
-    words = reader.language.ngettext(
+    text = reader.language.ngettext(
         "This question is on its way to the counting computer. Voting starts when it arrives.",
         "This question is on its way to the counting computers. Voting starts when it arrives.",
         _count_tellers(ballot),
     )
-    return StatusText("waiting", words)
+    return StatusText("waiting", text)
 
 
 _DECLINE_TEXTS: Final = {
@@ -102,11 +102,11 @@ _DECLINE_TEXTS: Final = {
 
 def _describe_declined(ballot: BallotAnswer | BallotLine, language: Language) -> StatusText:
     rules = {teller.rule for teller in ballot.tellers} if isinstance(ballot, BallotAnswer) else set()
-    first = next((rule for rule in _DECLINE_TEXTS if rule in rules), None)
+    reason = next((rule for rule in _DECLINE_TEXTS if rule in rules), None)
     return StatusText(
         "declined",
         describe_unopened_ballot(rules, language),
-        ("vote-later" if first in ("notice", "discussion") else "vote-anew",),
+        ("vote-later" if reason in ("notice", "discussion") else "vote-anew",),
     )
 
 
@@ -117,20 +117,20 @@ def describe_unopened_ballot(rules: Collection[str | None], language: Language) 
         sentence has no reason.
     """
     return next(
-        (language.gettext(words) for rule, words in _DECLINE_TEXTS.items() if rule in rules), ""
+        (language.gettext(text) for rule, text in _DECLINE_TEXTS.items() if rule in rules), ""
     ) or language.gettext("This vote was not opened.")
 
 
 def _describe_withdrawn(language: Language) -> StatusText:
-    words = language.gettext("This vote was withdrawn, so it has no result.")
-    return StatusText("withdrawn", words, ("vote-anew",))
+    text = language.gettext("This vote was withdrawn, so it has no result.")
+    return StatusText("withdrawn", text, ("vote-anew",))
 
 
 def _describe_void(ballot: BallotAnswer | BallotLine, language: Language) -> StatusText:
     if ballot.void == BALLOT_WITHDRAWN:
         return _describe_withdrawn(language)
-    words = language.gettext("This vote will have no result: %(why)s.", why=describe_failure(ballot.void, language))
-    return StatusText("void", words, ("vote-anew",))
+    text = language.gettext("This vote will have no result: %(why)s.", why=describe_failure(ballot.void, language))
+    return StatusText("void", text, ("vote-anew",))
 
 
 def _describe_held(ballot: BallotAnswer | BallotLine, language: Language) -> StatusText:
@@ -139,23 +139,23 @@ def _describe_held(ballot: BallotAnswer | BallotLine, language: Language) -> Sta
     The check is needed if the system clock jumped, or if a copy of this node is running elsewhere.
     """
     if ballot.drawn:
-        words = language.gettext(
+        text = language.gettext(
             "The lots have not been drawn yet. The hall’s computer is waiting for its administrator."
         )
     else:
-        words = language.gettext("Voting is over. The hall’s computer is waiting for its administrator.")
-    return StatusText("held", words)
+        text = language.gettext("Voting is over. The hall’s computer is waiting for its administrator.")
+    return StatusText("held", text)
 
 
-def _describe_drawing(ballot: BallotAnswer | BallotLine, reader: Reader, off: bool) -> StatusText:
+def _describe_drawing(ballot: BallotAnswer | BallotLine, reader: Reader, tellers_offline: bool) -> StatusText:
     language = reader.language
-    if ballot.state == "closed" and off:
-        words = language.ngettext(
+    if ballot.state == "closed" and tellers_offline:
+        text = language.ngettext(
             "The lots have not been drawn yet: the counting computer is off. Someone has to switch it on.",
             "The lots have not been drawn yet: too few of the counting computers are on. Someone has to switch them on.",
             _count_tellers(ballot),
         )
-        return StatusText("drawing-off", words, ("whose",))
+        return StatusText("drawing-off", text, ("whose",))
     if ballot.state == "closed":
         return StatusText("drawing", language.gettext("The lots are being drawn."))
     until = capitalize(language.until(ballot.deadline, reader.now), language)
@@ -171,15 +171,20 @@ def _describe_open(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusT
     if not isinstance(ballot, BallotAnswer) or ballot.endorsement is not None:
         extended = _describe_extension(ballot, reader)
         return StatusText("extended", extended) if extended else StatusText("open", _describe_turnout(ballot, reader))
-    mine = _find_own_vote(ballot, reader)
-    if mine is None and reader.me is not None:
+    own_vote = _find_own_vote(ballot, reader)
+    if own_vote is None and reader.me is not None:
         return _describe_not_asked(ballot, reader)
-    if mine is not None and (done := describe_settled_seat(mine, language, unseen=ballot.hidden)) is not None:
-        return done
-    if mine is None:
+    if (
+        own_vote is not None
+        and (settled := describe_settled_seat(own_vote, language, unseen=ballot.hidden)) is not None
+    ):
+        return settled
+    if own_vote is None:
         return _describe_voting(ballot, None, reader)
-    state = _describe_voting(ballot, None if mine.seat is not None and mine.seat.asked else mine.cast, reader)
-    return state._replace(more=(*list_seat_notes(mine, language), *state.more))
+    status = _describe_voting(
+        ballot, None if own_vote.seat is not None and own_vote.seat.asked else own_vote.cast, reader
+    )
+    return status._replace(more=(*list_seat_notes(own_vote, language), *status.more))
 
 
 def _describe_voting(ballot: BallotAnswer, own_vote: CastAnswer | None, reader: Reader) -> StatusText:
@@ -189,26 +194,28 @@ def _describe_voting(ballot: BallotAnswer, own_vote: CastAnswer | None, reader: 
     """
     language = reader.language
     until = language.until(ballot.deadline, reader.now)
-    deed = "vote" if own_vote is None else "change-vote"
+    action = "vote" if own_vote is None else "change-vote"
     if extended := _describe_extension(ballot, reader):
-        return StatusText("extended", extended, (deed,))
+        return StatusText("extended", extended, (action,))
     if own_vote is not None and own_vote.lost:
-        words = language.gettext("You voted from a phone or computer that has been lost, so that vote does not count.")
-        return StatusText("lost", words, ("vote-again",))
+        text = language.gettext("You voted from a phone or computer that has been lost, so that vote does not count.")
+        return StatusText("lost", text, ("vote-again",))
     if own_vote is not None:
         return _describe_cast_vote(ballot, own_vote, reader)
     if ballot.secret:
-        look, _, *rest = list_secrecy_notes(ballot.openers, ballot.needed, ballot.people, language, ballot.question)
-        seen = language.gettext("%(until)s. Everyone can see that you voted.", until=capitalize(until, language))
-        return StatusText("open-secret", f"{seen} {look}", ("vote",), tuple(rest))
+        first_note, _, *rest = list_secrecy_notes(
+            ballot.openers, ballot.needed, ballot.people, language, ballot.question
+        )
+        intro = language.gettext("%(until)s. Everyone can see that you voted.", until=capitalize(until, language))
+        return StatusText("open-secret", f"{intro} {first_note}", ("vote",), tuple(rest))
     if ballot.hidden:
-        words = language.ngettext(
+        text = language.ngettext(
             "%(until)s. Until then, only the counting computer sees the votes.",
             "%(until)s. Until then, only the counting computers see the votes.",
             len(ballot.tellers),
             until=capitalize(until, language),
         )
-        return StatusText("open-hidden", words, ("vote",))
+        return StatusText("open-hidden", text, ("vote",))
     return StatusText("open", _describe_turnout(ballot, reader), ("vote",))
 
 
@@ -240,29 +247,29 @@ def _describe_turnout(ballot: BallotAnswer | BallotLine, reader: Reader) -> str:
 def _find_own_vote(ballot: BallotAnswer, reader: Reader) -> VoterAnswer | None:
     if reader.me is None:
         return None
-    return next((one for one in ballot.votes if one.voter.membership == reader.me), None)
+    return next((vote for vote in ballot.votes if vote.voter.membership == reader.me), None)
 
 
 def _describe_not_asked(ballot: BallotAnswer, reader: Reader) -> StatusText:
     language = reader.language
     if reader.me in ballot.voiceless:
-        words = language.gettext("You represent a council that asks questions about decisions, and has no vote here.")
-        return StatusText("voiceless", words)
+        text = language.gettext("You represent a council that asks questions about decisions, and has no vote here.")
+        return StatusText("voiceless", text)
     if ballot.committee is None:
         return StatusText(
             "not-asked", language.gettext("This vote started before you joined. You can take part in the next one.")
         )
-    names = [one.voter.name for one in ballot.votes]
-    words = language.ngettext(
+    names = [vote.voter.name for vote in ballot.votes]
+    text = language.ngettext(
         "%(people)s decides this.", "%(people)s decide this.", len(names), people=join_names(names, language)
     )
-    return StatusText("committee", words)
+    return StatusText("committee", text)
 
 
 def _describe_cast_vote(ballot: BallotAnswer, cast: CastAnswer, reader: Reader) -> StatusText:
     """Say whether the tellers have the reader's vote (`cast`) in a running ballot, and until when it can be changed."""
     language, tellers = reader.language, len(ballot.tellers)
-    can = ("change-vote",) if cast.revision < ballot.revisions else ()
+    actions = ("change-vote",) if cast.revision < ballot.revisions else ()
     change = language.gettext("You can change it %(until)s.", until=language.until(ballot.deadline, reader.now))
     voted = language.ngettext(
         "%(voted)s of %(people)s has voted.",
@@ -271,24 +278,24 @@ def _describe_cast_vote(ballot: BallotAnswer, cast: CastAnswer, reader: Reader) 
         voted=ballot.voted,
         people=ballot.people,
     )
-    more = (change, voted) if can else (voted,)
+    notes = (change, voted) if actions else (voted,)
     if ballot.secret:
-        more = (language.gettext("Not even this computer keeps a record of how you voted."), *more)
+        notes = (language.gettext("Not even this computer keeps a record of how you voted."), *notes)
     if not _is_received(ballot, cast):
-        words = language.ngettext(
+        text = language.ngettext(
             "Your vote is signed and on its way to the counting computer.",
             "Your vote is signed and on its way to the counting computers.",
             tellers,
         )
-        return StatusText("sent", words, can, more)
-    words = language.ngettext(
+        return StatusText("sent", text, actions, notes)
+    text = language.ngettext(
         "The counting computer has your vote.",
         "%(seen)s of the %(tellers)s counting computers have your vote. That is enough.",
         tellers,
         seen=cast.seen,
         tellers=tellers,
     )
-    return StatusText("received", words, can, more)
+    return StatusText("received", text, actions, notes)
 
 
 def describe_vote_status(ballot: BallotAnswer, cast: CastAnswer, language: Language) -> str:
@@ -307,15 +314,15 @@ def describe_vote_status(ballot: BallotAnswer, cast: CastAnswer, language: Langu
     return language.gettext("received") if _is_received(ballot, cast) else language.gettext("on its way")
 
 
-def _is_received(ballot: BallotAnswer, one: CastAnswer) -> bool:
+def _is_received(ballot: BallotAnswer, cast: CastAnswer) -> bool:
     """Return whether so many tellers have received a vote that dishonest ones can no longer leave it out."""
-    return one.seen >= len(ballot.tellers) - ballot.needed + ballot.liars + 1
+    return cast.seen >= len(ballot.tellers) - ballot.needed + ballot.liars + 1
 
 
-def _describe_closed(ballot: BallotAnswer | BallotLine, reader: Reader, off: bool) -> StatusText:
+def _describe_closed(ballot: BallotAnswer | BallotLine, reader: Reader, tellers_offline: bool) -> StatusText:
     language = reader.language
-    if off and isinstance(ballot, BallotAnswer) and len(ballot.openers) > 1:
-        words = language.gettext(
+    if tellers_offline and isinstance(ballot, BallotAnswer) and len(ballot.openers) > 1:
+        text = language.gettext(
             "Voting is over. It takes %(needed)s of the computers run by %(who)s to open the votes, and too few of them are on. Someone has to switch them on.",
             needed=ballot.needed,
             who=format_administrators(ballot.openers, language),
@@ -323,28 +330,28 @@ def _describe_closed(ballot: BallotAnswer | BallotLine, reader: Reader, off: boo
         lost = language.gettext(
             "If one of them is lost, no one can find out the result. Then we choose other counting computers, and ask again."
         )
-        return StatusText("closed-secret-off", words, ("whose",), (lost,))
-    if off:
-        words = language.ngettext(
+        return StatusText("closed-secret-off", text, ("whose",), (lost,))
+    if tellers_offline:
+        text = language.ngettext(
             "Voting is over, but the counting computer is off. Someone has to switch it on.",
             "Voting is over, but too few of the counting computers are on. Someone has to switch them on.",
             _count_tellers(ballot),
         )
-        return StatusText("closed-off", words, ("whose",))
+        return StatusText("closed-off", text, ("whose",))
     if isinstance(ballot, BallotAnswer) and len(ballot.openers) > 1:
-        words = language.gettext(
+        text = language.gettext(
             "Voting is over. The computers run by %(who)s are opening the votes together; the result will be ready in a minute.",
             who=format_administrators(ballot.openers, language),
         )
         if reader.now < ballot.deadline + _RESULT_DELAY_MS or len(ballot.openers) == ballot.needed:
-            return StatusText("closed-secret", words)
-        # Before the tellers open votes, they ask others whether there is a second list. For an hour, no one may be
-        # online.
-        words = language.gettext(
+            return StatusText("closed-secret", text)
+        # Before the tellers open the votes, they ask other nodes whether a conflicting list of votes exists. If no
+        # other node is online, they wait for an hour.
+        text = language.gettext(
             "Voting is over. The computers run by %(who)s are opening the votes together. That takes an hour if no other member’s computer is on.",
             who=format_administrators(ballot.openers, language),
         )
-        return StatusText("closed-secret", words)
+        return StatusText("closed-secret", text)
     return StatusText("closed", language.gettext("Voting is over. The result will be ready in a minute."))
 
 
@@ -353,8 +360,8 @@ def describe_result(result: ResultLine, language: Language) -> StatusText:
 
     A note is added if voters left the council before the end, and so were not counted.
     """
-    state = _describe_outcome(result, language)
-    return state._replace(more=(*state.more, _describe_departures(result, language))) if result.left else state
+    status = _describe_outcome(result, language)
+    return status._replace(more=(*status.more, _describe_departures(result, language))) if result.left else status
 
 
 def _describe_departures(result: ResultLine, language: Language) -> str:
@@ -368,77 +375,80 @@ def _describe_departures(result: ResultLine, language: Language) -> str:
     )
 
 
-def _describe_outcome(came: ResultLine, language: Language) -> StatusText:
-    if came.withdrawn is not None:
+def _describe_outcome(result: ResultLine, language: Language) -> StatusText:
+    if result.withdrawn is not None:
         return _describe_withdrawn(language)
-    if came.outcome == "no quorum":
-        words = language.ngettext(
+    if result.outcome == "no quorum":
+        text = language.ngettext(
             "Only %(voted)s of %(people)s voted, but at least %(needed)s had to. Nothing was decided.",
             "Only %(voted)s of %(people)s voted, but at least %(needed)s had to. Nothing was decided.",
-            came.voted,
-            voted=came.voted,
-            people=came.people,
-            needed=came.needed,
+            result.voted,
+            voted=result.voted,
+            people=result.people,
+            needed=result.needed,
         )
-        if not came.voted:
-            words = language.gettext(
-                "No one voted, but at least %(needed)s had to. Nothing was decided.", needed=came.needed
+        if not result.voted:
+            text = language.gettext(
+                "No one voted, but at least %(needed)s had to. Nothing was decided.", needed=result.needed
             )
-        return StatusText("no-quorum", words, ("vote-anew",))
-    if came.outcome == "lapsed":
-        words = language.gettext(
+        return StatusText("no-quorum", text, ("vote-anew",))
+    if result.outcome == "lapsed":
+        text = language.gettext(
             "This vote has no result: each time it ended, too few of the counting computers were on."
         )
-        return StatusText("lapsed", words, ("vote-anew",))
-    if came.lapsed is not None:
-        words = language.gettext("This vote has no effect: %(why)s.", why=describe_failure(came.lapsed, language))
-        return StatusText("without-effect", words, ("vote-anew",))
-    final = (language.gettext(FINAL_NOTE),) if came.final else ()
-    stays = language.gettext("Nothing changes.")
-    if came.idle and came.elected:
-        words = language.gettext("This vote has no effect: no one was chosen who could do this.")
-        return StatusText("nobody", words, ("see-count",), final)
-    if came.idle:
-        words = language.gettext("Most of those who voted want this, but too few of us overall.")
-        return StatusText("too-few", words, ("see-count",), (stays, *final))
-    if came.returned:
-        words = language.gettext("We decided this, but it is not in force: too few of our member councils agreed.")
-        return StatusText("returned", words, ("read-why",), final)
-    if came.waits:
-        words = language.gettext("This is decided here, and comes into force once enough of our member councils agree.")
-        return StatusText("endorses", words, ("answer",), final)
-    if came.ended is not None:
-        gone = language.gettext(came.ended)  # terminals get this reason in English, whatever their language
-        words = language.gettext("What was decided here no longer applies: %(why)s.", why=gone)
-        return StatusText("ended", words, ("see-count",))
-    if came.given:
-        more = [
-            *pledges.describe_pledge_details(came.given, came.voted, came.people, language),
-            *pledges.describe_departed_pledges(came, language),
+        return StatusText("lapsed", text, ("vote-anew",))
+    if result.lapsed is not None:
+        text = language.gettext("This vote has no effect: %(why)s.", why=describe_failure(result.lapsed, language))
+        return StatusText("without-effect", text, ("vote-anew",))
+    final = (language.gettext(FINAL_NOTE),) if result.final else ()
+    no_change = language.gettext("Nothing changes.")
+    if result.idle and result.elected:
+        text = language.gettext("This vote has no effect: no one was chosen who could do this.")
+        return StatusText("nobody", text, ("see-count",), final)
+    if result.idle:
+        text = language.gettext("Most of those who voted want this, but too few of us overall.")
+        return StatusText("too-few", text, ("see-count",), (no_change, *final))
+    if result.returned:
+        text = language.gettext("We decided this, but it is not in force: too few of our member councils agreed.")
+        return StatusText("returned", text, ("read-why",), final)
+    if result.waits:
+        text = language.gettext("This is decided here, and comes into force once enough of our member councils agree.")
+        return StatusText("endorses", text, ("answer",), final)
+    if result.ended is not None:
+        # Terminals get this reason in English, whatever their language.
+        reason = language.gettext(result.ended)
+        text = language.gettext("What was decided here no longer applies: %(why)s.", why=reason)
+        return StatusText("ended", text, ("see-count",))
+    if result.given:
+        notes = [
+            *pledges.describe_pledge_details(result.given, result.voted, result.people, language),
+            *pledges.describe_departed_pledges(result, language),
         ]
-        return StatusText("given", pledges.describe_pledge_result(came.given, language), ("see-count",), tuple(more))
-    if came.marks:
-        return StatusText("elected", describe_medians(came.marks, language), ("see-count",), final)
-    if came.elected:
+        return StatusText("given", pledges.describe_pledge_result(result.given, language), ("see-count",), tuple(notes))
+    if result.marks:
+        return StatusText("elected", describe_medians(result.marks, language), ("see-count",), final)
+    if result.elected:
         return StatusText(
-            "elected", _describe_elected(came, language), ("see-count",), (*_describe_lot(came, language), *final)
+            "elected", _describe_elected(result, language), ("see-count",), (*_describe_lot(result, language), *final)
         )
-    if came.adopted:
-        return StatusText("adopted", _describe_figures(came, language, adopted=True), ("see-count",), final)
-    return StatusText("rejected", _describe_figures(came, language, adopted=False), ("see-count",), (stays, *final))
+    if result.adopted:
+        return StatusText("adopted", _describe_figures(result, language, adopted=True), ("see-count",), final)
+    return StatusText(
+        "rejected", _describe_figures(result, language, adopted=False), ("see-count",), (no_change, *final)
+    )
 
 
-def _describe_elected(came: ResultLine, language: Language) -> str:
-    names = language.format_list(came.elected)
-    if came.drawn:
-        words = language.ngettext(
-            "Chosen by lot: %(people)s.", "Chosen by lot: %(people)s.", len(came.elected), people=names
+def _describe_elected(result: ResultLine, language: Language) -> str:
+    names = language.format_list(result.elected)
+    if result.drawn:
+        text = language.ngettext(
+            "Chosen by lot: %(people)s.", "Chosen by lot: %(people)s.", len(result.elected), people=names
         )
-    elif not came.persons:
-        words = language.gettext("Chosen: %(options)s.", options=names)
+    elif not result.persons:
+        text = language.gettext("Chosen: %(options)s.", options=names)
     else:
-        words = language.ngettext("%(people)s is elected.", "%(people)s are elected.", len(came.elected), people=names)
-    return words
+        text = language.ngettext("%(people)s is elected.", "%(people)s are elected.", len(result.elected), people=names)
+    return text
 
 
 def _describe_lot(result: ResultLine, language: Language) -> tuple[str, ...]:
@@ -458,8 +468,10 @@ def _describe_figures(result: ResultLine, language: Language, adopted: bool) -> 
     answers = result.answers
     yes, no = answers.get("yes", answers.get("agree")), answers.get("no", answers.get("disagree"))
     if result.against:
-        among = language.format_list(result.against)
-        return language.gettext("Not approved: there is a majority overall, but not among: %(classes)s.", classes=among)
+        classes = language.format_list(result.against)
+        return language.gettext(
+            "Not approved: there is a majority overall, but not among: %(classes)s.", classes=classes
+        )
     if yes is None or no is None:
         return language.gettext("Nothing was chosen.")
     if adopted:
@@ -475,14 +487,19 @@ def _describe_figures(result: ResultLine, language: Language, adopted: bool) -> 
     return language.gettext("Not approved: %(yes)s for, %(no)s against.", yes=yes, no=no)
 
 
-def _add_own_vote(state: StatusText, ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
+def _add_own_vote(status: StatusText, ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
     """Return the status of a counted ballot, with a note if the reader's own vote was not counted as it was cast."""
     if not isinstance(ballot, BallotAnswer):
-        return state
-    mine = _find_own_vote(ballot, reader)
-    if mine is not None and mine.seat is not None:
-        return state._replace(more=(*state.more, *list_seat_results(ballot, mine, reader)))
-    if mine is None or mine.cast is None or mine.cast.counted is not False or state.name in ("lapsed", "withdrawn"):
-        return state
-    late = reader.language.gettext("Your vote arrived too late and does not count.")
-    return state._replace(more=(*state.more, late))
+        return status
+    own_vote = _find_own_vote(ballot, reader)
+    if own_vote is not None and own_vote.seat is not None:
+        return status._replace(more=(*status.more, *list_seat_results(ballot, own_vote, reader)))
+    if (
+        own_vote is None
+        or own_vote.cast is None
+        or own_vote.cast.counted is not False
+        or status.name in ("lapsed", "withdrawn")
+    ):
+        return status
+    note = reader.language.gettext("Your vote arrived too late and does not count.")
+    return status._replace(more=(*status.more, note))

@@ -24,22 +24,23 @@ _OUTCOME_TEXTS = {
 }
 
 
-def describe_endorsement_figures(text: EndorsementAnswer, language: Language) -> tuple[str, str]:
-    """Return two sentences about a text to which member councils have to agree: how many councils do, and how many
-    people they represent, each with the number needed.
+def describe_endorsement_figures(endorsement: EndorsementAnswer, language: Language) -> tuple[str, str]:
+    """Return two sentences on how many member councils agree to a text, and how many people they represent.
+
+    Each sentence also gives the number that is needed.
     """
     return (
         language.gettext(
             "Councils that agree: %(yes)s of %(councils)s. It takes %(needed)s.",
-            yes=text.endorsed,
-            councils=len(text.councils),
-            needed=text.needed,
+            yes=endorsement.endorsed,
+            councils=len(endorsement.councils),
+            needed=endorsement.needed,
         ),
         language.gettext(
             "People they represent: %(yes)s of %(people)s. It takes %(needed)s.",
-            yes=text.people_endorsed,
-            people=text.people,
-            needed=text.people_needed,
+            yes=endorsement.people_endorsed,
+            people=endorsement.people,
+            needed=endorsement.people_needed,
         ),
     )
 
@@ -70,15 +71,15 @@ def describe_parent_result(name: str, result: ResultLine, language: Language, ma
 
 def describe_binding_outcome(answer: BindingAnswer, reader: Reader) -> str:
     """Describe whether a text that a parent council adopted is in force in this council."""
-    language, text = reader.language, answer.endorsement
+    language, endorsement = reader.language, answer.endorsement
     if answer.taken_back and answer.state in ("holds", "soon"):
         return language.gettext(
             "This does not apply here: the subject “%(matter)s” was taken back from %(council)s.",
-            matter=format_one_line(text.matter or ""),
-            council=text.council_name,
+            matter=format_one_line(endorsement.matter or ""),
+            council=endorsement.council_name,
         )
-    date = "" if text.since is None else language.date(text.since, reader.now)
-    return language.gettext(_OUTCOME_TEXTS[answer.state], date=date, council=text.council_name)
+    date = "" if endorsement.since is None else language.date(endorsement.since, reader.now)
+    return language.gettext(_OUTCOME_TEXTS[answer.state], date=date, council=endorsement.council_name)
 
 
 def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusText:
@@ -86,10 +87,10 @@ def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusTe
 
     The details name the councils that were for and against it, and their reasons.
     """
-    language, text = reader.language, answer.endorsement
-    sides = _list_sides(text.councils, language, ("no", "yes") if answer.state == "refused" else ("yes", "no"))
+    language, endorsement = reader.language, answer.endorsement
+    sides = _list_sides(endorsement.councils, language, ("no", "yes") if answer.state == "refused" else ("yes", "no"))
     if answer.state == "refused":
-        sides = (*sides, *describe_endorsement_figures(text, language))
+        sides = (*sides, *describe_endorsement_figures(endorsement, language))
     return StatusText(answer.state, " ".join((describe_binding_outcome(answer, reader), *sides)))
 
 
@@ -102,9 +103,11 @@ def _list_sides(councils: Sequence[EndorserAnswer], language: Language, first: t
     """
     sides = {
         side: [
-            one.name if one.why is None else language.gettext("%(name)s (“%(why)s”)", name=one.name, why=one.why)
-            for one in councils
-            if one.state == side
+            council.name
+            if council.why is None
+            else language.gettext("%(name)s (“%(why)s”)", name=council.name, why=council.why)
+            for council in councils
+            if council.state == side
         ]
         for side in (*first, "abstain", "silent")
     }

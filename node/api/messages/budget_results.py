@@ -16,19 +16,19 @@ def describe_wishes(
 
     choices: the votes that were counted.
     """
-    had = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
-    told = {}
-    for place, name in enumerate(question.options):
-        number = sum(1 for choice in choices for option, points in choice if option == place and points)
-        told[name] = language.ngettext("%(number)s wants it", "%(number)s want it", number, number=number)
-        if not number:
-            told[name] = language.gettext("no one wants it")
-        elif place not in result["elected"] and place in had:
-            missing = ceil(question.settings["costs"][place] - had[place])
-            told[name] = language.gettext(
-                "%(wishes)s, %(missing)s missing", wishes=told[name], missing=language.number(missing)
+    funds = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
+    phrases = {}
+    for index, name in enumerate(question.options):
+        count = sum(1 for choice in choices for option, points in choice if option == index and points)
+        phrases[name] = language.ngettext("%(number)s wants it", "%(number)s want it", count, number=count)
+        if not count:
+            phrases[name] = language.gettext("no one wants it")
+        elif index not in result["elected"] and index in funds:
+            missing = ceil(question.settings["costs"][index] - funds[index])
+            phrases[name] = language.gettext(
+                "%(wishes)s, %(missing)s missing", wishes=phrases[name], missing=language.number(missing)
             )
-    return told
+    return phrases
 
 
 def describe_shares(question: QuestionAnswer, voted: int, language: Language) -> str:
@@ -46,16 +46,14 @@ def describe_shares(question: QuestionAnswer, voted: int, language: Language) ->
 
 def get_money_left(question: QuestionAnswer, result: Mapping[str, Any]) -> int:
     """Return how much money is left after a vote that shared out a budget."""
-    return int(question.settings["budget"] - sum(question.settings["costs"][place] for place in result["elected"]))
+    return int(question.settings["budget"] - sum(question.settings["costs"][index] for index in result["elected"]))
 
 
 def list_affordable_options(question: QuestionAnswer, result: Mapping[str, Any]) -> list[tuple[str, int]]:
-    """List the options that a vote about a budget did not pay for, and that cost no more than what is left, each with
-    its cost.
-    """
+    """List `(name, cost)` for the options that a budget vote did not fund, but that the money left would cover."""
     left, costs = get_money_left(question, result), question.settings["costs"]
     return [
-        (name, costs[place])
-        for place, name in enumerate(question.options)
-        if place not in result["elected"] and costs[place] <= left
+        (name, costs[index])
+        for index, name in enumerate(question.options)
+        if index not in result["elected"] and costs[index] <= left
     ]

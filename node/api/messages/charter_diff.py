@@ -24,13 +24,13 @@ from protocol.errors import Malformed
 from protocol.ids import digest, parse_operation_id
 
 
-def find_charter_data(council: Council, digested: bytes) -> dict[str, Any] | None:
+def find_charter_data(council: Council, charter_digest: bytes) -> dict[str, Any] | None:
     """Return the charter with this digest, if it is in force or just decided. None if it has been replaced."""
-    if council.charter.digest() == digested:
+    if council.charter.digest() == charter_digest:
         return council.charter.data()
-    moved = [motion.effect for motion in council.pending().motions.values()] if council.charter.in_turn else []
-    changes = [effect.charter for effect in moved if isinstance(effect, CharterChange)]
-    return next((charter for charter in changes if digest(encode(charter)) == digested), None)
+    effects = [motion.effect for motion in council.pending().motions.values()] if council.charter.in_turn else []
+    changes = [effect.charter for effect in effects if isinstance(effect, CharterChange)]
+    return next((charter for charter in changes if digest(encode(charter)) == charter_digest), None)
 
 
 def format_member_name(names: PeopleNames, membership: str) -> str:
@@ -46,30 +46,30 @@ def describe_charter_changes(names: PeopleNames, old: Mapping[str, Any], new: Ma
 
     path: the field that contains `old` and `new`, if they are a part of the charters; empty for whole charters.
     """
-    out = []
+    changes = []
     for key in sorted({*old, *new}):
         before, after = old.get(key), new.get(key)
         if before == after:
             continue
         if not path and key in _OPTIONAL_PARTS:
-            out.append(_describe_optional_part(key, after))
+            changes.append(_describe_optional_part(key, after))
         elif not path and key == "rules" and _differ_only_in_assemblies(before, after):
-            continue  # the part about assemblies says it
+            continue  # The description of the part about assemblies covers this change.
         elif not path and key == "rules":
-            out.append(_describe_rules(before, after))
+            changes.append(_describe_rules(before, after))
         elif not path and key == "check":
-            out.append(_describe_reviewer(names, after))
+            changes.append(_describe_reviewer(names, after))
         elif path == "ballots." and key == "classes":
             classes = _describe_class_change(names, after)
-            out.append("every vote counts the same" if classes is None else classes)
+            changes.append("every vote counts the same" if classes is None else classes)
         elif isinstance(before, Mapping) and isinstance(after, Mapping):
-            out.append(describe_charter_changes(names, before, after, f"{path}{key}."))
+            changes.append(describe_charter_changes(names, before, after, f"{path}{key}."))
         else:
-            named = f"{path}{key}"
-            out.append(
-                f"{_FIELD_NAMES.get(named, named)} from {_format_value(before, named)} to {_format_value(after, named)}"
+            field = f"{path}{key}"
+            changes.append(
+                f"{_FIELD_NAMES.get(field, field)} from {_format_value(before, field)} to {_format_value(after, field)}"
             )
-    return ", ".join(out) or "nothing"
+    return ", ".join(changes) or "nothing"
 
 
 _OPTIONAL_PARTS: Final[dict[str, tuple[Callable[[Any], list[str]], str]]] = {
@@ -89,9 +89,9 @@ def _describe_optional_part(part: str, after: Any) -> str:
     part: `assembly`, `mandates` or `endorsement`, the keys of `_OPTIONAL_PARTS`.
     after: its new content, which may be malformed, because members can propose anything.
     """
-    words, none = _OPTIONAL_PARTS[part]
+    describe, text_if_missing = _OPTIONAL_PARTS[part]
     try:
-        return ", and ".join(words(after)) or none
+        return ", and ".join(describe(after)) or text_if_missing
     except (TypeError, KeyError, IndexError, ValueError, OverflowError):
         return f"invalid '{part}'"
 
@@ -114,10 +114,10 @@ def _describe_rules(before: Any, after: Any) -> str:
         return "invalid rules"
     if isinstance(before, list) and set(before) ^ set(after) == {SECRET_RULES}:
         return "".join(describe_secret_votes(after)) or "secret votes are not possible"
-    said = describe_absentee_rule(after)
-    newer = f"; {PROMPT_RULES_TEXT}" if {PROMPT_RULES, LASTING_RULES} & set(after) else ""
-    newer += f"; {LASTING_RULES_TEXT}" if LASTING_RULES in after else ""
-    return f"the rules {', '.join(after)} ({said[:1].lower()}{said[1:]}{newer})"
+    text = describe_absentee_rule(after)
+    additions = f"; {PROMPT_RULES_TEXT}" if {PROMPT_RULES, LASTING_RULES} & set(after) else ""
+    additions += f"; {LASTING_RULES_TEXT}" if LASTING_RULES in after else ""
+    return f"the rules {', '.join(after)} ({text[:1].lower()}{text[1:]}{additions})"
 
 
 def _describe_reviewer(names: PeopleNames, check: Any) -> str:
@@ -126,8 +126,8 @@ def _describe_reviewer(names: PeopleNames, check: Any) -> str:
     check: the charter's field about reviews, which may be malformed, because members can propose anything.
     """
     try:
-        who = "" if check is None else names.council(parse_operation_id(check["council"]))
-        return "".join(describe_review(check, who)) or "no other council reviews decisions any more"
+        reviewer = "" if check is None else names.council(parse_operation_id(check["council"]))
+        return "".join(describe_review(check, reviewer)) or "no other council reviews decisions any more"
     except (Malformed, TypeError, KeyError, ValueError, OverflowError):
         return "an invalid review"
 
@@ -166,7 +166,7 @@ _FIELD_NAMES: Final = {
 }
 """Descriptions of charter fields. Other fields are shown with their names in the protocol."""
 _DURATION_FIELDS: Final = ("durations.discussion", "durations.notice", "durations.extension", "durations.grace")
-_MAX_SECONDS: Final = 10**10  # seconds; members can propose any number
+_MAX_SECONDS: Final = 10**10  # Members can propose any number, so larger ones are not formatted as durations.
 
 
 def _format_value(value: Any, field: str) -> str:

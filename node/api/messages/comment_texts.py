@@ -28,25 +28,25 @@ def list_edits(council: Council, comment: bytes) -> list[Annotation]:
 
     Erased edits are left out, and all of them if the comment itself was erased.
     """
-    made = council.beside.edits(comment)
-    if not made or council.talk.remarks[comment].text in council.erased(comment):
+    edits = council.beside.edits(comment)
+    if not edits or council.talk.remarks[comment].text in council.erased(comment):
         return []
-    return [one for one in made if getattr(one.body, "text", None) not in council.erased(one.id)]
+    return [edit for edit in edits if getattr(edit.body, "text", None) not in council.erased(edit.id)]
 
 
 def comment_text(service: CouncilService, council: Council, comment: bytes) -> str | None:
     """Return what a comment says now. None if it was erased, or if the text is not here."""
     edits = list_edits(council, comment)
-    first = attachment_text(service, council, comment, council.talk.remarks[comment].text)
-    return first if not edits or first is None else _read_edit(service, council, edits[-1], first)
+    original = attachment_text(service, council, comment, council.talk.remarks[comment].text)
+    return original if not edits or original is None else _read_edit(service, council, edits[-1], original)
 
 
 def list_earlier_texts(service: CouncilService, council: Council, comment: bytes) -> list[CommentVersion]:
     """Return what a comment said before it was edited, the latest text first. Empty if it was not edited."""
     edits, remark = list_edits(council, comment), council.talk.remarks[comment]
-    first = attachment_text(service, council, comment, remark.text)
-    texts = [CommentVersion(remark.time, first)]
-    texts += [CommentVersion(one.time, _read_edit(service, council, one, first)) for one in edits]
+    original = attachment_text(service, council, comment, remark.text)
+    texts = [CommentVersion(remark.time, original)]
+    texts += [CommentVersion(edit.time, _read_edit(service, council, edit, original)) for edit in edits]
     return texts[-2::-1]
 
 
@@ -56,12 +56,12 @@ def is_editable(original: str | None) -> bool:
     Contact details, farewell messages and notes about paper votes are stored as comments too, but cannot be edited this
     way.
     """
-    said = (original or "").strip()
+    text = (original or "").strip()
     return (
-        bool(said)
-        and parse_contact_details(said) is None
-        and not said.startswith(GOODBYE_SIGN)
-        and not is_paper_vote_comment(said)
+        bool(text)
+        and parse_contact_details(text) is None
+        and not text.startswith(GOODBYE_SIGN)
+        and not is_paper_vote_comment(text)
     )
 
 
@@ -75,9 +75,9 @@ def _read_edit(service: CouncilService, council: Council, edit: Annotation, orig
     """
     if original is not None and not is_editable(original):
         return original
-    written = attachment_text(service, council, edit.id, getattr(edit.body, "text", None))
-    if written is None:
+    text = attachment_text(service, council, edit.id, getattr(edit.body, "text", None))
+    if text is None:
         return None
-    while (no := parse_objection(written)) is not None:
-        written = no
-    return written if parse_objection(original) is None else f"{OBJECTION_SIGN} {written}".strip()
+    while (objection := parse_objection(text)) is not None:
+        text = objection
+    return text if parse_objection(original) is None else f"{OBJECTION_SIGN} {text}".strip()

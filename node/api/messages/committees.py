@@ -38,20 +38,20 @@ def describe_committee_motion(
                 remit=format_one_line(remit),
             )
         case Reform(committee, remit, people):
-            named = format_committee_name(committee, language)
-            who = None if people is None else format_member_names(names, people)
-            if who is None:
+            label = format_committee_name(committee, language)
+            members = None if people is None else format_member_names(names, people)
+            if members is None:
                 return language.gettext(
-                    "let %(committee)s decide on: %(remit)s", committee=named, remit=format_one_line(remit or "")
+                    "let %(committee)s decide on: %(remit)s", committee=label, remit=format_one_line(remit or "")
                 )
             if remit is None:
                 return language.gettext(
-                    "change the members of %(committee)s to %(people)s", committee=named, people=who
+                    "change the members of %(committee)s to %(people)s", committee=label, people=members
                 )
             return language.gettext(
                 "change the members of %(committee)s to %(people)s, to decide on: %(remit)s",
-                committee=named,
-                people=who,
+                committee=label,
+                people=members,
                 remit=format_one_line(remit),
             )
         case Dissolve(committee):
@@ -69,20 +69,20 @@ def describe_committee_effect(
     effect: the change, as plain data.
     """
     language, kind = names.language, effect["kind"]
-    named = format_committee_name(effect["committee"], language)
+    label = format_committee_name(effect["committee"], language)
     if kind == "form":
         return language.gettext(
             "%(committee)s was formed: %(people)s",
-            committee=named,
+            committee=label,
             people=format_member_names(names, effect["members"]),
         )
     if kind == "reform":
         return language.gettext(
             "%(committee)s was changed: %(people)s",
-            committee=named,
+            committee=label,
             people=format_member_names(names, effect["members"]),
         )
     if kind == "dissolve":
-        return language.gettext("%(committee)s was dissolved", committee=named)
+        return language.gettext("%(committee)s was dissolved", committee=label)
     vote = describe_ballot(service, council, council.box.ballots.get(effect["decided"]))
-    return language.gettext("the council overturned what %(committee)s decided in %(vote)s", committee=named, vote=vote)
+    return language.gettext("the council overturned what %(committee)s decided in %(vote)s", committee=label, vote=vote)

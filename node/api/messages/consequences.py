@@ -32,12 +32,12 @@ def list_leaving_consequences(
     head, language = council.head, names.language
     if len(head.members) == 1:
         return []
-    found, name = [], names.person(membership).name
-    coming = council.coming()  # includes a teller that was chosen a moment ago
-    counting = replace(head, tellers=coming.tellers)
-    # A teller of a member council stays in that council's hall.
-    if theirs := [one for one in list_owned_tellers(counting, membership) if one.node not in head.carriers()]:
-        words = (
+    warnings, name = [], names.person(membership).name
+    coming = council.coming()  # This includes a teller that was chosen a moment ago.
+    next_state = replace(head, tellers=coming.tellers)
+    # A teller that belongs to a member council stays with that council when its delegate leaves.
+    if owned := [teller for teller in list_owned_tellers(next_state, membership) if teller.node not in head.carriers()]:
+        text = (
             language.gettext(
                 "You run a computer that counts for us. After you leave, it would go on counting, and reading everything here. Choose another counting computer first."
             )
@@ -47,60 +47,60 @@ def list_leaving_consequences(
                 name=name,
             )
         )
-        if len(coming.tellers) - len(theirs) < TELLER_PROFILES[coming.profile].q:
-            off = language.gettext("While it is off, nothing takes effect.")
-            words = f"{words} {off}"
-        found.append(ConsequenceAnswer(kind="counts", words=words))
-    left, smallest = len(head.members) - 1, head.charter.size.min
-    if left < smallest <= len(head.members):
-        words = language.ngettext(
+        if len(coming.tellers) - len(owned) < TELLER_PROFILES[coming.profile].q:
+            note = language.gettext("While it is off, nothing takes effect.")
+            text = f"{text} {note}"
+        warnings.append(ConsequenceAnswer(kind="counts", words=text))
+    remaining, min_size = len(head.members) - 1, head.charter.size.min
+    if remaining < min_size <= len(head.members):
+        text = language.ngettext(
             "That leaves one of us, and we cannot decide anything new until there are %(smallest)s again.",
             "That leaves %(people)s of us, and we cannot decide anything new until there are %(smallest)s again.",
-            left,
-            people=left,
-            smallest=smallest,
+            remaining,
+            people=remaining,
+            smallest=min_size,
         )
         if council.box.running and not council.charter.in_turn:
-            lost = language.gettext("Votes that end before then will have no result.")
-            words = f"{words} {lost}"
-        found.append(ConsequenceAnswer(kind="few", words=words))
+            note_on_votes = language.gettext("Votes that end before then will have no result.")
+            text = f"{text} {note_on_votes}"
+        warnings.append(ConsequenceAnswer(kind="few", words=text))
     classes = head.charter.ballots.classes
     if classes is not None:
-        whole = filter_voters(head.members, None)
-        rest = {who: member for who, member in whole.items() if who != membership}
-        before, after = divide_roll(classes, whole), divide_roll(classes, rest)
-        for one in sorted(after):
-            if before[one] and not after[one]:
-                words = language.gettext(
+        voters = filter_voters(head.members, None)
+        rest = {id: member for id, member in voters.items() if id != membership}
+        before, after = divide_roll(classes, voters), divide_roll(classes, rest)
+        for class_name in sorted(after):
+            if before[class_name] and not after[class_name]:
+                text = language.gettext(
                     "That leaves no one in the group “%(name)s”, and no vote can start until we change how our rules divide us.",
-                    name=one,
+                    name=class_name,
                 )
-                if council.charter.in_turn and classes.by == "each":  # under newer rules, an empty class has no say
-                    words = language.gettext(
-                        "That leaves no one in the group “%(name)s”, and votes will go on without it.", name=one
+                if council.charter.in_turn and classes.by == "each":  # Newer rules ignore an empty class.
+                    text = language.gettext(
+                        "That leaves no one in the group “%(name)s”, and votes will go on without it.", name=class_name
                     )
-                found.append(ConsequenceAnswer(kind="class", words=words))
-    return found
+                warnings.append(ConsequenceAnswer(kind="class", words=text))
+    return warnings
 
 
 def list_absence_consequences(
-    council: Council, names: PeopleNames, membership: bytes, above: Iterable[Council] = ()
+    council: Council, names: PeopleNames, membership: bytes, parents: Iterable[Council] = ()
 ) -> list[ConsequenceAnswer]:
     """List the warnings for a member who is about to be away.
 
     They say if the council would lack its delegate in a parent council, or if no one else can ask for a vote.
 
-    above: the parent councils in which the member represents this one.
+    parents: the parent councils in which the member represents this one.
     """
-    spoken = [
+    texts = [
         names.language.gettext(
             "You represent us in %(council)s. While you are away, our vote there will be missing unless we all decide it together.",
-            council=names.council(one.id),
+            council=names.council(parent.id),
         )
-        for one in above
+        for parent in parents
     ]
     return [
-        *(ConsequenceAnswer(kind="unheard", words=words) for words in spoken),
+        *(ConsequenceAnswer(kind="unheard", words=text) for text in texts),
         *_list_opener_consequences(council, names, membership),
     ]
 
@@ -115,29 +115,29 @@ def _list_opener_consequences(council: Council, names: PeopleNames, membership: 
     others = [member for member in holders if member != membership and not head.members[member].absent]
     if membership not in holders or others:
         return []
-    words = names.language.gettext(
+    text = names.language.gettext(
         "Under our rules, only someone with the role “%(task)s” can ask for a vote, and that is you. While you are away, no one can, unless someone else is given the role first.",
         task=" ".join(office.split()),
     )
-    return [ConsequenceAnswer(kind="openers", words=words)]
+    return [ConsequenceAnswer(kind="openers", words=text)]
 
 
 def list_quorum_warnings(council: Council, names: PeopleNames) -> list[ConsequenceAnswer]:
     """Return a warning if so many members are away that the rest cannot reach a ballot's quorum, else an empty list."""
-    people = filter_voters(council.head.members, None)
-    gone = sum(member.absent for member in people.values())
-    needed = council.charter.ballots.quorum.needed(len(people))
-    if len(people) - gone >= needed:
+    voters = filter_voters(council.head.members, None)
+    away = sum(member.absent for member in voters.values())
+    needed = council.charter.ballots.quorum.needed(len(voters))
+    if len(voters) - away >= needed:
         return []
-    words = names.language.ngettext(
+    text = names.language.ngettext(
         "%(away)s of %(people)s is away, and at least %(needed)s have to vote. Choose an end date by which enough are back.",
         "%(away)s of %(people)s are away, and at least %(needed)s have to vote. Choose an end date by which enough are back.",
-        gone,
-        away=gone,
-        people=len(people),
+        away,
+        away=away,
+        people=len(voters),
         needed=needed,
     )
-    return [ConsequenceAnswer(kind="quorum", words=words)]
+    return [ConsequenceAnswer(kind="quorum", words=text)]
 
 
 def list_withdrawal_consequences(
@@ -150,34 +150,38 @@ def list_withdrawal_consequences(
     operation: the id of the proposal or the invitation, or of the text to erase.
     erased: True if a text is to be erased, and not withdrawn.
     """
-    now = council.pending()
-    later = replace(now, own_erased=now.own_erased | {(operation, 0)}) if erased else _mark_withdrawn(now, operation)
-    found = []
+    before = council.pending()
+    after = (
+        replace(before, own_erased=before.own_erased | {(operation, 0)})
+        if erased
+        else _mark_withdrawn(before, operation)
+    )
+    warnings = []
     for ballot in council.box.ballots.values():
         if ballot.id in council.head.decided:
             continue
         effect = read_effect(ballot.body.effect)
         if not isinstance(effect, Adopt | Admit) or not ballot.accepted():
             continue
-        if ballot.withdrawn() or predict_lapse(now, effect) is not None or predict_lapse(later, effect) is None:
+        if ballot.withdrawn() or predict_lapse(before, effect) is not None or predict_lapse(after, effect) is None:
             continue
         title, language = capitalize(describe_ballot(service, council, ballot), names.language), names.language
-        # Under newer rules a vote goes on with what it began with, unless it runs for months.
+        # Under newer rules the vote continues anyway, unless its text is erased and it runs for months.
         if council.charter.in_turn and not (erased and ballot.lasts > MAX_TEXT_PINNING):
-            words = language.gettext("%(title)s is about this, and will go on anyway.", title=title)
-            found.append(ConsequenceAnswer(kind="goes-on", words=words))
+            text = language.gettext("%(title)s is about this, and will go on anyway.", title=title)
+            warnings.append(ConsequenceAnswer(kind="goes-on", words=text))
         else:
-            words = language.gettext(
+            text = language.gettext(
                 "%(title)s is about this. If you go ahead, that vote will have no result.", title=title
             )
-            found.append(ConsequenceAnswer(kind="vote", words=words))
-    return found
+            warnings.append(ConsequenceAnswer(kind="vote", words=text))
+    return warnings
 
 
 def _mark_withdrawn(state: EpochState, operation: bytes) -> EpochState:
     """Return a copy of the council's state in which the proposal or invitation with the id `operation` is withdrawn."""
     invitation = state.invitations.get(operation)
-    rest = {id: one for id, one in state.invitations.items() if id != operation}
+    rest = {id: other for id, other in state.invitations.items() if id != operation}
     return replace(
         state,
         withdrawn=state.withdrawn | {operation},

@@ -26,23 +26,25 @@ class ContactDetails(NamedTuple):
     place: int
 
 
-def parse_contact_details(words: str | None) -> str | None:
+def parse_contact_details(text: str | None) -> str | None:
     """Return the contact details in a comment, without the sign with which they begin. None for other comments."""
-    written = (words or "").strip()
+    stripped = (text or "").strip()
     return (
-        written.removeprefix(CONTACT_SIGN).removeprefix("\ufe0f").strip() if written.startswith(CONTACT_SIGN) else None
+        stripped.removeprefix(CONTACT_SIGN).removeprefix("\ufe0f").strip()
+        if stripped.startswith(CONTACT_SIGN)
+        else None
     )
 
 
 def find_contact_details(service: CouncilService, council: Council, membership: bytes) -> ContactDetails | None:
     """Return a member's latest contact details. None if there are none, or if they were erased."""
     talk = council.talk
-    own = [id for id in talk.thread.get(membership, ()) if talk.remarks[id].author == membership]
-    for id in sorted(own, key=lambda one: (talk.remarks[one].depth, one), reverse=True):
+    own_comments = [id for id in talk.thread.get(membership, ()) if talk.remarks[id].author == membership]
+    for id in sorted(own_comments, key=lambda comment: (talk.remarks[comment].depth, comment), reverse=True):
         index = talk.remarks[id].text
-        words = (
+        text = (
             None if index in council.erased(id) else parse_contact_details(attachment_text(service, council, id, index))
         )
-        if words is not None:
-            return ContactDetails(words, format_operation_id(id), index) if words else None
+        if text is not None:
+            return ContactDetails(text, format_operation_id(id), index) if text else None
     return None

@@ -25,9 +25,7 @@ from protocol.counting.stv import VOTE_UNIT
 Data = Mapping[str, Any]
 
 _MAX_LINES: Final = 12
-"""The highest number of lines of one kind, such as ties, that are shown about a count. The certificate of the result
-has all of them.
-"""
+"""The maximum number of lines of one kind, such as ties, shown for a count. Its certificate has all of them."""
 _SIMPLE_MAJORITY: Final = {"share": "1/2", "strict": True}
 _SHARE_TEXTS: Final = {
     Fraction(1, 2): gettext_noop("half"),
@@ -52,8 +50,8 @@ def describe_count(question: QuestionAnswer, result: Data | None, language: Lang
         return []
     if "refused" in result:
         return [language.gettext("The votes could not be counted in the way the question asked for.")]
-    found = result["rounds"]
-    if found and "digest" in found[0]:
+    rounds = result["rounds"]
+    if rounds and "digest" in rounds[0]:
         return [language.gettext("The count is too long to show here. The proof contains all of it.")]
     if read_pledge_question(question) is not None:
         return [
@@ -77,25 +75,25 @@ def describe_threshold(question: QuestionAnswer, result: Data | None, language: 
         return []
     lines = list(_describe_question_count(question, result or {}, language))
     if round["quorum"] is None and (round.get("base"), round["threshold"]) == ("decided", _SIMPLE_MAJORITY):
-        return lines[2:]  # as many for as against
+        return lines[2:]  # Only the sentence about a tie remains, if there was one.
     return lines
 
 
 def describe_class_results(classes: Sequence[ClassResult], language: Language) -> list[str]:
     """Describe the answer of each class of voters, for ballots in which all classes have to agree."""
-    told = [language.gettext("This is approved only if each of these groups agrees:")] if classes else []
-    for one in classes:
-        yes = (
-            language.gettext("%(part)s: yes.", part=one.name)
-            if one.adopted
-            else language.gettext("%(part)s: no.", part=one.name)
+    sentences = [language.gettext("This is approved only if each of these groups agrees:")] if classes else []
+    for result in classes:
+        sentence = (
+            language.gettext("%(part)s: yes.", part=result.name)
+            if result.adopted
+            else language.gettext("%(part)s: no.", part=result.name)
         )
-        told.append(yes)
-    return told
+        sentences.append(sentence)
+    return sentences
 
 
-def _join_options(question: QuestionAnswer, places: Sequence[int], language: Language) -> str:
-    return language.format_list([question.options[place] for place in places])
+def _join_options(question: QuestionAnswer, indexes: Sequence[int], language: Language) -> str:
+    return language.format_list([question.options[index] for index in indexes])
 
 
 def _format_share(share: Any, language: Language) -> str:
@@ -106,14 +104,14 @@ def _format_share(share: Any, language: Language) -> str:
 def _format_votes(question: QuestionAnswer, votes: Sequence[Any], language: Language, unit: int = 1) -> str:
     """Format votes as `Ali 3, Mei 1`, the most first. Options without votes are left out.
 
-    votes: for each option, in order.
+    votes: the number of votes for each option, in order.
     unit: the number by which they are divided.
     """
-    had = sorted((-Fraction(value) / unit, place) for place, value in enumerate(votes) if Fraction(value))
-    return language.join_parts(f"{question.options[place]} {language.number(-value)}" for value, place in had)
+    ranked = sorted((-Fraction(value) / unit, index) for index, value in enumerate(votes) if Fraction(value))
+    return language.join_parts(f"{question.options[index]} {language.number(-value)}" for value, index in ranked)
 
 
-# --- a question with answers of its own -------------------------------------------------------
+# --- yes/no and consent questions -------------------------------------------------------------
 
 
 def _describe_question_count(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
@@ -142,15 +140,15 @@ def _describe_question_count(question: QuestionAnswer, result: Data, language: L
     yield language.gettext(
         _THRESHOLD_TEXTS[round.get("base", "consent"), needed["strict"]], share=_format_share(needed["share"], language)
     )
-    favour = answers.get("yes", answers.get("agree"))
+    yes_votes = answers.get("yes", answers.get("agree"))
     yield language.gettext(
-        "%(yes)s of %(whole)s did.", yes=language.number(favour), whole=language.number(round["whole"])
+        "%(yes)s of %(whole)s did.", yes=language.number(yes_votes), whole=language.number(round["whole"])
     )
-    if round["outcome"] == "rejected" and answers.get("yes") == answers.get("no") and Fraction(favour or 0):
+    if round["outcome"] == "rejected" and answers.get("yes") == answers.get("no") and Fraction(yes_votes or 0):
         yield language.gettext("With as many for as against, nothing changes.")
 
 
-# --- ticks and marks --------------------------------------------------------------------------
+# --- approvals and scores ---------------------------------------------------------------------
 
 
 def _describe_approvals(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
@@ -178,9 +176,9 @@ def _describe_scores(question: QuestionAnswer, result: Data, language: Language)
             yield language.gettext("The middle rating for %(option)s is %(mark)s.", option=name, mark=mark)
 
 
-def _describe_winners(question: QuestionAnswer, one: str, language: Language) -> str:
+def _describe_winners(question: QuestionAnswer, single_winner_text: str, language: Language) -> str:
     if question.seats == 1:
-        return one
+        return single_winner_text
     return language.gettext("The top %(seats)s are chosen.", seats=question.seats)
 
 
@@ -188,7 +186,7 @@ def _describe_order(question: QuestionAnswer, votes: Sequence[Any], language: La
     return _format_votes(question, votes, language) or language.gettext("No one chose any of them.")
 
 
-# --- orders -----------------------------------------------------------------------------------
+# --- rankings ---------------------------------------------------------------------------------
 
 
 def _describe_rankings(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
@@ -209,8 +207,8 @@ def _describe_rankings(question: QuestionAnswer, result: Data, language: Languag
 
 
 def _describe_round(question: QuestionAnswer, number: int, votes: Sequence[Any], unit: int, language: Language) -> str:
-    had = _format_votes(question, votes, language, unit) or language.gettext("no votes")
-    return language.gettext("Round %(number)s: %(votes)s.", number=number, votes=had)
+    text = _format_votes(question, votes, language, unit) or language.gettext("no votes")
+    return language.gettext("Round %(number)s: %(votes)s.", number=number, votes=text)
 
 
 def _describe_pairs(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
@@ -268,7 +266,7 @@ def _describe_seats(question: QuestionAnswer, stages: Sequence[Data], language: 
             )
 
 
-# --- money, and lots --------------------------------------------------------------------------
+# --- budgets and lots -------------------------------------------------------------------------
 
 
 def _describe_budget(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
@@ -301,15 +299,15 @@ def _describe_budget(question: QuestionAnswer, result: Data, language: Language)
 
 def _describe_draws(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
     for draw in result["rounds"]:
-        sit, others = draw["order"][: draw["seats"]], draw["order"][draw["seats"] :]
+        chosen, others = draw["order"][: draw["seats"]], draw["order"][draw["seats"] :]
         if draw["name"]:
             yield language.gettext("From “%(part)s”:", part=draw["name"])
-        if sit:
-            yield language.gettext("Chosen by lot: %(names)s.", names=_join_options(question, sit, language))
+        if chosen:
+            yield language.gettext("Chosen by lot: %(names)s.", names=_join_options(question, chosen, language))
         if others:
             yield language.gettext(
                 "If someone cannot do it, the next in line are: %(names)s.",
-                names=language.join_parts(question.options[place] for place in others[:_MAX_LINES]),
+                names=language.join_parts(question.options[index] for index in others[:_MAX_LINES]),
             )
 
 
@@ -326,17 +324,17 @@ _DESCRIBERS: Final[dict[type, Callable[[QuestionAnswer, Data, Language], Iterato
 def _describe_lots(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
     """Yield a sentence for each tie that was broken by drawing lots, and one on how anyone can check the draw."""
     lots = (result.get("ties") or {"lots": []})["lots"]
-    drawn = COUNTING_RULES[question.rule].takes is Pool
-    if not lots and not drawn:
+    is_lottery = COUNTING_RULES[question.rule].takes is Pool
+    if not lots and not is_lottery:
         return
     for lot in lots[-_MAX_LINES:] if not lots or "digest" not in lots[0] else ():
-        among, name = _join_options(question, lot["among"], language), question.options[lot["chosen"]]
+        tied, name = _join_options(question, lot["among"], language), question.options[lot["chosen"]]
         if lot["purpose"] == "exclude":
             yield language.gettext(
-                "%(options)s were tied. %(option)s was eliminated by lot.", options=among, option=name
+                "%(options)s were tied. %(option)s was eliminated by lot.", options=tied, option=name
             )
         else:
-            yield language.gettext("%(options)s were tied. %(option)s was chosen by lot.", options=among, option=name)
+            yield language.gettext("%(options)s were tied. %(option)s was chosen by lot.", options=tied, option=name)
     yield language.gettext(
         "Lots are drawn from numbers that the counting computers had fixed before anyone voted. With the proof, anyone can repeat the draw."
     )

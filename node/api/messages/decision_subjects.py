@@ -49,5 +49,5 @@ def find_decision_subject(effect: Mapping[str, Any] | None) -> tuple[str, str] |
     if effect is None or effect["kind"] not in _SUBJECT_FIELDS:
         return None
     kind, field = effect["kind"], _SUBJECT_FIELDS[effect["kind"]]
-    named = "" if field is None else str(effect[field])
-    return _EQUIVALENT_KINDS.get(kind, kind), normalized_name(named) if field in ("office", "committee") else named
+    name = "" if field is None else str(effect[field])
+    return _EQUIVALENT_KINDS.get(kind, kind), normalized_name(name) if field in ("office", "committee") else name

@@ -8,17 +8,17 @@ from node.i18n.languages import Language
 from protocol.council.accounting.units import MINUTES
 
 
-def describe_debt(one: OpeningDebt, language: Language) -> str:
+def describe_debt(debt: OpeningDebt, language: Language) -> str:
     """Describe an imported debt in a sentence, such as `Ana owes Ben €10.00.`
 
     If one of the two is not a member, add that they have to settle it between themselves.
     """
-    amount = format_duration(one.amount, language) if one.unit == MINUTES else language.money(one.amount, one.unit)
-    words = language.gettext("%(who)s owes %(whom)s %(amount)s.", who=one.names[0], whom=one.names[1], amount=amount)
-    if one.who and one.whom:
-        return words
-    alone = language.gettext("One of them is not in this council, so settle this between yourselves.")
-    return f"{words} {alone}"
+    amount = format_duration(debt.amount, language) if debt.unit == MINUTES else language.money(debt.amount, debt.unit)
+    text = language.gettext("%(who)s owes %(whom)s %(amount)s.", who=debt.names[0], whom=debt.names[1], amount=amount)
+    if debt.who and debt.whom:
+        return text
+    note = language.gettext("One of them is not in this council, so settle this between yourselves.")
+    return f"{text} {note}"
 
 
 def describe_participants(names: Sequence[str], language: Language) -> str:

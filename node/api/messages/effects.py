@@ -52,20 +52,18 @@ def describe_effect(service: CouncilService, council: Council, names: PeopleName
     """
     kind = effect["kind"]
     if kind in SEAT_EFFECTS:
-        more = describe_new_questions(service, council, names, effect) if kind == "carried" else ""
-        return describe_seat_effect(council, names, effect) + more
+        questions = describe_new_questions(service, council, names, effect) if kind == "carried" else ""
+        return describe_seat_effect(council, names, effect) + questions
     if kind in CHECK_EFFECTS:
         return describe_review_effect(service, council, names, effect)
     if kind in COMMITTEE_EFFECTS:
         return describe_committee_effect(service, council, names, effect)
     if kind in _MEMBER_TEXTS:
         return names.language.gettext(_MEMBER_TEXTS[kind], name=names.person(effect["membership"]).name)
-    return _describe_joint_decision(service, council, names, effect)
+    return _describe_decision(service, council, names, effect)
 
 
-def _describe_joint_decision(
-    service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]
-) -> str:
+def _describe_decision(service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]) -> str:
     """Describe a decision by a vote or a motion, or that it lapsed, as a sentence without its full stop.
 
     effect: the change that it made or would have made, as plain data.
@@ -77,10 +75,10 @@ def _describe_joint_decision(
         case "tellers":
             return _describe_tellers(names, effect)
         case "erase":
-            who = get_author_name(council, names, effect["operation"])
+            author = get_author_name(council, names, effect["operation"])
             if language.is_precise:
-                return f"attachment {effect['attachment']} of what {who} wrote was erased"
-            return language.gettext("something that %(name)s wrote was deleted", name=who)
+                return f"attachment {effect['attachment']} of what {author} wrote was erased"
+            return language.gettext("something that %(name)s wrote was deleted", name=author)
         case "office":
             holders = effect["members"]
             return describe_new_holders(format_member_names(names, holders), effect["office"], len(holders), language)
@@ -103,11 +101,11 @@ def _describe_text(service: CouncilService, council: Council, names: PeopleNames
     effect: the change that it made, as plain data.
     """
     language, kind, version = names.language, effect["kind"], effect.get("version", b"")
-    waits = "referred" in effect
+    is_referred = "referred" in effect
     if kind == "charter" or (kind == "returned" and version not in council.talk.proposal_of):
         if kind == "returned":
             return language.gettext("our new rules did not come into force: too few of our member councils agreed")
-        if waits:
+        if is_referred:
             return language.gettext(
                 "new rules were approved, and come into force once enough of our member councils agree"
             )
@@ -117,7 +115,7 @@ def _describe_text(service: CouncilService, council: Council, names: PeopleNames
         return language.gettext("%(text)s did not come into force: too few of our member councils agreed", text=text)
     if kind == "in-force":
         return language.gettext("%(text)s is now in force: enough of our member councils agreed", text=text)
-    if waits:
+    if is_referred:
         return language.gettext(
             "%(text)s was approved, and comes into force once enough of our member councils agree", text=text
         )
@@ -125,60 +123,62 @@ def _describe_text(service: CouncilService, council: Council, names: PeopleNames
 
 
 def _describe_tellers(names: PeopleNames, effect: Mapping[str, Any]) -> str:
-    language, number = names.language, len(effect["tellers"])
+    language, count = names.language, len(effect["tellers"])
     computers = language.format_list([names.computer(teller["node"]) for teller in effect["tellers"]])
     if effect.get("by") == "members":
         return language.ngettext(
             "%(computers)s is now the counting computer; the members signed this without the previous one",
             "%(computers)s are now the counting computers; the members signed this without the previous ones",
-            number,
+            count,
             computers=computers,
         )
     return language.ngettext(
         "%(computers)s is now the counting computer",
         "%(computers)s are now the counting computers",
-        number,
+        count,
         computers=computers,
     )
 
 
 def _describe_instruction(service: CouncilService, names: PeopleNames, effect: Mapping[str, Any]) -> str:
-    language, above = names.language, names.council(effect["parent"])
-    told = find_instruction_texts(service, names, effect)
-    if told is None:
-        return language.gettext("we decided our vote in %(council)s", council=above)
-    title, what, free = told
-    if free:
+    language, parent = names.language, names.council(effect["parent"])
+    texts = find_instruction_texts(service, names, effect)
+    if texts is None:
+        return language.gettext("we decided our vote in %(council)s", council=parent)
+    title, answer, has_choice = texts
+    if has_choice:
         return language.gettext(
             "our delegate in %(council)s chooses our answer to %(vote)s from: %(what)s",
-            council=above,
+            council=parent,
             vote=title,
-            what=what,
+            what=answer,
         )
-    return language.gettext("our answer to %(vote)s in %(council)s is: %(what)s", council=above, vote=title, what=what)
+    return language.gettext(
+        "our answer to %(vote)s in %(council)s is: %(what)s", council=parent, vote=title, what=answer
+    )
 
 
 def _describe_vote(service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]) -> str:
     language, vote = names.language, describe_ballot(service, council, council.box.ballots.get(effect["ballot"]))
     if "committee" in effect:
-        by = format_committee_name(effect["committee"], language)
-        return language.gettext("%(vote)s was decided by %(committee)s", vote=vote, committee=by)
+        committee = format_committee_name(effect["committee"], language)
+        return language.gettext("%(vote)s was decided by %(committee)s", vote=vote, committee=committee)
     return language.gettext("%(vote)s was decided", vote=vote)
 
 
 def _describe_lapse(service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]) -> str:
     language = names.language
     if "ballot" in effect:
-        what = describe_ballot(service, council, council.box.ballots.get(effect["ballot"]))
+        subject = describe_ballot(service, council, council.box.ballots.get(effect["ballot"]))
     else:
-        fact = council.motions.get(effect["reason"])
-        what = (
-            describe_motion(service, council, names, fact.body.effect)
-            if fact is not None and isinstance(fact.body, Move)
+        motion = council.motions.get(effect["reason"])
+        subject = (
+            describe_motion(service, council, names, motion.body.effect)
+            if motion is not None and isinstance(motion.body, Move)
             else language.gettext("an earlier request")
         )
     return language.gettext(
-        "this did not go ahead: %(what)s (%(why)s)", what=what, why=describe_failure(effect["why"], language)
+        "this did not go ahead: %(what)s (%(why)s)", what=subject, why=describe_failure(effect["why"], language)
     )
 
 

@@ -5,10 +5,10 @@ from typing import Final
 from node.i18n.languages import SOURCE_LANGUAGE, TERMINAL_LANGUAGE, Language, gettext_noop
 
 PAGE_OUTDATED: Final = gettext_noop("This has changed in the meantime. Reload the page and check.")
-_GONE: Final = gettext_noop("that committee no longer exists")
-_ABOVE: Final = gettext_noop("we are not a member of that council")
-_KEYS: Final = gettext_noop("the new keys could not be verified, or have been used before")
-_TELLERS: Final = gettext_noop("these computers cannot do the counting")
+_COMMITTEE_GONE: Final = gettext_noop("that committee no longer exists")
+_NOT_A_MEMBER: Final = gettext_noop("we are not a member of that council")
+_INVALID_KEYS: Final = gettext_noop("the new keys could not be verified, or have been used before")
+_INVALID_TELLERS: Final = gettext_noop("these computers cannot do the counting")
 BALLOT_WITHDRAWN: Final = "it was withdrawn"
 """The reason for which a withdrawn secret ballot has no result, while its votes stay sealed."""
 
@@ -29,16 +29,16 @@ REASONS: Final = {
     "nobody would be left": gettext_noop("no one would be left"),
     "nobody of them is a member any more": gettext_noop("those chosen have since left"),
     "the membership does not have the key that was to be replaced": gettext_noop("they have newer keys now"),
-    "the new keys are not proven": _KEYS,
-    "the new keys are in use already, or were": _KEYS,
-    # the computers that count
+    "the new keys are not proven": _INVALID_KEYS,
+    "the new keys are in use already, or were": _INVALID_KEYS,
+    # tellers
     "the members replaced the tellers after it was opened": gettext_noop(
         "we have changed the counting computers since it started"
     ),
     "the tellers were changed meanwhile": gettext_noop("the counting computers have changed since"),
-    "the profile does not fit the number of tellers": _TELLERS,
-    "a teller did not prove possession of its key": _TELLERS,
-    "a teller's key is a member's device": _TELLERS,
+    "the profile does not fit the number of tellers": _INVALID_TELLERS,
+    "a teller did not prove possession of its key": _INVALID_TELLERS,
+    "a teller's key is a member's device": _INVALID_TELLERS,
     "some of its tellers lied about who voted, and to open the votes could tell how somebody did": gettext_noop(
         "a counting computer lied about who voted, and opening the votes could reveal how someone voted"
     ),
@@ -64,7 +64,7 @@ REASONS: Final = {
     "the council has fewer members than the new charter asks for": gettext_noop("there are fewer of us than the new rules require"),
     # committees
     "there is a committee of that name already": gettext_noop("there is already a committee with that name"),
-    "there is no such committee any more": _GONE,
+    "there is no such committee any more": _COMMITTEE_GONE,
     "no committee decided that, or it is set aside already": gettext_noop("it has already been overturned"),
     "the committee was dissolved after it was opened": gettext_noop("the committee that asked no longer exists"),
     "the committee was given another remit after it was opened": gettext_noop("the committee that asked has a different task now"),
@@ -75,8 +75,8 @@ REASONS: Final = {
     "only an assembly can change this": gettext_noop("a general assembly decided that, so only another one can change it"),
     "it was decided otherwise meanwhile": gettext_noop("at least as many of us have since decided otherwise"),
     "the council has set it aside": gettext_noop("all of us together have overturned it"),
-    # councils that sit in others
-    "the council does not belong to that one": _ABOVE,
+    # member councils and their parents
+    "the council does not belong to that one": _NOT_A_MEMBER,
     "the matter was handed up already": gettext_noop("that is already theirs to decide"),
     "the council handed up as many matters as it can": gettext_noop("we have already handed over as many decisions as we can"),
     "the mandate would be over already": gettext_noop("the term would already be over"),
@@ -117,7 +117,7 @@ def describe_failure(reason: str | None, language: Language = TERMINAL_LANGUAGE)
     The result is a clause to put after a colon, such as `it no longer applies`.
     """
     reason = reason or ""
-    known = REASONS.get(reason) or REASONS.get(reason.partition(":")[0])
-    if known is None:
+    text = REASONS.get(reason) or REASONS.get(reason.partition(":")[0])
+    if text is None:
         return reason if language.code == SOURCE_LANGUAGE else language.gettext("it no longer applies")
-    return language.gettext(known)
+    return language.gettext(text)

@@ -23,49 +23,49 @@ def effect_data(effect: Mapping[str, Any]) -> dict[str, Any]:
     return {key: to_json_value(value) for key, value in effect.items()}
 
 
-def is_same_effect(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+def is_same_effect(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two changes that members propose, as the API shows them, are the same.
 
     The spelling and order of names and the reasons given do not matter.
     """
-    if one["kind"] == other["kind"] == "mandate":
-        return _is_same_mandate(one, other)
-    return _normalize_effect(one) == _normalize_effect(other)
+    if first["kind"] == second["kind"] == "mandate":
+        return _is_same_mandate(first, second)
+    return _normalize_effect(first) == _normalize_effect(second)
 
 
-def _is_same_mandate(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+def _is_same_mandate(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two proposed mandates are the same. A mandate lets a person represent the council in another.
 
     Each begins when its motion was made, so they match if they end at the same time or last equally long.
     """
-    spans = [(effect["until"], int(effect["until"]) - int(effect["since"])) for effect in (one, other)]
-    same = all(one[name] == other[name] for name in ("parent", "delegates"))
-    return same and any(mine == theirs for mine, theirs in zip(*spans, strict=True))
+    spans = [(effect["until"], int(effect["until"]) - int(effect["since"])) for effect in (first, second)]
+    has_same_parties = all(first[name] == second[name] for name in ("parent", "delegates"))
+    return has_same_parties and any(a == b for a, b in zip(*spans, strict=True))
 
 
 def _normalize_effect(effect: Mapping[str, Any]) -> dict[str, Any]:
-    wish = dict(effect)
+    normalized = dict(effect)
     if effect["kind"] in ("office", "form", "reform", "dissolve"):
         for name in ("office", "committee"):
-            if name in wish:
-                wish[name] = normalized_name(wish[name])
-        if wish.get("members") is not None:
-            wish["members"] = sorted(wish["members"])
+            if name in normalized:
+                normalized[name] = normalized_name(normalized[name])
+        if normalized.get("members") is not None:
+            normalized["members"] = sorted(normalized["members"])
     elif effect["kind"] == "tellers":
-        wish["tellers"] = sorted((teller["key"], teller["node"]) for teller in effect["tellers"])
+        normalized["tellers"] = sorted((teller["key"], teller["node"]) for teller in effect["tellers"])
     elif effect["kind"] == "instruct":
-        wish = {
-            **wish,
+        normalized = {
+            **normalized,
             "why": "",
             "split": _sum_shares(effect.get("split", ())),
             "allowed": set(map(repr, effect.get("allowed", ()))),
         }
     elif effect["kind"] in ("ask", "answer", "hand-up"):
         name = "matter" if effect["kind"] == "hand-up" else "text"
-        wish[name] = normalized_name(wish[name])
+        normalized[name] = normalized_name(normalized[name])
     elif effect["kind"] == "stay":
-        wish["text"] = ""  # the reason does not matter
-    return wish
+        normalized["text"] = ""  # The reason does not matter.
+    return normalized
 
 
 def _sum_shares(split: Any) -> dict[str, Fraction]:
@@ -73,7 +73,7 @@ def _sum_shares(split: Any) -> dict[str, Fraction]:
 
     split: `(numerator, denominator, choice)` items. Fractions for the same choice are added up.
     """
-    found: dict[str, Fraction] = {}
-    for part, whole, choice in split:
-        found[repr(choice)] = found.get(repr(choice), Fraction(0)) + Fraction(part, whole)
-    return found
+    shares: dict[str, Fraction] = {}
+    for numerator, denominator, choice in split:
+        shares[repr(choice)] = shares.get(repr(choice), Fraction(0)) + Fraction(numerator, denominator)
+    return shares

@@ -1,4 +1,4 @@
-"""Parting words: a comment by a member on their own membership, which begins with `👋`."""
+"""Farewell messages: a comment by a member on their own membership, which begins with `👋`."""
 
 from typing import Final
 
@@ -10,14 +10,14 @@ GOODBYE_SIGN: Final = "👋"
 
 
 def find_goodbye(service: CouncilService, council: Council, membership: bytes) -> str | None:
-    """Return the latest parting words of a member. None if there are none, or if they were erased."""
+    """Return a member's latest farewell message. None if there is none, or if it was erased."""
     talk = council.talk
     for id in reversed(talk.thread.get(membership, ())):
-        said = (
+        text = (
             attachment_text(service, council, id, talk.remarks[id].text)
             if talk.remarks[id].author == membership
             else None
         )
-        if said is not None and said.startswith(GOODBYE_SIGN):
-            return said.removeprefix(GOODBYE_SIGN).strip()
+        if text is not None and text.startswith(GOODBYE_SIGN):
+            return text.removeprefix(GOODBYE_SIGN).strip()
     return None

@@ -13,12 +13,12 @@ def format_matter_question(council: Council, parent: str, effect: HandUp, langua
     effect: the proposed change, which delegates the subject, takes it back, or confirms that it is not delegated.
     """
     if effect.handed:
-        words = gettext_noop("Should we let %(council)s decide on “%(matter)s” for us?")
+        template = gettext_noop("Should we let %(council)s decide on “%(matter)s” for us?")
     elif (effect.parent, effect.matter) in council.head.matters:
-        words = gettext_noop("Should we take “%(matter)s” back from %(council)s, and decide on it ourselves?")
+        template = gettext_noop("Should we take “%(matter)s” back from %(council)s, and decide on it ourselves?")
     else:
-        words = gettext_noop("Should we confirm that %(council)s does not decide on “%(matter)s” for us?")
-    return language.gettext(words, council=parent, matter=format_one_line(effect.matter))
+        template = gettext_noop("Should we confirm that %(council)s does not decide on “%(matter)s” for us?")
+    return language.gettext(template, council=parent, matter=format_one_line(effect.matter))
 
 
 def list_matter_consequences(council: Council, parent: str, effect: HandUp, language: Language) -> list[str]:
@@ -41,4 +41,4 @@ def list_matter_consequences(council: Council, parent: str, effect: HandUp, lang
         ]
     else:
         sentences = [gettext_noop("Nothing changes, but we will have a signed record to show to %(council)s.")]
-    return [language.gettext(words, council=parent) for words in sentences]
+    return [language.gettext(template, council=parent) for template in sentences]

@@ -58,9 +58,9 @@ def format_motion_question(council: Council, names: PeopleNames, effect: Any, la
             return language.gettext("Should %(name)s get new keys?", name=names.person(membership).name)
         case CharterChange(charter, replaces):
             old = find_charter_data(council, replaces) or council.charter.data()
-            if _allows_secrets(old, charter):
+            if _only_enables_secret_votes(old, charter):
                 return language.gettext("Should we allow secret votes?")
-            if _allows_assemblies(old, charter):
+            if _only_enables_assemblies(old, charter):
                 return language.gettext("Should our general assemblies decide here?")
             return language.gettext("Should we approve these rules?")
         case Join(parent):
@@ -77,27 +77,27 @@ def format_motion_question(council: Council, names: PeopleNames, effect: Any, la
                 name=names.key_holder(person),
                 council=names.council(parent),
             )
-        case Mandated(parent, [first, *_]) if (other := _find_new_substitute(council, effect)) is not None:
+        case Mandated(parent, [first, *_]) if (substitute := _find_new_substitute(council, effect)) is not None:
             return language.gettext(
                 "Should %(other)s stand in if %(name)s cannot represent us in %(council)s?",
-                other=names.key_holder(other),
+                other=names.key_holder(substitute),
                 name=names.key_holder(first.person),
                 council=names.council(parent),
             )
         case Mandated(parent, [first, *_]):
-            before = _find_replaced_mandate(council, effect)
+            replaced = _find_replaced_mandate(council, effect)
             heading = gettext_noop("Should %(name)s represent us in %(council)s?")
-            if before is not None and before.delegates[0][0] == first.person:
+            if replaced is not None and replaced.delegates[0][0] == first.person:
                 heading = gettext_noop("Should %(name)s continue to represent us in %(council)s?")
-                if before.until == effect.until and before.delegates[0][1] != first.device:
+                if replaced.until == effect.until and replaced.delegates[0][1] != first.device:
                     heading = gettext_noop(
                         "Should we stop the phone that %(name)s lost from acting for us in %(council)s?"
                     )
             return language.gettext(heading, name=names.key_holder(first.person), council=names.council(parent))
-        case SeatChild(application) if (asks := names.applicant_council(application)) is not None:
-            return language.gettext("%(words)s would like to decide with us. Do you agree?", words=asks)
+        case SeatChild(application) if (applicant := names.applicant_council(application)) is not None:
+            return language.gettext("%(words)s would like to decide with us. Do you agree?", words=applicant)
         case TellersChange(tellers=tellers):
-            computers = language.format_list([names.computer(one.node) for one in tellers])
+            computers = language.format_list([names.computer(teller.node) for teller in tellers])
             return language.ngettext(
                 "Should %(computers)s do the counting for us?",
                 "Should %(computers)s do the counting for us?",
@@ -105,7 +105,7 @@ def format_motion_question(council: Council, names: PeopleNames, effect: Any, la
                 computers=computers,
             )
         case Office(office, members):
-            return _ask_about_office(office, _join_member_names(names, members, language), len(members), language)
+            return _format_office_question(office, _join_member_names(names, members, language), len(members), language)
         case _:
             return None
 
@@ -122,10 +122,10 @@ def format_short_question(council: Council, names: PeopleNames, effect: Any, lan
     if question is None or not isinstance(effect, CharterChange):
         return question
     old = find_charter_data(council, effect.replaces) or council.charter.data()
-    if _allows_secrets(old, effect.charter):
+    if _only_enables_secret_votes(old, effect.charter):
         return question
-    new = describe_rule_changes(old, effect.charter, len(council.head.members), language, done=True)
-    return " ".join([question, *new[:_MAX_NAMED_RULES], *(["…"] if new[_MAX_NAMED_RULES:] else [])])
+    changes = describe_rule_changes(old, effect.charter, len(council.head.members), language, done=True)
+    return " ".join([question, *changes[:_MAX_NAMED_RULES], *(["…"] if changes[_MAX_NAMED_RULES:] else [])])
 
 
 def _find_replaced_mandate(council: Council, effect: Mandated) -> Mandate | None:
@@ -135,8 +135,8 @@ def _find_replaced_mandate(council: Council, effect: Mandated) -> Mandate | None
 
     effect: the new mandate, as a motion proposes it.
     """
-    before = council.head.mandates.get(effect.parent)
-    return None if before is None or before.until < effect.since else before
+    mandate = council.head.mandates.get(effect.parent)
+    return None if mandate is None or mandate.until < effect.since else mandate
 
 
 def _find_new_substitute(council: Council, effect: Mandated) -> bytes | None:
@@ -144,33 +144,33 @@ def _find_new_substitute(council: Council, effect: Mandated) -> bytes | None:
 
     effect: the delegates that the motion proposes.
     """
-    before = _find_replaced_mandate(council, effect)
-    first, *others = [one.person for one in effect.delegates]
-    if before is None or before.delegates[0][0] != first or before.until != effect.until:
+    replaced = _find_replaced_mandate(council, effect)
+    first, *others = [delegate.person for delegate in effect.delegates]
+    if replaced is None or replaced.delegates[0][0] != first or replaced.until != effect.until:
         return None
-    new = [person for person in others if person not in dict(before.delegates)]
+    new = [person for person in others if person not in dict(replaced.delegates)]
     return new[0] if len(new) == 1 else None
 
 
-def _ask_about_office(office: str, people: str, number: int, language: Language) -> str:
+def _format_office_question(office: str, people: str, count: int, language: Language) -> str:
     """Return the question whether some members should hold an office.
 
     people: their names.
-    number: how many they are; 0 asks whether the office should have no holder.
+    count: the number of those members; 0 asks whether the office should have no holder.
     """
-    if office == TREASURER and not number:
+    if office == TREASURER and not count:
         return language.gettext("Should we have no treasurer any more?")
     if office == TREASURER:
         return language.ngettext(
-            "Should %(people)s be our treasurer?", "Should %(people)s be our treasurers?", number, people=people
+            "Should %(people)s be our treasurer?", "Should %(people)s be our treasurers?", count, people=people
         )
     task = format_task(office, language)
-    if not number:
+    if not count:
         return language.gettext("Should no one have the role “%(task)s” any more?", task=task)
     return language.ngettext(
         "Should %(people)s take on the role “%(task)s”?",
         "Should %(people)s take on the role “%(task)s”?",
-        number,
+        count,
         people=people,
         task=task,
     )
@@ -194,7 +194,7 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
                     "%(name)s will no longer be able to vote here or open these pages. What they wrote stays.",
                     name=name,
                 ),
-                *(one.words for one in list_leaving_consequences(council, names, membership, voluntary=False)),
+                *(warning.words for warning in list_leaving_consequences(council, names, membership, voluntary=False)),
             ]
         case Rekey(membership=membership):
             name = names.person(membership).name
@@ -207,9 +207,11 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
             ]
         case CharterChange(charter, replaces):
             before = find_charter_data(council, replaces) or council.charter.data()
-            told = describe_rule_changes(before, charter, len(council.head.members), language)
+            changes = describe_rule_changes(before, charter, len(council.head.members), language)
             return (
-                [*told, describe_vote_observers(council, names, language)] if _allows_secrets(before, charter) else told
+                [*changes, describe_vote_observers(council, names, language)]
+                if _only_enables_secret_votes(before, charter)
+                else changes
             )
         case Join(parent):
             return describe_joining(names.council(parent), language)
@@ -224,10 +226,10 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
             ]
         case Recall(parent, person):
             mandate = council.head.mandates.get(parent)
-            speak = () if mandate is None else mandate.delegates
-            left = [names.key_holder(other) for other, _ in speak if other != person]
-            if left:
-                return [language.gettext("%(name)s will then represent us there straight away.", name=left[0])]
+            delegates = () if mandate is None else mandate.delegates
+            remaining = [names.key_holder(other) for other, _ in delegates if other != person]
+            if remaining:
+                return [language.gettext("%(name)s will then represent us there straight away.", name=remaining[0])]
             return [language.gettext("No one will then represent us there until we choose someone.")]
         case Mandated():
             return _describe_mandate(council, names, effect, language)
@@ -238,10 +240,10 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
                 )
             ]
         case Office(office):
-            held = council.head.offices.get(office, ())
-            if not held:
+            holders = council.head.offices.get(office, ())
+            if not holders:
                 return []
-            return [language.gettext("Currently: %(people)s.", people=_join_member_names(names, held, language))]
+            return [language.gettext("Currently: %(people)s.", people=_join_member_names(names, holders, language))]
         case _:
             return []
 
@@ -261,22 +263,29 @@ def _describe_mandate(council: Council, names: PeopleNames, effect: Mandated, la
 
     effect: the new delegate and substitutes, as the motion proposes them.
     """
-    before, people = _find_replaced_mandate(council, effect), [one.person for one in effect.delegates]
+    replaced, people = _find_replaced_mandate(council, effect), [delegate.person for delegate in effect.delegates]
     first, *others = [names.key_holder(person) for person in people]
-    out = []
-    if before is not None and before.delegates[0][0] != people[0]:
-        was = names.key_holder(before.delegates[0][0])
-        out.append(language.gettext("%(name)s will represent us there instead of %(before)s.", name=first, before=was))
-    elif before is not None and before.until == effect.until:
-        out.append(language.gettext("%(name)s continues to represent us for as long as we decided.", name=first))
-    if before is None or before.until != effect.until:
-        out.append(language.gettext("This applies %(time)s.", time=format_term(effect.since, effect.until, language)))
+    sentences = []
+    if replaced is not None and replaced.delegates[0][0] != people[0]:
+        predecessor = names.key_holder(replaced.delegates[0][0])
+        sentences.append(
+            language.gettext("%(name)s will represent us there instead of %(before)s.", name=first, before=predecessor)
+        )
+    elif replaced is not None and replaced.until == effect.until:
+        sentences.append(language.gettext("%(name)s continues to represent us for as long as we decided.", name=first))
+    if replaced is None or replaced.until != effect.until:
+        sentences.append(
+            language.gettext("This applies %(time)s.", time=format_term(effect.since, effect.until, language))
+        )
     if others:
-        out.append(language.gettext("If %(name)s cannot, %(other)s stands in.", name=first, other=others[0]))
+        sentences.append(language.gettext("If %(name)s cannot, %(other)s stands in.", name=first, other=others[0]))
     else:
-        out.append(language.gettext("If %(name)s cannot, no one stands in.", name=first))
-    gone = [] if before is None else [person for person, _ in before.delegates[1:] if person not in people]
-    return [*out, *(language.gettext("%(name)s would no longer stand in.", name=names.key_holder(one)) for one in gone)]
+        sentences.append(language.gettext("If %(name)s cannot, no one stands in.", name=first))
+    dropped = [] if replaced is None else [person for person, _ in replaced.delegates[1:] if person not in people]
+    return [
+        *sentences,
+        *(language.gettext("%(name)s would no longer stand in.", name=names.key_holder(person)) for person in dropped),
+    ]
 
 
 # --- rules ------------------------------------------------------------------------------------
@@ -288,23 +297,23 @@ def format_share(value: Any, members: int, language: Language) -> str:
     value: the fields of a `Threshold`, such as `("at_least", 2, 3)` for two thirds.
     members: the number of members.
     """
-    sort, a, b = value
-    number = Threshold(sort, a, b).needed(members)
-    if (sort, a, b) in SHARES:
+    kind, a, b = value
+    needed = Threshold(kind, a, b).needed(members)
+    if (kind, a, b) in SHARES:
         return language.gettext(
-            "%(share)s (currently %(number)s)", share=language.gettext(SHARES[sort, a, b]), number=number
+            "%(share)s (currently %(number)s)", share=language.gettext(SHARES[kind, a, b]), number=needed
         )
-    if sort == "at_least":
-        return language.gettext("%(a)s in %(b)s of us (currently %(number)s)", a=a, b=b, number=number)
-    return language.gettext("more than %(a)s in %(b)s of us (currently %(number)s)", a=a, b=b, number=number)
+    if kind == "at_least":
+        return language.gettext("%(a)s in %(b)s of us (currently %(number)s)", a=a, b=b, number=needed)
+    return language.gettext("more than %(a)s in %(b)s of us (currently %(number)s)", a=a, b=b, number=needed)
 
 
 def _format_days(value: Any, _: int, language: Language) -> str:
     days = round(value / 86_400, 1)
-    whole = days == int(days)
+    is_whole = days == int(days)
     # Plural forms differ between languages. A fraction of a day uses the form for a hundred.
     return language.ngettext(
-        "%(days)s day", "%(days)s days", int(days) if whole else 100, days=int(days) if whole else days
+        "%(days)s day", "%(days)s days", int(days) if is_whole else 100, days=int(days) if is_whole else days
     )
 
 
@@ -382,82 +391,82 @@ def describe_rule_changes(
     members: the number of the council's members.
     done: True to leave out the old values, as for a change that is already decided.
     """
-    told = describe_assembly_change(old.get("assembly"), new.get("assembly"), members, language)
+    sentences = describe_assembly_change(old.get("assembly"), new.get("assembly"), members, language)
     old, new = _without_assemblies(old), _without_assemblies(new)
     for path in _list_changed_paths(old, new):
-        was, will = _get_value(old, path), _get_value(new, path)
-        known = _FIELD_TEXTS.get(path)
-        if path == ("rules",) and (words := _describe_secrecy_change(was, will, language)):
-            told.append(words)
+        old_value, new_value = _get_value(old, path), _get_value(new, path)
+        field_text = _FIELD_TEXTS.get(path)
+        if path == ("rules",) and (text := _describe_secrecy_change(old_value, new_value, language)):
+            sentences.append(text)
             continue
-        if path == ("rules",) and (newer := _list_new_versions(was, will)):
-            told += [language.gettext(sentence) for sentence in newer]
+        if path == ("rules",) and (newer := _list_new_versions(old_value, new_value)):
+            sentences += [language.gettext(sentence) for sentence in newer]
             continue
         try:
-            if known is None:
+            if field_text is None:
                 raise ValueError
             before, after = (
-                known[1](was, members, language),
-                known[1](will, members, language) + (_VALUE_MARK if done else ""),
+                field_text[1](old_value, members, language),
+                field_text[1](new_value, members, language) + (_VALUE_MARK if done else ""),
             )
-            words = language.gettext(known[0], before=before, after=after)
-            told.append(_AFTER_VALUE.sub(r"\1", words))
-        except (TypeError, ValueError, ZeroDivisionError):  # members can propose anything
-            told.append(language.gettext("Another rule changes too: %(rule)s.", rule=".".join(path)))
-    return told
+            text = language.gettext(field_text[0], before=before, after=after)
+            sentences.append(_AFTER_VALUE.sub(r"\1", text))
+        except (TypeError, ValueError, ZeroDivisionError):  # Members can propose invalid values.
+            sentences.append(language.gettext("Another rule changes too: %(rule)s.", rule=".".join(path)))
+    return sentences
 
 
-def _list_new_versions(was: Any, will: Any) -> list[str]:
+def _list_new_versions(old_rules: Any, new_rules: Any) -> list[str]:
     """List what changes for a council that adopts newer versions of the protocol's rules, in sentences.
 
-    was, will: the old and the new value of the charter's field `rules`.
+    old_rules, new_rules: the old and the new value of the charter's field `rules`.
     """
-    if not (isinstance(was, list) and isinstance(will, list)):
+    if not (isinstance(old_rules, list) and isinstance(new_rules, list)):
         return []
-    prompt = {PROMPT_RULES, LASTING_RULES}
-    newer = (
+    prompt_versions = {PROMPT_RULES, LASTING_RULES}
+    texts = (
         [*_PROMPT_RULE_TEXTS]
-        if any(rule in prompt for rule in will) and not any(rule in prompt for rule in was)
+        if any(rule in prompt_versions for rule in new_rules) and not any(rule in prompt_versions for rule in old_rules)
         else []
     )
-    return [*newer, *_LASTING_RULE_TEXTS] if LASTING_RULES in will and LASTING_RULES not in was else newer
+    return [*texts, *_LASTING_RULE_TEXTS] if LASTING_RULES in new_rules and LASTING_RULES not in old_rules else texts
 
 
-def _describe_secrecy_change(was: Any, will: Any, language: Language) -> str | None:
+def _describe_secrecy_change(old_rules: Any, new_rules: Any, language: Language) -> str | None:
     """Say that votes can be secret from now on, or no longer, if a charter's `rules` change in nothing else.
 
     None if other rules change too.
     """
-    if not (isinstance(was, list) and isinstance(will, list)):
+    if not (isinstance(old_rules, list) and isinstance(new_rules, list)):
         return None
-    if [rule for rule in was if rule != SECRET_RULES] != [rule for rule in will if rule != SECRET_RULES]:
+    if [rule for rule in old_rules if rule != SECRET_RULES] != [rule for rule in new_rules if rule != SECRET_RULES]:
         return None
-    if SECRET_RULES in will:
+    if SECRET_RULES in new_rules:
         return language.gettext(
             "Whoever asks for a vote can make it secret, so that the others do not see how each of us voted."
         )
     return language.gettext("Votes can no longer be secret.")
 
 
-def _allows_secrets(old: Mapping[str, Any], new: Mapping[str, Any]) -> bool:
+def _only_enables_secret_votes(old: Mapping[str, Any], new: Mapping[str, Any]) -> bool:
     """Return whether the only difference between two charters is that the new one allows secret votes."""
-    was, will = old.get("rules"), new.get("rules")
+    old_rules, new_rules = old.get("rules"), new.get("rules")
     return (
         list(_list_changed_paths(old, new)) == [("rules",)]
-        and isinstance(was, list)
-        and isinstance(will, list)
-        and SECRET_RULES not in was
-        and [rule for rule in will if rule != SECRET_RULES] == was
+        and isinstance(old_rules, list)
+        and isinstance(new_rules, list)
+        and SECRET_RULES not in old_rules
+        and [rule for rule in new_rules if rule != SECRET_RULES] == old_rules
     )
 
 
 def _without_assemblies(charter: Mapping[str, Any]) -> dict[str, Any]:
     """Return a copy of a charter without its `assembly` section and without the entry in `rules` that enables it."""
-    kept, rules = {name: part for name, part in charter.items() if name != "assembly"}, charter.get("rules")
-    return {**kept, "rules": [rule for rule in rules if rule != ASSEMBLY_RULES]} if isinstance(rules, list) else kept
+    rest, rules = {name: part for name, part in charter.items() if name != "assembly"}, charter.get("rules")
+    return {**rest, "rules": [rule for rule in rules if rule != ASSEMBLY_RULES]} if isinstance(rules, list) else rest
 
 
-def _allows_assemblies(old: Mapping[str, Any], new: Mapping[str, Any]) -> bool:
+def _only_enables_assemblies(old: Mapping[str, Any], new: Mapping[str, Any]) -> bool:
     """Return whether two charters differ only in that the new one lets general assemblies make decisions."""
     is_new = old.get("assembly") is None and new.get("assembly") is not None
     return is_new and _without_assemblies(old) == _without_assemblies(new)
@@ -467,8 +476,8 @@ def describe_vote_observers(council: Council, names: PeopleNames, language: Lang
     """Say who could see how each member votes in secret ballots, with the present tellers."""
     link = council.branch.links[-1]
     openers = list_teller_administrators(names, link, [teller.key for teller in link.tellers])
-    who = format_secrecy_option(openers, council.charter.profile().q, language)
-    return language.gettext("Who can see how we voted? %(who)s.", who=who)
+    observers = format_secrecy_option(openers, council.charter.profile().q, language)
+    return language.gettext("Who can see how we voted? %(who)s.", who=observers)
 
 
 def _list_changed_paths(old: Any, new: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:

@@ -53,16 +53,18 @@ def describe_motion(
     language = names.language
     match effect:
         case Admit(request):
-            asked = council.pending().requests.get(request)
-            who = names.person(request).name if asked is None else names.applicant(request, asked[2].person)
-            return language.gettext("let %(name)s in", name=who)
+            application = council.pending().requests.get(request)
+            name = (
+                names.person(request).name if application is None else names.applicant(request, application[2].person)
+            )
+            return language.gettext("let %(name)s in", name=name)
         case Remove(membership):
             return language.gettext("ask %(name)s to leave", name=names.person(membership).name)
         case Rekey(membership=membership, person=person):
-            who = names.person(membership).name
+            name = names.person(membership).name
             if not language.is_precise:
-                return language.gettext("give %(name)s new keys", name=who)
-            return f"give {who} the new key {short_key(format_did_key(person))}"
+                return language.gettext("give %(name)s new keys", name=name)
+            return f"give {name} the new key {short_key(format_did_key(person))}"
         case CharterChange():
             return (
                 language.gettext("change our rules")
@@ -71,19 +73,21 @@ def describe_motion(
             )
         case TellersChange(tellers=tellers, profile=profile):
             computers = language.format_list([names.computer(teller.node) for teller in tellers])
-            off = 0 if profile not in TELLER_PROFILES else TELLER_PROFILES[profile].n - TELLER_PROFILES[profile].q
+            may_be_off = (
+                0 if profile not in TELLER_PROFILES else TELLER_PROFILES[profile].n - TELLER_PROFILES[profile].q
+            )
             if len(tellers) == 1:
                 return language.gettext("make %(computers)s the counting computer", computers=computers)
-            if not off:
+            if not may_be_off:
                 return language.gettext(
                     "make %(computers)s the counting computers, which all have to be on", computers=computers
                 )
             return language.ngettext(
                 "make %(computers)s the counting computers, of which %(off)s may be off",
                 "make %(computers)s the counting computers, of which %(off)s may be off",
-                off,
+                may_be_off,
                 computers=computers,
-                off=off,
+                off=may_be_off,
             )
         case Adopt(version=version, matter=matter):
             return language.gettext(
@@ -91,10 +95,10 @@ def describe_motion(
                 text=format_text_with_matter(names, describe_version(service, council, version), matter),
             )
         case Erase(operation, attachment):
-            who = get_author_name(council, names, operation)
+            name = get_author_name(council, names, operation)
             if not language.is_precise:
-                return language.gettext("delete something %(name)s wrote", name=who)
-            return f"erase attachment {attachment} of what {who} wrote"
+                return language.gettext("delete something %(name)s wrote", name=name)
+            return f"erase attachment {attachment} of what {name} wrote"
         case Office(office, holders):
             return _describe_office_motion(names, office, format_member_names(names, holders), len(holders))
         case Elect(office=office):
@@ -117,7 +121,7 @@ def format_shares(names: PeopleNames, shares: Iterable[Sequence[Any]]) -> str:
     shares: pairs of a membership and a number of shares.
     """
     language = names.language
-    return language.format_list([f"{names.person(who).name} {language.number(number)}" for who, number in shares])
+    return language.format_list([f"{names.person(member).name} {language.number(number)}" for member, number in shares])
 
 
 def _describe_charter_change(
@@ -133,7 +137,7 @@ def _describe_charter_change(
         current = before.data() if effect.replaces == before.digest() else None
     if current is not None:
         return f"change our rules: {describe_charter_changes(names, current, effect.charter)}"
-    earlier = next((one for one in reversed(council.charters) if one.digest() == effect.replaces), None)
+    earlier = next((charter for charter in reversed(council.charters) if charter.digest() == effect.replaces), None)
     changes = "" if earlier is None else f": {describe_charter_changes(names, earlier.data(), effect.charter)}"
     return f"change rules that have been replaced since{changes}"
 
@@ -154,39 +158,41 @@ def get_author_name(council: Council, names: PeopleNames, operation: bytes) -> s
     return names.person(council.membership_of(operation)).name
 
 
-def _describe_office_motion(names: PeopleNames, office: str, who: str, number: int) -> str:
+def _describe_office_motion(names: PeopleNames, office: str, holders: str, count: int) -> str:
     """Describe what a motion about an office would do, as a phrase that starts with a verb.
 
-    who: the names of the new holders, empty if there are none.
-    number: how many they are.
+    holders: the names of the new holders, empty if there are none.
+    count: the number of new holders.
     """
-    language, named = names.language, " ".join(office.split())
+    language, role = names.language, " ".join(office.split())
     if office == "treasurer":
-        if not who:
+        if not holders:
             return language.gettext("have no treasurer")
-        return language.ngettext("make %(people)s our treasurer", "make %(people)s our treasurers", number, people=who)
-    if not who:
-        return language.gettext("give the role “%(office)s” to no one", office=named)
-    return language.gettext("give the role “%(office)s” to %(people)s", office=named, people=who)
+        return language.ngettext(
+            "make %(people)s our treasurer", "make %(people)s our treasurers", count, people=holders
+        )
+    if not holders:
+        return language.gettext("give the role “%(office)s” to no one", office=role)
+    return language.gettext("give the role “%(office)s” to %(people)s", office=role, people=holders)
 
 
 # --- instructions for parent councils ----------------------------------------------------------
 
 
 def _describe_instruction_motion(service: CouncilService, names: PeopleNames, effect: Instruct) -> str:
-    language, above = names.language, names.council(effect.parent)
-    told = find_instruction_texts(service, names, effect.data())
-    if told is None:
-        return language.gettext("decide our vote in %(council)s", council=above)
-    title, what, free = told
-    if free:
+    language, parent = names.language, names.council(effect.parent)
+    texts = find_instruction_texts(service, names, effect.data())
+    if texts is None:
+        return language.gettext("decide our vote in %(council)s", council=parent)
+    title, answer, has_choice = texts
+    if has_choice:
         return language.gettext(
             "let our delegate in %(council)s choose our answer to %(vote)s from: %(what)s",
-            council=above,
+            council=parent,
             vote=title,
-            what=what,
+            what=answer,
         )
-    return language.gettext("answer %(vote)s in %(council)s with: %(what)s", council=above, vote=title, what=what)
+    return language.gettext("answer %(vote)s in %(council)s with: %(what)s", council=parent, vote=title, what=answer)
 
 
 def find_instruction_texts(
@@ -201,31 +207,30 @@ def find_instruction_texts(
     """
     parent = service.councils.get(effect["parent"])
     ballot = None if parent is None else parent.box.ballots.get(effect["ballot"])
-    told = apply_instruction({}, 0, dict(effect)).get((effect["parent"], effect["ballot"]))
-    if parent is None or ballot is None or told is None:
+    instruction = apply_instruction({}, 0, dict(effect)).get((effect["parent"], effect["ballot"]))
+    if parent is None or ballot is None or instruction is None:
         return None
-    what = _describe_instructed_answer(names, get_ballot_question(ballot.body, ballot.charter), told)
-    if told.why:
-        what = names.language.gettext("%(what)s, because: %(why)s", what=what, why=format_one_line(told.why))
+    answer = _describe_instructed_answer(names, get_ballot_question(ballot.body, ballot.charter), instruction)
+    if instruction.why:
+        answer = names.language.gettext("%(what)s, because: %(why)s", what=answer, why=format_one_line(instruction.why))
     title = attachment_text(service, parent, ballot.id, ballot.body.title)
     if ballot.body.endorses in parent.talk.proposal_of and not names.language.is_precise:
-        title = format_version_title(
-            service, parent, ballot.body.endorses
-        )  # people know the text, not the ballot about it
+        # Members know the title of the text, not that of the ballot about it.
+        title = format_version_title(service, parent, ballot.body.endorses)
     vote = (
         names.language.gettext("a vote")
         if title is None
         else names.language.gettext("“%(title)s”", title=format_one_line(title))
     )
-    return vote, what, bool(told.allowed)
+    return vote, answer, bool(instruction.allowed)
 
 
-def _describe_instructed_answer(names: PeopleNames, question: BallotQuestion, told: Instruction) -> str:
+def _describe_instructed_answer(names: PeopleNames, question: BallotQuestion, instruction: Instruction) -> str:
     language = names.language
     if language.is_precise:
-        return describe_instruction(question, told)
-    if len(told.choices) > 1 and told.split:
+        return describe_instruction(question, instruction)
+    if len(instruction.choices) > 1 and instruction.split:
         return language.gettext("a split vote")
-    if any(check_choice(question, one) is not None for one in told.choices):
+    if any(check_choice(question, choice) is not None for choice in instruction.choices):
         return language.gettext("an answer that is not on the list")
-    return language.join_parts(format_choice(question, one, language) for one in told.choices)
+    return language.join_parts(format_choice(question, choice, language) for choice in instruction.choices)

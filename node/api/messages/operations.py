@@ -96,9 +96,9 @@ def operation_texts() -> Mapping[str, OperationTexts]:
     This includes the kinds of all features.
     """
     return {
-        kind: one
+        kind: texts
         for kinds in (_CORE_TEXTS, *features.feature_exports("messages", "SIGNED"))
-        for kind, one in kinds.items()
+        for kind, texts in kinds.items()
     }
 
 
@@ -136,51 +136,61 @@ def describe_operation(
     except Malformed:
         return f"a malformed operation of kind {kind}"
     names = names or PeopleNames(service, council)
-    who = names.person(council.membership_of(id), envelope.operation.author).name
-    deed = (
+    name = names.person(council.membership_of(id), envelope.operation.author).name
+    action = (
         None
         if body is None
         else describe_ballot_operation(service, council, names, id, body, envelope.operation.author)
     )
-    if deed is not None:
-        return deed
-    if (deed := describe_seat_operation(council, names, id, body)) is not None:
-        return f"{who} {deed}"
+    if action is not None:
+        return action
+    if (action := describe_seat_operation(council, names, id, body)) is not None:
+        return f"{name} {action}"
     talk = council.talk
 
-    def titled(operation: bytes) -> str:
+    def get_title(operation: bytes) -> str:
         proposal = talk.proposals.get(talk.proposal_of.get(operation, b""))
-        named = None if proposal is None else proposal_title(service, council, proposal)
-        return "something" if named is None else f"'{named}'"
+        title = None if proposal is None else proposal_title(service, council, proposal)
+        return "something" if title is None else f"'{title}'"
 
-    def motion_of(operation: bytes) -> str:
-        fact = council.motions.get(operation)
-        if fact is None or not isinstance(fact.body, Move):
+    def describe_motion_by_id(operation: bytes) -> str:
+        motion = council.motions.get(operation)
+        if motion is None or not isinstance(motion.body, Move):
             return "a motion"
-        return describe_motion(service, council, names, fact.body.effect)
+        return describe_motion(service, council, names, motion.body.effect)
 
     match body:
-        case Open(title=named):
-            return f"{who} proposed '{attachment_text(service, council, id, named) or 'something'}'"
+        case Open(title=title_index):
+            return f"{name} proposed '{attachment_text(service, council, id, title_index) or 'something'}'"
         case Amend(proposal=proposal):
-            return f"{who} changed the text of {titled(proposal)}"
+            return f"{name} changed the text of {get_title(proposal)}"
         case WithdrawProposal(proposal):
-            return f"{who} withdrew the proposal {titled(proposal)}"
-        case Comment(on=on):
-            other = "the council" if on == council.id else "a comment"
-            what = titled(on) if on in talk.proposal_of else motion_of(on) if on in council.motions else other
-            return f"{who} commented on {'this: ' if on in council.motions else ''}{what}"
+            return f"{name} withdrew the proposal {get_title(proposal)}"
+        case Comment(on=target):
+            fallback = "the council" if target == council.id else "a comment"
+            subject = (
+                get_title(target)
+                if target in talk.proposal_of
+                else describe_motion_by_id(target)
+                if target in council.motions
+                else fallback
+            )
+            return f"{name} commented on {'this: ' if target in council.motions else ''}{subject}"
         case Move(effect=effect):
-            return f"{who} asked the others to agree: {describe_motion(service, council, names, effect)}"
+            return f"{name} asked the others to agree: {describe_motion(service, council, names, effect)}"
         case Assent(motion):
-            return f"{who} agreed: {motion_of(motion)}"
+            return f"{name} agreed: {describe_motion_by_id(motion)}"
         case Withdraw():
-            return f"{who} withdrew their agreement"
+            return f"{name} withdrew their agreement"
         case Request(person=person):
             return f"{names.applicant(id, person)} asks to join"
         case Invite(uses=uses):
-            return f"{who} invited {uses} {'person' if uses == 1 else 'people'}"
-    on = getattr(body, "on", b"")
-    about = describe_ballot(service, council, council.box.ballots[on]) if on in council.box.ballots else titled(on)
-    said = _get_texts(kind)
-    return f"{who} {said.action_on_title % about if said.action_on_title else said.action}"
+            return f"{name} invited {uses} {'person' if uses == 1 else 'people'}"
+    target = getattr(body, "on", b"")
+    target_name = (
+        describe_ballot(service, council, council.box.ballots[target])
+        if target in council.box.ballots
+        else get_title(target)
+    )
+    texts = _get_texts(kind)
+    return f"{name} {texts.action_on_title % target_name if texts.action_on_title else texts.action}"
