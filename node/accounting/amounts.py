@@ -144,10 +144,8 @@ def find_usual_currency(council: Council, me: bytes | None = None, place: bytes 
     place: a place where money is kept, such as the bank. If it has any entries, only those count.
     """
     at_place = None if place is None else _count_currencies(_count_by_place(council), place)
-    by_member = _count_currencies(_count_by_author(council), me)
-    counts = at_place or (
-        by_member if by_member.total() >= _MIN_ENTRIES else _count_currencies(_count_by_author(council))
-    )
+    own = _count_currencies(_count_by_author(council), me)
+    counts = at_place or (own if own.total() >= _MIN_ENTRIES else _count_currencies(_count_by_author(council)))
     return max(counts, key=counts.__getitem__) if counts else None
 
 

@@ -79,7 +79,7 @@ def list_table_rows(items: Sequence[NamedEntry], titles: ColumnTitles = ENGLISH_
     and in hours. The last column marks entries that no one confirmed, if there are any.
     """
     is_hours = all(item.unit == MINUTES for item in items)
-    amount_titles = (titles.minutes, titles.hours) if is_hours else (titles.amount, titles.money)
+    units = (titles.minutes, titles.hours) if is_hours else (titles.amount, titles.money)
     marks = [titles.unconfirmed] if any(item.unconfirmed for item in items) else []
     yield [
         titles.day,
@@ -87,16 +87,14 @@ def list_table_rows(items: Sequence[NamedEntry], titles: ColumnTitles = ENGLISH_
         titles.heading,
         titles.account,
         titles.sort,
-        *amount_titles,
+        *units,
         titles.author,
         titles.entry,
         *marks,
     ]
     for item in items:
         for account, amount in item.lines:
-            amount_cells: list[Cell] = (
-                [amount, _to_hours(amount)] if is_hours else [to_decimal(amount, item.unit), item.unit]
-            )
+            cells: list[Cell] = [amount, _to_hours(amount)] if is_hours else [to_decimal(amount, item.unit), item.unit]
             kind = getattr(titles, account.sort)
             yield [
                 date.fromisoformat(item.day),
@@ -104,7 +102,7 @@ def list_table_rows(items: Sequence[NamedEntry], titles: ColumnTitles = ENGLISH_
                 item.heading,
                 account.name or kind,
                 kind,
-                *amount_cells,
+                *cells,
                 item.author,
                 item.id,
                 *(mark if item.unconfirmed else "" for mark in marks),

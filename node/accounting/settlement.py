@@ -89,8 +89,8 @@ def list_fewest_payments(debts: Debts, departed: Collection[bytes] = ()) -> list
     The unpaid part of a settlement plan that members recorded earlier is kept, and payments for all other debts are
     added.
 
-    departed: members who have left. Debts to and from them stay as they are, so that no one else depends on whether they
-        are ever paid.
+    departed: members who have left. Debts to and from them stay as they are, so that no one else depends on whether
+        they are ever paid.
     """
     totals, current = Counter[Pair](debts.fixed), dict[Pair, int]()
     for pair, amount in debts.pairs.items():
@@ -176,8 +176,8 @@ def compute_debts(
     People only owe those from whom they received something.
 
     transfers: the transfers, in order.
-    fixed: a plan of payments that members recorded to settle all debts from `transfers`. These payments are owed in place
-        of the earlier debts until they are made (see `count_for_fixed`).
+    fixed: a plan of payments that members recorded to settle all debts from `transfers`. These payments are owed in
+        place of the earlier debts until they are made (see `count_for_fixed`).
     since: the transfers after that plan.
     tallies: cached totals of `transfers`, used if `fixed` is empty.
     """
@@ -205,7 +205,7 @@ def compute_debts(
 def count_for_fixed(transfer: Transfer, fixed: int, other_debt: int) -> int:
     """Return how much of a transfer pays off a planned settlement payment between the same two people.
 
-    A share of a bill pays off nothing. Nor does money without a stated purpose if it is exactly the amount `other_debt`,
+    A share of a bill pays off nothing. Nor does money without a stated purpose if it is exactly `other_debt`,
     since it settles that debt. All other money pays off the planned payment first (see `compute_debts`).
 
     fixed: the part of the planned payment that is still owed.

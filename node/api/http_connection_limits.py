@@ -79,7 +79,7 @@ class ConnectionLimits:
     def admit_member(self, address: str, *, is_surplus: bool) -> bool:
         """Move a connection to a slot that is reserved for members. Returns False if none is free.
 
-        is_surplus: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
+        is_surplus: whether the connection was accepted beyond the limits, to let its client prove to be a member.
         """
         if not self._member_slots:
             return False
@@ -90,7 +90,7 @@ class ConnectionLimits:
     def release_slot(self, address: str, *, is_surplus: bool, is_member: bool) -> None:
         """Free the slot of a connection that has ended.
 
-        is_surplus: whether the connection was accepted beyond the limits, so that its client could prove to be a member.
+        is_surplus: whether the connection was accepted beyond the limits, to let its client prove to be a member.
         is_member: whether it had a slot that is reserved for members.
         """
         if is_member:

@@ -31,7 +31,7 @@ def get_installed_version() -> str:
     try:
         return version("folkmoot")
     except PackageNotFoundError:
-        return "unknown"  # run from a checkout that was never installed
+        return "unknown"  # The code runs from a checkout that was never installed.
 
 
 def format_metrics(local: "NodeContext") -> bytes:
@@ -86,10 +86,10 @@ class _NodeCollector:
         for part in PART_DESCRIPTIONS:
             faults.add_metric([part], local.arrival_counts.faults.counts[part])
         yield faults
-        yield from self._councils()
+        yield from self._collect_councils()
 
-    def _councils(self) -> "Iterator[Metric]":
-        said = {
+    def _collect_councils(self) -> "Iterator[Metric]":
+        descriptions = {
             "operations": "Operations in the logs.",
             "epoch": "The number of the epoch.",
             "members": "Members on the roll.",
@@ -97,26 +97,26 @@ class _NodeCollector:
             "teller_waiting": "1 while this node is a teller and signs nothing.",
         }
         families = {
-            name: GaugeMetricFamily(f"folkmoot_council_{name}", words, labels=["council"])
-            for name, words in said.items()
+            name: GaugeMetricFamily(f"folkmoot_council_{name}", description, labels=["council"])
+            for name, description in descriptions.items()
         }
         service = self._local.service
         for id, council in sorted(service.councils.items()):
-            teller = any(each.key == service.teller for each in council.head.tellers)
-            waiting = teller and self._local.teller.find_silence_reason(id) is not None
+            is_teller = any(teller.key == service.teller for teller in council.head.tellers)
+            is_waiting = is_teller and self._local.teller.find_silence_reason(id) is not None
             values = {
                 "operations": len(council),
                 "epoch": council.head.number,
                 "members": len(council.head.members),
                 "rivals": len(service.list_rivals(id)),
-                "teller_waiting": int(waiting),
+                "teller_waiting": int(is_waiting),
             }
             for name, value in values.items():
                 families[name].add_metric([format_operation_id(id)], value)
         yield from families.values()
 
 
-def _build_gauge(name: str, words: str, value: float, **labels: str) -> GaugeMetricFamily:
-    family = GaugeMetricFamily(name, words, labels=list(labels))
+def _build_gauge(name: str, description: str, value: float, **labels: str) -> GaugeMetricFamily:
+    family = GaugeMetricFamily(name, description, labels=list(labels))
     family.add_metric(list(labels.values()), value)
     return family

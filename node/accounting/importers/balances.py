@@ -128,7 +128,7 @@ def _round_balances(balances: Mapping[str, Fraction], unit: str) -> dict[str, in
 
     balances: person -> exact balance, in cents.
     """
-    rounded = {person: round(amount) for person, amount in sorted(balances.items())}
+    rounded = {name: round(amount) for name, amount in sorted(balances.items())}
     excess = sum(rounded.values())
     if abs(excess) > len(rounded):
         raise Malformed(
@@ -136,8 +136,6 @@ def _round_balances(balances: Mapping[str, Fraction], unit: str) -> dict[str, in
             f"What people are owed and what they owe differs by {abs(excess)} of the smallest {shorten_text(unit)}. Check whether a row is missing.",
         )
     step = 1 if excess > 0 else -1
-    for person in sorted(rounded, key=lambda person: (step * (balances[person] - rounded[person]), person))[
-        : abs(excess)
-    ]:
-        rounded[person] -= step
-    return {person: amount for person, amount in rounded.items() if amount}
+    for name in sorted(rounded, key=lambda name: (step * (balances[name] - rounded[name]), name))[: abs(excess)]:
+        rounded[name] -= step
+    return {name: amount for name, amount in rounded.items() if amount}

@@ -318,10 +318,8 @@ def _score_layout(grid: PaymentGrid, layout: AmountLayout) -> float:
     elif layout.sign is not None:
         score += {True: 8, None: -2, False: -5}[is_incoming_word(grid.signs[layout.sign], layout.plus)]
     else:
-        may_be_inverted = grid.is_card and sum(value > 0 for value in values) * 2 <= len(values)
-        score += (
-            4 * (min(values) < 0 < max(values)) - 3 * layout.is_inverted + 4 * (layout.is_inverted and may_be_inverted)
-        )
+        fits_card = grid.is_card and sum(value > 0 for value in values) * 2 <= len(values)
+        score += 4 * (min(values) < 0 < max(values)) - 3 * layout.is_inverted + 4 * (layout.is_inverted and fits_card)
         if grid.has_heading(layout.amount, "out") != grid.has_heading(layout.amount, "in"):
             score += -8 if contradicts_headings(grid, layout) else 8
     ordered = sum(day <= next_day for day, next_day in pairwise(grid.days))

@@ -8,20 +8,20 @@ from node.api.schemas.pending import TurnAnswer
 from node.i18n.languages import Language
 
 
-def format_inbox_headline(name: str, waits: int, language: Language) -> str:
+def format_inbox_headline(name: str, pending_count: int, language: Language) -> str:
     """Return the headline of a member's inbox, such as `Ana, 3 things are waiting for you.`
 
     name: the member's name.
-    waits: the number of votes, questions and tasks that wait for the member.
+    pending_count: the number of votes, questions and tasks that wait for the member.
     """
-    if not waits:
+    if not pending_count:
         return language.gettext("Nothing is waiting for you, %(name)s.", name=name)
     return language.ngettext(
         "%(name)s, one thing is waiting for you.",
         "%(name)s, %(number)s things are waiting for you.",
-        waits,
+        pending_count,
         name=name,
-        number=waits,
+        number=pending_count,
     )
 
 
@@ -31,14 +31,14 @@ def describe_pending_item(answer: TurnAnswer, reader: Reader) -> StatusText:
     Callers show the title separately.
     """
     language = reader.language
-    said = language.gettext(
+    text = language.gettext(
         answer.says,
         name="" if answer.who is None else answer.who.name,
         until="" if answer.until is None else language.until(answer.until, reader.now),
         words=answer.words,
     )
-    more = (language.gettext(ONE_MORE_YES),) if answer.idle else ()
-    return StatusText(answer.kind, " ".join((said, *more)), tuple(answer.can))
+    notes = (language.gettext(ONE_MORE_YES),) if answer.idle else ()
+    return StatusText(answer.kind, " ".join((text, *notes)), tuple(answer.can))
 
 
 def format_decision_title(answer: DecidedAnswer) -> str:
@@ -52,45 +52,49 @@ def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
     if answer.above is not None:
         return describe_binding_decision(answer.above, reader)
     if answer.brief is not None:
-        came = describe_result(answer.brief, language)
-        return came if answer.by is None else came._replace(words=f"{answer.by}: {came.words}")
+        status = describe_result(answer.brief, language)
+        return status if answer.by is None else status._replace(words=f"{answer.by}: {status.words}")
     day = language.day(answer.time, reader.now)
     if answer.agreed is None:
         return StatusText("adopted", language.gettext("Our member councils answered %(day)s.", day=day))
-    words = language.ngettext(
+    text = language.ngettext(
         "Decided %(day)s: %(agreed)s of us agreed.",
         "Decided %(day)s: %(agreed)s of us agreed.",
         answer.agreed,
         day=day,
         agreed=answer.agreed,
     )
-    return StatusText("adopted", words, (), (language.gettext(FINAL_NOTE),))
+    return StatusText("adopted", text, (), (language.gettext(FINAL_NOTE),))
 
 
-def describe_minutes(begun: int, reader: Reader) -> str:
+def describe_minutes(start_ms: int, reader: Reader) -> str:
     """Return the title of the minutes of a meeting.
 
-    begun: when it began, ms.
+    start_ms: when the meeting began, in ms since 1970.
     """
     language = reader.language
-    return language.gettext("Minutes of our meeting on %(day)s", day=language.date(begun, reader.now))
+    return language.gettext("Minutes of our meeting on %(day)s", day=language.date(start_ms, reader.now))
 
 
 def describe_news(answer: NewsAnswer, reader: Reader) -> str:
     """Describe a piece of news in a sentence that can be understood without its context."""
     language = reader.language
     if answer.decided is not None:
-        what = answer.decided
-        how = describe_decision(what, reader).words
-        if what.title is None:
-            return language.gettext("%(what)s. %(how)s", what=format_decision_title(what), how=how)
-        return language.gettext("“%(title)s”: %(how)s", title=what.title, how=how)
+        decision = answer.decided
+        outcome = describe_decision(decision, reader).words
+        if decision.title is None:
+            return language.gettext("%(what)s. %(how)s", what=format_decision_title(decision), how=outcome)
+        return language.gettext("“%(title)s”: %(how)s", title=decision.title, how=outcome)
     if answer.kind == "unopened":
-        how = describe_unopened_ballot(answer.rules, language)
-        return how if answer.title is None else language.gettext("“%(title)s”: %(how)s", title=answer.title, how=how)
+        outcome = describe_unopened_ballot(answer.rules, language)
+        return (
+            outcome
+            if answer.title is None
+            else language.gettext("“%(title)s”: %(how)s", title=answer.title, how=outcome)
+        )
     if answer.kind == "minutes":
         return describe_minutes(answer.time, reader)
-    names = join_names([one.name for one in answer.people], language)
+    names = join_names([person.name for person in answer.people], language)
     if answer.kind == "joined":
         return language.ngettext("%(people)s has joined.", "%(people)s have joined.", len(answer.people), people=names)
     if answer.kind == "gone":

@@ -21,16 +21,16 @@ ON_PAPER: Final = gettext_noop("On paper, with %(name)s")
 @cache
 def _build_comment_pattern() -> re.Pattern[str]:
     """Return a pattern that matches the comment on a vote that was typed in from paper, in any language."""
-    told = [
+    patterns = [
         re.escape(load_language(code).gettext(ON_PAPER)).replace(re.escape("%(name)s"), ".{1,200}")
         for code in list_languages()
     ]
-    return re.compile("|".join(told), re.DOTALL)
+    return re.compile("|".join(patterns), re.DOTALL)
 
 
-def is_paper_vote_comment(words: str | None) -> bool:
+def is_paper_vote_comment(text: str | None) -> bool:
     """Return whether a comment only records that a vote was on paper."""
-    return _build_comment_pattern().fullmatch((words or "").strip()) is not None
+    return _build_comment_pattern().fullmatch((text or "").strip()) is not None
 
 
 def find_helper(service: CouncilService, council: Council, cast: bytes, voter: bytes) -> Membership | None:
@@ -42,6 +42,6 @@ def find_helper(service: CouncilService, council: Council, cast: bytes, voter: b
     texts = [
         (remark.author, (attachment_text(service, council, id, remark.text) or "").strip()) for id, remark in remarks
     ]
-    said = [(author, written) for author, written in texts if is_paper_vote_comment(written)]
-    own = {written for author, written in said if author == voter}
-    return next((author for author, written in said if author != voter and written in own), None)
+    confirmations = [(author, text) for author, text in texts if is_paper_vote_comment(text)]
+    voter_texts = {text for author, text in confirmations if author == voter}
+    return next((author for author, text in confirmations if author != voter and text in voter_texts), None)

@@ -38,36 +38,36 @@ def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = Fal
     """
     if runs and unseen:
         return _describe_hidden_vote(answer, language)
-    told = []
+    sentences = []
     if answer.told is not None:
-        words = (
+        template = (
             gettext_noop("We let our delegate choose from these: %(what)s.")
             if answer.discretion
             else gettext_noop("We answered: %(what)s.")
         )
-        told.append(language.gettext(words, what=translate_choice(answer.told, language)))
+        sentences.append(language.gettext(template, what=translate_choice(answer.told, language)))
     elif answer.later is None:
-        told.append(language.gettext("We have given no answer."))
+        sentences.append(language.gettext("We have given no answer."))
         if runs and answer.delegate is None:
-            told.append(
+            sentences.append(
                 language.gettext("No one can vote for us there. Unless we answer here, our vote will be missing.")
             )
     if answer.later is not None:
-        told.append(
+        sentences.append(
             language.gettext(
                 "We have answered: %(what)s. Our answer is on its way there.",
                 what=translate_choice(answer.later, language),
             )
         )
     if answer.said is not None and answer.delegate is not None:
-        told.append(
+        sentences.append(
             language.gettext(
                 "%(name)s voted: %(what)s.", name=answer.delegate, what=translate_choice(answer.said, language)
             )
         )
     if answer.verdict == "differs":
-        told.append(language.gettext("That has no effect: our answer here is our vote."))
-    return " ".join(told)
+        sentences.append(language.gettext("That has no effect: our answer here is our vote."))
+    return " ".join(sentences)
 
 
 def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
@@ -77,11 +77,11 @@ def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
     """
     if answer.delegate is None:
         return language.gettext("No one can vote for us there, and we cannot answer here, so our vote will be missing.")
-    words = language.gettext(
+    text = language.gettext(
         "Votes there are hidden until the end, so we cannot answer here: %(name)s decides alone.", name=answer.delegate
     )
     voted = language.gettext("%(name)s has voted.", name=answer.delegate)
-    return words if answer.said is None else f"{words} {voted}"
+    return text if answer.said is None else f"{text} {voted}"
 
 
 def describe_endorser(answer: EndorserAnswer, language: Language) -> str:

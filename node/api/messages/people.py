@@ -30,7 +30,7 @@ from protocol.log.operation import Content, Envelope, decode_envelope
 
 _MAX_NAME_LENGTH = 60
 _FIRST_NUMBERED_SUBSTITUTE = 2
-"""The index in the list of delegates from which on substitutes are shown with a number: `Quay's stand-in 2`."""
+"""The first index in the list of delegates at which a substitute is shown with a number: `Quay's stand-in 2`."""
 _MAX_NAMED_OWNERS = 3
 """The largest number of people sharing a computer who are all named."""
 _ROLE_TEXTS = {
@@ -81,15 +81,15 @@ def _normalize_appearance(name: str) -> str:
     return " ".join("".join(letters).translate(_LOOKALIKES).split())
 
 
-def format_distinct_name(name: str, apart: str) -> str:
+def format_distinct_name(name: str, qualifier: str) -> str:
     """Combine a name with words that distinguish its bearer from others of that name: `Ana from flat 4`.
 
-    apart: these words, which people may type with or without the name itself.
+    qualifier: the distinguishing words, which people may type with or without the name itself.
     """
-    name, apart = " ".join(name.split()), " ".join(apart.split())
-    own, said = _normalize_appearance(name).split(), _normalize_appearance(apart).split()
-    whole = own in (said[: len(own)], said[-len(own) :])
-    return apart if whole else f"{name} {apart}".strip()
+    name, qualifier = " ".join(name.split()), " ".join(qualifier.split())
+    name_words, qualifier_words = _normalize_appearance(name).split(), _normalize_appearance(qualifier).split()
+    includes_name = name_words in (qualifier_words[: len(name_words)], qualifier_words[-len(name_words) :])
+    return qualifier if includes_name else f"{name} {qualifier}".strip()
 
 
 _OWN_NAME_CACHE: "WeakKeyDictionary[object, dict[bytes, dict[bytes, str | None]]]" = WeakKeyDictionary()
@@ -139,10 +139,10 @@ class PeopleNames:
         """The number of members who would be shown under each name, or under one that looks like it."""
         if self._petnames:
             return self._count_names()
-        kept, head = _NAME_COUNT_CACHE.setdefault(self._service.changed, {}), self._council.head
-        if kept.get(self._council.id, (None,))[0] is not head:
-            kept[self._council.id] = head, self._count_names()
-        return kept[self._council.id][1]
+        cache, head = _NAME_COUNT_CACHE.setdefault(self._service.changed, {}), self._council.head
+        if cache.get(self._council.id, (None,))[0] is not head:
+            cache[self._council.id] = head, self._count_names()
+        return cache[self._council.id][1]
 
     def _count_names(self) -> Counter[str]:
         return Counter(
@@ -156,10 +156,10 @@ class PeopleNames:
         person: the key of an applicant whose own requests to join are ignored.
         """
         requests = self._council.pending().requests.items()
-        asking = (
+        applicant_names = (
             _normalize_appearance(self.own_name(id) or "") for id, (_, _, body) in requests if body.person != person
         )
-        return self._name_counts[_normalize_appearance(name)] > 0 or _normalize_appearance(name) in asking
+        return self._name_counts[_normalize_appearance(name)] > 0 or _normalize_appearance(name) in applicant_names
 
     def own_name(self, membership: bytes) -> str | None:
         """Return the name that a member chose when founding or asking to join. None if this node does not have it."""
@@ -168,9 +168,9 @@ class PeopleNames:
         return self._own_names[membership]
 
     def _read_own_name(self, operation: bytes) -> str | None:
-        places = _NAME_INDEX_CACHE.setdefault(self._council, {})
-        if operation in places:
-            return _decode_name(self._service.find_attachment(self._council.id, operation, places[operation]))
+        indexes = _NAME_INDEX_CACHE.setdefault(self._council, {})
+        if operation in indexes:
+            return _decode_name(self._service.find_attachment(self._council.id, operation, indexes[operation]))
         envelope = self._service.find_envelope(self._council.id, operation)
         if envelope is None:
             return None
@@ -182,7 +182,7 @@ class PeopleNames:
             return self._read_applicant_name(envelope, body)
         if not isinstance(body, Found | Request) or body.name is None:
             return None
-        places[operation] = body.name
+        indexes[operation] = body.name
         return _decode_name(envelope.contents[body.name])
 
     def _read_applicant_name(self, envelope: Envelope, body: Apply) -> str | None:
@@ -196,11 +196,11 @@ class PeopleNames:
             return None
         try:
             founding = decode_envelope(content.data).operation
-            here = self._service.councils.get(founding.id)
-            name = founding.body["charter"]["name"] if here is None else here.charter.name
+            applicant = self._service.councils.get(founding.id)
+            name = founding.body["charter"]["name"] if applicant is None else applicant.charter.name
             return " ".join(name.split())[:_MAX_NAME_LENGTH] or None
         except (Malformed, KeyError, TypeError, AttributeError):
-            return None  # it is no founding operation
+            return None  # The attachment is not a founding operation.
 
     def format_name(self, person: bytes, own_name: str | None, asking: bool = False) -> str:
         """Return the display name of a person: their petname, or else the name that they chose.
@@ -213,8 +213,8 @@ class PeopleNames:
         if petname is not None:
             return petname
         # A name that contains a shortened key could be used to impersonate the key's owner.
-        seen = _normalize_appearance(own_name or "")
-        if own_name is not None and "..." not in seen and self._name_counts[seen] <= (0 if asking else 1):
+        normalized = _normalize_appearance(own_name or "")
+        if own_name is not None and "..." not in normalized and self._name_counts[normalized] <= (0 if asking else 1):
             return own_name
         short = short_council(person) if person in self._applications else short_key(format_did_key(person))
         return short if own_name is None else f"{own_name} ({short})"
@@ -226,19 +226,19 @@ class PeopleNames:
         If there are several, this is the one that was accepted, or else the latest.
         """
         carried = self._council.fold.seats.carried
-        asked = {one.links[0].council: id for id, one in carried.items() if one.seat == id}
-        return asked | {link.council: seat for seat, link in self._council.head.seats.items()}
+        applications = {record.links[0].council: id for id, record in carried.items() if record.seat == id}
+        return applications | {link.council: seat for seat, link in self._council.head.seats.items()}
 
     def council(self, id: bytes) -> str:
         """Return the name of the council with this id, or a short form of the id if the name is not known."""
-        here = self._service.councils.get(id)
+        council = self._service.councils.get(id)
         if id in self._applications:
             seat = self._applications[id]
             return self.format_name(id, self.own_name(seat), asking=seat not in self._council.head.seats)
-        if here is not None:
-            return " ".join(here.charter.name.split())
-        way = self._council_addresses.get(id)
-        name = "" if way is None else " ".join(way.name.split())[:_MAX_NAME_LENGTH]
+        if council is not None:
+            return " ".join(council.charter.name.split())
+        address = self._council_addresses.get(id)
+        name = "" if address is None else " ".join(address.name.split())[:_MAX_NAME_LENGTH]
         return name or self.language.gettext("the council %(id)s", id=short_council(id))
 
     def applicant_council(self, application: bytes) -> str | None:
@@ -253,13 +253,13 @@ class PeopleNames:
 
     def member(self, member: Member) -> MemberAnswer:
         """Describe a member for the API: their display name, the keys of their devices and nodes, and their status."""
-        own = self.own_name(member.membership)
+        own_name = self.own_name(member.membership)
         return MemberAnswer(
-            name=self.format_name(member.person, own),
-            person=_key_text(member),
+            name=self.format_name(member.person, own_name),
+            person=_format_member_key(member),
             membership=format_operation_id(member.membership),
             petname=self._petnames.get(member.person),
-            own_name=own,
+            own_name=own_name,
             since=member.since,
             absent=member.absent and (member.seat is None or not member.seat.suspended),
             devices=[format_did_key(device) for device in sorted(member.devices)],
@@ -286,8 +286,8 @@ class PeopleNames:
         for member in head.members.values():
             addresses += member.nodes[node].addresses if node in member.nodes else ()
         for address in addresses:
-            if (named := _HOST_ADDRESS.match(address)) is not None:
-                return named[1]
+            if (match := _HOST_ADDRESS.match(address)) is not None:
+                return match[1]
         members = [membership for membership, member in head.members.items() if node in member.nodes]
         names = sorted((self.person(membership).name for membership in members), key=str.casefold)
         if not names:
@@ -300,8 +300,8 @@ class PeopleNames:
             return self.language.gettext("%(whose)s computer", whose=self.language.format_possessive(names[0]))
         rest = len(names) - _MAX_NAMED_OWNERS + 1
         others = self.language.ngettext("%(number)s other", "%(number)s others", rest, number=rest)
-        several = names if len(names) <= _MAX_NAMED_OWNERS else [*names[: _MAX_NAMED_OWNERS - 1], others]
-        return self.language.gettext("the computer that %(people)s share", people=self.language.format_list(several))
+        owners = names if len(names) <= _MAX_NAMED_OWNERS else [*names[: _MAX_NAMED_OWNERS - 1], others]
+        return self.language.gettext("the computer that %(people)s share", people=self.language.format_list(owners))
 
     def node(self, node: bytes) -> str:
         """Return a name for a node: who runs it, or else its key."""
@@ -320,33 +320,36 @@ class PeopleNames:
         device: the key by which to name someone without a known membership, such as a teller or an applicant. Without
             it, the name is then `someone`.
         """
-        known = self._people.get((membership, device))
-        if known is None:
-            known = self._people[membership, device] = self._build_person(membership, device)
-        return known
+        person = self._people.get((membership, device))
+        if person is None:
+            person = self._people[membership, device] = self._build_person(membership, device)
+        return person
 
     def _build_person(self, membership: bytes | None, device: bytes | None) -> PersonAnswer:
         member = None if membership is None else self.find_member(membership)
-        if member is None and membership is not None and (beside := self._find_sibling_council(membership)) is not None:
-            return beside
+        if (
+            member is None
+            and membership is not None
+            and (sibling := self._find_sibling_council(membership)) is not None
+        ):
+            return sibling
         if member is None:
             name = (
                 self.language.gettext("someone")
                 if device is None
-                else self._name_key(device) or short_key(format_did_key(device))
+                else self._label_computer_key(device) or short_key(format_did_key(device))
             )
             return PersonAnswer(name=name, person=None, membership=None, petname=None, own_name=None)
-        own = self.own_name(member.membership)
+        own_name = self.own_name(member.membership)
         head = self._council.head
-        gone = (
-            member.membership not in head.members and member.person not in head.persons()
-        )  # members who returned are the same people
+        # A member who left and returned is the same person, under a new membership.
+        has_left = member.membership not in head.members and member.person not in head.persons()
         return PersonAnswer(
-            name=self._format_with_join_date(member) or self.format_name(member.person, own, asking=gone),
-            person=_key_text(member),
+            name=self._format_with_join_date(member) or self.format_name(member.person, own_name, asking=has_left),
+            person=_format_member_key(member),
             membership=format_operation_id(member.membership),
             petname=self._petnames.get(member.person),
-            own_name=own,
+            own_name=own_name,
         )
 
     def _find_sibling_council(self, seat: bytes) -> PersonAnswer | None:
@@ -355,9 +358,9 @@ class PeopleNames:
         None if no parent council whose log is on this node has such a member.
         """
         for id in sorted(self._council.head.parents & self._service.councils.keys()):
-            above = PeopleNames(self._service, self._service.councils[id])
-            if above.find_member(seat) is not None:
-                return replace(above.person(seat), membership=None)
+            parent_names = PeopleNames(self._service, self._service.councils[id])
+            if parent_names.find_member(seat) is not None:
+                return replace(parent_names.person(seat), membership=None)
         return None
 
     def _format_with_join_date(self, member: Member) -> str | None:
@@ -370,14 +373,18 @@ class PeopleNames:
         head = self._council.head
         if self.language.is_precise or member.membership not in head.members or member.person in self._petnames:
             return None
-        own = self.own_name(member.membership)
-        seen = _normalize_appearance(own or "")
-        if own is None or "..." in seen or self._name_counts[seen] == 1:
+        own_name = self.own_name(member.membership)
+        normalized = _normalize_appearance(own_name or "")
+        if own_name is None or "..." in normalized or self._name_counts[normalized] == 1:
             return None
-        alike = [one for id, one in head.members.items() if _normalize_appearance(self.own_name(id) or "") == seen]
-        days = [self._get_join_date(one) for one in alike]
+        namesakes = [
+            other for id, other in head.members.items() if _normalize_appearance(self.own_name(id) or "") == normalized
+        ]
+        days = [self._get_join_date(other) for other in namesakes]
         day = self._get_join_date(member)
-        return None if days.count(day) > 1 else self.language.gettext("%(name)s (joined %(day)s)", name=own, day=day)
+        return (
+            None if days.count(day) > 1 else self.language.gettext("%(name)s (joined %(day)s)", name=own_name, day=day)
+        )
 
     def _get_join_date(self, member: Member) -> str:
         """Format the day on which a member joined in the reader's language, such as `24 December`."""
@@ -395,11 +402,11 @@ class PeopleNames:
         for link in reversed(self._council.branch.links):
             for membership, member in link.members.items():
                 if member.person == person:
-                    gone = membership not in self._council.head.members
-                    return self.format_name(person, self.own_name(membership), asking=gone)
-        return self._petnames.get(person) or self._name_delegate(person, child) or self.format_name(person, None)
+                    has_left = membership not in self._council.head.members
+                    return self.format_name(person, self.own_name(membership), asking=has_left)
+        return self._petnames.get(person) or self._label_delegate(person, child) or self.format_name(person, None)
 
-    def _name_delegate(self, person: bytes, child: bytes | None) -> str | None:
+    def _label_delegate(self, person: bytes, child: bytes | None) -> str | None:
         """Return a label for a current or former delegate of a member council, such as "Quay's delegate".
 
         A substitute is labelled like "Quay's stand-in". None if the person never had either role.
@@ -408,19 +415,21 @@ class PeopleNames:
         """
         id, head = self._council.id, self._council.head
         for link in reversed(self._council.branch.links):
-            for seat, sits in sorted(link.seats.items()):
-                mandate = sits.mandates.get(id) if child in (None, sits.council) else None
-                named = [] if mandate is None else [one for one, _ in mandate.delegates]
-                if person not in named:
+            for seat, seat_state in sorted(link.seats.items()):
+                mandate = seat_state.mandates.get(id) if child in (None, seat_state.council) else None
+                delegates = [] if mandate is None else [key for key, _ in mandate.delegates]
+                if person not in delegates:
                     continue
-                place = named.index(person)
-                now = head.seats[seat].mandates.get(id) if seat in head.seats else None
-                role = _ROLE_TEXTS[place == 0, now is not None and person in dict(now.delegates)]
-                called = self.language.gettext(role, whose=self.language.format_possessive(self.council(sits.council)))
-                return called if place < _FIRST_NUMBERED_SUBSTITUTE else f"{called} {place}"
+                index = delegates.index(person)
+                current = head.seats[seat].mandates.get(id) if seat in head.seats else None
+                role = _ROLE_TEXTS[index == 0, current is not None and person in dict(current.delegates)]
+                label = self.language.gettext(
+                    role, whose=self.language.format_possessive(self.council(seat_state.council))
+                )
+                return label if index < _FIRST_NUMBERED_SUBSTITUTE else f"{label} {index}"
         return None
 
-    def _name_key(self, key: bytes) -> str | None:
+    def _label_computer_key(self, key: bytes) -> str | None:
         """Return a label for a computer's key, such as `a computer of Quay`, or None if the key is not recognized.
 
         It recognizes the keys of this council's tellers, and of the nodes and tellers of its member councils.
@@ -440,24 +449,24 @@ class PeopleNames:
         request: the id of the request.
         person: their key.
         """
-        own = self.own_name(request)
-        shown = self.format_name(person, own, asking=True)
+        own_name = self.own_name(request)
+        name = self.format_name(person, own_name, asking=True)
         if (
             self.language.is_precise
-            or own is None
-            or shown == own
+            or own_name is None
+            or name == own_name
             or person in self._petnames
-            or "..." in _normalize_appearance(own)
+            or "..." in _normalize_appearance(own_name)
         ):
-            return shown
-        asking = [
-            one
-            for one in self._council.pending().requests
-            if _normalize_appearance(self.own_name(one) or "") == _normalize_appearance(own)
+            return name
+        namesakes = [
+            id
+            for id in self._council.pending().requests
+            if _normalize_appearance(self.own_name(id) or "") == _normalize_appearance(own_name)
         ]
-        return shown if len(asking) > 1 else self.language.gettext("%(name)s (a different person)", name=own)
+        return name if len(namesakes) > 1 else self.language.gettext("%(name)s (a different person)", name=own_name)
 
 
-def _key_text(member: Member) -> str:
+def _format_member_key(member: Member) -> str:
     """Return a member's key as `did:key:...` or, if the member is a council, the council's id."""
     return format_did_key(member.person) if member.seat is None else format_operation_id(member.person)

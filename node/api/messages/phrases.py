@@ -31,7 +31,7 @@ def format_one_line(text: str) -> str:
 
 def format_member_names(names: PeopleNames, memberships: Sequence[bytes]) -> str:
     """Join the names of members: `Ana, Ben and Mei`. Empty if there are none."""
-    return names.language.format_list([names.person(one).name for one in memberships])
+    return names.language.format_list([names.person(membership).name for membership in memberships])
 
 
 def format_task(office: str, language: Language) -> str:
@@ -39,27 +39,27 @@ def format_task(office: str, language: Language) -> str:
     return language.gettext(TASKS[office]) if office in TASKS else " ".join(office.split())
 
 
-def describe_new_holders(people: str, office: str, number: int, language: Language) -> str:
+def describe_new_holders(people: str, office: str, count: int, language: Language) -> str:
     """Describe who holds an office from now on, as a sentence without its full stop.
 
     people: their names; empty for no one.
-    number: how many they are.
+    count: the number of new holders.
     """
     if office == "treasurer":
         if not people:
             return language.gettext("we no longer have a treasurer")
         return language.ngettext(
-            "%(people)s is now our treasurer", "%(people)s are now our treasurers", number, people=people
+            "%(people)s is now our treasurer", "%(people)s are now our treasurers", count, people=people
         )
-    named = " ".join(office.split())
+    role = " ".join(office.split())
     if not people:
-        return language.gettext("no one has the role “%(office)s” any more", office=named)
+        return language.gettext("no one has the role “%(office)s” any more", office=role)
     return language.ngettext(
         "%(people)s takes on the role “%(office)s”",
         "%(people)s take on the role “%(office)s”",
-        number,
+        count,
         people=people,
-        office=named,
+        office=role,
     )
 
 

@@ -28,88 +28,89 @@ _AMOUNT_TEXTS: Final = (
 _NEARLY_ENOUGH_FACTOR: Final = 20
 """The pledges are nearly enough if less than the needed amount divided by this number is missing.
 
-For so little, no one should have to give more than they offered at first.
+For so small a gap, members should not all have to give their next higher amount.
 """
 
 
-def format_amounts(asked: PledgeQuestion, chosen: Sequence[Any], language: Language) -> str:
+def format_amounts(question: PledgeQuestion, choice: Sequence[Any], language: Language) -> str:
     """Format the amounts that a member pledged: `60, then 75, then 80`.
 
-    chosen: the choice in the member's vote.
+    choice: the content of the member's vote.
     """
-    told = []
-    for need, said in zip(asked.needs, asked.to_amounts(chosen), strict=True):
-        first, *rest = [language.number(amount) for amount in dict.fromkeys(said)]
+    parts = []
+    for need, amounts in zip(question.needs, question.to_amounts(choice), strict=True):
+        text, *rest = [language.number(amount) for amount in dict.fromkeys(amounts)]
         for amount in rest:
-            first = language.gettext("%(before)s, then %(after)s", before=first, after=amount)
-        told.append(f"{need.name}: {first}" if need.name else first)
-    return "; ".join(told)
+            text = language.gettext("%(before)s, then %(after)s", before=text, after=amount)
+        parts.append(f"{need.name}: {text}" if need.name else text)
+    return "; ".join(parts)
 
 
-def describe_needs(asked: PledgeQuestion, people: int, language: Language) -> list[str]:
+def describe_needs(question: PledgeQuestion, people: int, language: Language) -> list[str]:
     """Return a sentence for each thing that members are asked to contribute to, such as money or hours.
 
     An example is `We need 600. If each of us gives 50, that is enough.` `macros.html` has the same text.
 
     people: the number of members who are asked.
     """
-    found = []
-    for need in asked.needs:
-        whole, each = language.number(need.whole), language.number(need.each(asked.shares or people))
-        if asked.shares is None:
-            told = language.gettext(
-                "We need %(need)s. If each of us gives %(each)s, that is enough.", need=whole, each=each
+    sentences = []
+    for need in question.needs:
+        total, each = language.number(need.whole), language.number(need.each(question.shares or people))
+        if question.shares is None:
+            text = language.gettext(
+                "We need %(need)s. If each of us gives %(each)s, that is enough.", need=total, each=each
             )
         else:
-            told = language.gettext(
+            text = language.gettext(
                 "We need %(need)s. That takes %(each)s for each share, or %(twice)s for two.",
-                need=whole,
+                need=total,
                 each=each,
-                twice=language.number(2 * need.each(asked.shares)),
+                twice=language.number(2 * need.each(question.shares)),
             )
-        found.append(f"{need.name}: {told}" if need.name else told)
-    return found
+        sentences.append(f"{need.name}: {text}" if need.name else text)
+    return sentences
 
 
-def describe_pledge_result(given: Sequence[GivenLine], language: Language) -> str:
+def describe_pledge_result(pledges: Sequence[GivenLine], language: Language) -> str:
     """Say whether members have pledged enough.
 
-    given: one line for each thing that is needed.
+    pledges: one line for each thing that is needed.
     """
-    if len(given) > 1:
-        short = [one.name for one in given if one.enough is None]
+    if len(pledges) > 1:
+        short = [line.name for line in pledges if line.enough is None]
         if short:
             return language.gettext("We are still short of: %(things)s", things=language.format_list(short))
         return language.gettext("There is enough of everything.")
-    return _describe_total(given[0], language)
+    return _describe_total(pledges[0], language)
 
 
-def _describe_total(one: GivenLine, language: Language) -> str:
-    need = language.number(one.need)
-    if one.enough is not None:
+def _describe_total(line: GivenLine, language: Language) -> str:
+    need = language.number(line.need)
+    if line.enough is not None:
         return language.gettext(
-            "There is enough: %(sum)s of %(need)s.", sum=language.number(one.sums[one.enough]), need=need
+            "There is enough: %(sum)s of %(need)s.", sum=language.number(line.sums[line.enough]), need=need
         )
-    return language.gettext("We are still %(short)s short of %(need)s.", short=language.number(one.short), need=need)
+    return language.gettext("We are still %(short)s short of %(need)s.", short=language.number(line.short), need=need)
 
 
-def describe_pledge_details(given: Sequence[GivenLine], voted: int, people: int, language: Language) -> list[str]:
+def describe_pledge_details(pledges: Sequence[GivenLine], voted: int, people: int, language: Language) -> list[str]:
     """Return sentences that explain the result of a pledge round: which amounts apply, and how much is missing.
 
     In a pledge round, each member names an easy amount, a higher one, and the most that they can give.
 
-    given: the pledges, one entry for each thing that is needed.
+    pledges: the pledges, one entry for each thing that is needed.
     voted: how many members answered.
     people: how many were asked.
     """
-    if len(given) > 1:
-        said = [
-            f"{one.name}: {' '.join([_describe_total(one, language), *_list_details(one, language)])}" for one in given
+    if len(pledges) > 1:
+        sentences = [
+            f"{line.name}: {' '.join([_describe_total(line, language), *_list_details(line, language)])}"
+            for line in pledges
         ]
     else:
-        said = _list_details(given[0], language)
-    if people > voted and any(one.enough is None for one in given):
-        said.append(
+        sentences = _list_details(pledges[0], language)
+    if people > voted and any(line.enough is None for line in pledges):
+        sentences.append(
             language.ngettext(
                 "%(number)s of us has not answered.",
                 "%(number)s of us have not answered.",
@@ -117,28 +118,25 @@ def describe_pledge_details(given: Sequence[GivenLine], voted: int, people: int,
                 number=people - voted,
             )
         )
-    return said
+    return sentences
 
 
-def describe_departed_pledges(came: ResultLine, language: Language) -> list[str]:
-    """Say which members who pledged something have left since, and what is missing without them.
-
-    came: the result of the ballot.
-    """
-    if not came.here:
+def describe_departed_pledges(result: ResultLine, language: Language) -> list[str]:
+    """Say which members who pledged something have left since, and what is missing without them."""
+    if not result.here:
         return []
-    said = [
+    sentences = [
         language.gettext(
             "This total includes people who have since left: %(people)s.",
-            people=language.format_list([one.name for one in came.here.gone]),
+            people=language.format_list([person.name for person in result.here.gone]),
         )
     ]
-    for one, left in zip(came.given, came.here.given, strict=False):
-        short = one.need - left.sums[-1 if one.enough is None else one.enough]
+    for line, remaining in zip(result.given, result.here.given, strict=False):
+        short = line.need - remaining.sums[-1 if line.enough is None else line.enough]
         if short > 0:
-            told = language.gettext("Without them, we are %(short)s short.", short=language.number(short))
-            said.append(f"{one.name}: {told}" if one.name else told)
-    return said
+            text = language.gettext("Without them, we are %(short)s short.", short=language.number(short))
+            sentences.append(f"{line.name}: {text}" if line.name else text)
+    return sentences
 
 
 def list_current_pledges(result: ResultLine) -> list[GivenLine]:
@@ -155,63 +153,67 @@ def list_effective_pledges(result: ResultLine) -> list[GivenLine]:
     If members have left since, the others stay at the level of pledges that applied when the ballot ended. They are
     never asked for more.
     """
-    found = []
-    for one, left in zip(
-        result.given, list_current_pledges(result), strict=False
-    ):  # nothing is given if it was not enough for the parent council
-        at = len(one.sums) - 1 if one.enough is None else one.enough
-        sums, short = left.sums[: at + 1], max(one.need - left.sums[at], 0)
-        found.append(replace(left, need=one.need, sums=sums, enough=None if short else at, short=short))
-    return found
+    lines = []
+    # The lengths can differ: `given` is empty if the pledges were not enough for the parent council.
+    for line, remaining in zip(result.given, list_current_pledges(result), strict=False):
+        level = len(line.sums) - 1 if line.enough is None else line.enough
+        sums, short = remaining.sums[: level + 1], max(line.need - remaining.sums[level], 0)
+        lines.append(replace(remaining, need=line.need, sums=sums, enough=None if short else level, short=short))
+    return lines
 
 
-def _list_details(one: GivenLine, language: Language) -> list[str]:
-    if one.enough is None:
+def _list_details(line: GivenLine, language: Language) -> list[str]:
+    if line.enough is None:
         return [language.gettext("That is with everyone giving the most they can.")]
-    said = [language.gettext(_AMOUNT_TEXTS[one.enough])]
-    if one.enough:
-        before = language.number(one.need - one.sums[one.enough - 1])
-        said.append(language.gettext("With the lower amounts, we were %(short)s short.", short=before))
-    if one.leans:
-        said.append(
+    sentences = [language.gettext(_AMOUNT_TEXTS[line.enough])]
+    if line.enough:
+        before = language.number(line.need - line.sums[line.enough - 1])
+        sentences.append(language.gettext("With the lower amounts, we were %(short)s short.", short=before))
+    if line.leans:
+        sentences.append(
             language.gettext(
-                "Without the largest amount, we would be %(short)s short.", short=language.number(one.leans)
+                "Without the largest amount, we would be %(short)s short.", short=language.number(line.leans)
             )
         )
-    return said
+    return sentences
 
 
-def suggest_proposal_texts(result: ResultLine, each: AmountsByName, language: Language) -> list[str]:
+def suggest_proposal_texts(result: ResultLine, member_amounts: AmountsByName, language: Language) -> list[str]:
     """Suggest texts for a proposal that puts the result of a pledge round into effect, the most likely one first.
 
     The author of the proposal can edit them.
 
-    each: each current member's name and pledged amounts; empty for a secret ballot.
+    member_amounts: each current member's name and pledged amounts; empty for a secret ballot.
     """
-    given, last = list_effective_pledges(result), list[str]()
-    if not each:
-        alone = language.gettext(
+    pledges, closing = list_effective_pledges(result), list[str]()
+    if not member_amounts:
+        note = language.gettext(
             "Each of us sets this up today, while we know our amounts: no one can look them up for us."
         )
-        last = [*describe_departed_pledges(result, language), alone]
-    ways = [True, False] if any(_is_lower_amount_nearly_enough(one) for one in given) else [False]
+        closing = [*describe_departed_pledges(result, language), note]
+    variants = [True, False] if any(_is_lower_amount_nearly_enough(line) for line in pledges) else [False]
     return [
         " ".join(
             [
-                *(_build_proposal_text(one, place, each, language, nearly=nearly) for place, one in enumerate(given)),
-                *last,
+                *(
+                    _build_proposal_text(line, index, member_amounts, language, nearly=nearly)
+                    for index, line in enumerate(pledges)
+                ),
+                *closing,
             ]
         )
-        for nearly in ways
+        for nearly in variants
     ]
 
 
-def is_nearly_enough(given: Sequence[GivenLine]) -> bool:
+def is_nearly_enough(pledges: Sequence[GivenLine]) -> bool:
     """Return whether members' pledges fall so little short that volunteers can add the rest, without another ballot.
 
-    given: the pledges, one entry for each thing that is needed.
+    pledges: the pledges, one entry for each thing that is needed.
     """
-    return any(one.short for one in given) and all(one.short * _NEARLY_ENOUGH_FACTOR < one.need for one in given)
+    return any(line.short for line in pledges) and all(
+        line.short * _NEARLY_ENOUGH_FACTOR < line.need for line in pledges
+    )
 
 
 def _is_lower_amount_nearly_enough(pledges: GivenLine) -> bool:
@@ -227,27 +229,29 @@ def _is_lower_amount_nearly_enough(pledges: GivenLine) -> bool:
 
 
 def _build_proposal_text(
-    pledges: GivenLine, need_index: int, each: AmountsByName, language: Language, *, nearly: bool
+    pledges: GivenLine, need_index: int, member_amounts: AmountsByName, language: Language, *, nearly: bool
 ) -> str:
     """Build the text of a proposal from the pledges for one need, such as money or hours.
 
     need_index: the position of this need in the ballot.
-    each: each member's name and pledged amounts.
+    member_amounts: each member's name and pledged amounts.
     nearly: whether to propose the next lower level of pledges if it almost covers the need.
     """
     need = language.gettext("We need %(need)s.", need=language.number(pledges.need))
-    place, missing = (len(pledges.sums) - 1, pledges.short) if pledges.enough is None else (pledges.enough, 0)
+    level, missing = (len(pledges.sums) - 1, pledges.short) if pledges.enough is None else (pledges.enough, 0)
     if nearly and _is_lower_amount_nearly_enough(pledges):
-        place -= 1
-        missing = pledges.need - pledges.sums[place]
-    gives = language.gettext(_AMOUNT_TEXTS[place])
+        level -= 1
+        missing = pledges.need - pledges.sums[level]
+    level_text = language.gettext(_AMOUNT_TEXTS[level])
     if missing:
         rest = language.gettext("Anyone who can gives more: we are %(short)s short.", short=language.number(missing))
     else:
         rest = _describe_total(pledges, language)
-    said = f"{need} {gives} {rest}"
+    text = f"{need} {level_text} {rest}"
     if parts := [
-        f"{name} {language.number(amounts[need_index][place])}" for name, amounts in each if amounts[need_index][place]
+        f"{name} {language.number(amounts[need_index][level])}"
+        for name, amounts in member_amounts
+        if amounts[need_index][level]
     ]:
-        said += " " + language.gettext("From each of us: %(people)s.", people=language.join_parts(parts))
-    return f"{pledges.name}: {said}" if pledges.name else said
+        text += " " + language.gettext("From each of us: %(people)s.", people=language.join_parts(parts))
+    return f"{pledges.name}: {text}" if pledges.name else text

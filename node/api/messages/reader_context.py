@@ -83,14 +83,14 @@ class StatusText(NamedTuple):
         return " ".join((self.words, *self.more))
 
 
-def remove_final_note(state: StatusText, language: Language) -> StatusText:
+def remove_final_note(status: StatusText, language: Language) -> StatusText:
     """Return a status without the sentence `This is final.`, for pages on which no one would doubt it."""
-    return state._replace(more=tuple(one for one in state.more if one != language.gettext(FINAL_NOTE)))
+    return status._replace(more=tuple(note for note in status.more if note != language.gettext(FINAL_NOTE)))
 
 
-def button_label(deed: str, language: Language) -> str:
+def button_label(action: str, language: Language) -> str:
     """Return the label of the button for an action in `ACTION_LABELS`."""
-    return language.gettext(ACTION_LABELS[deed])
+    return language.gettext(ACTION_LABELS[action])
 
 
 def join_names(names: Sequence[str], language: Language) -> str:
@@ -102,10 +102,10 @@ def join_names(names: Sequence[str], language: Language) -> str:
     return language.format_list([*names[: _MAX_NAMED_PEOPLE - 1], others])
 
 
-def capitalize(words: str, language: Language | None = None) -> str:
+def capitalize(text: str, language: Language | None = None) -> str:
     """Capitalize the first letter of a sentence.
 
     language: its language; None for English.
     """
-    first = words[:1]  # keeps markup
-    return (language.capitalize_letter(first) if language is not None else first.upper()) + words[1:]
+    first = text[:1]  # Slicing preserves the type of a string that is marked as safe HTML.
+    return (language.capitalize_letter(first) if language is not None else first.upper()) + text[1:]

@@ -42,9 +42,9 @@ def describe_question(council: Council, subject: bytes, question: bytes, languag
     subject: the id of the proposal version, or the digest of the charter, that is reviewed.
     question: the question's id.
     """
-    asked = get_review(council.head, subject).questions
+    questions = get_review(council.head, subject).questions
     return next(
-        (format_statement(text) for text in asked if compute_question_id(subject, text) == question),
+        (format_statement(text) for text in questions if compute_question_id(subject, text) == question),
         language.gettext("a question"),
     )
 
@@ -54,7 +54,7 @@ def format_statement(text: str) -> str:
     return " ".join(text.split()) or "(blank)"
 
 
-def _name_review_subject(service: CouncilService, names: PeopleNames, parent: bytes, subject: bytes) -> tuple[str, str]:
+def _get_review_names(service: CouncilService, names: PeopleNames, parent: bytes, subject: bytes) -> tuple[str, str]:
     return names.council(parent), describe_subject(service, service.councils.get(parent), subject)
 
 
@@ -68,22 +68,25 @@ def describe_review_motion(service: CouncilService, council: Council, names: Peo
     language = names.language
     match effect:
         case Ask(parent, subject, text):
-            there, what = _name_review_subject(service, names, parent, subject)
+            parent_name, title = _get_review_names(service, names, parent, subject)
             return language.gettext(
                 "ask %(council)s about %(text)s: “%(question)s”",
-                council=there,
-                text=what,
+                council=parent_name,
+                text=title,
                 question=format_statement(text),
             )
         case Stay(parent, subject, text):
-            there, what = _name_review_subject(service, names, parent, subject)
+            parent_name, title = _get_review_names(service, names, parent, subject)
             return language.gettext(
-                "have %(council)s reconsider %(text)s: “%(why)s”", council=there, text=what, why=format_statement(text)
+                "have %(council)s reconsider %(text)s: “%(why)s”",
+                council=parent_name,
+                text=title,
+                why=format_statement(text),
             )
         case Answer(subject, question, text):
-            asked = describe_question(council, subject, question, language)
+            question_text = describe_question(council, subject, question, language)
             return language.gettext(
-                "answer “%(question)s” with “%(answer)s”", question=asked, answer=format_statement(text)
+                "answer “%(question)s” with “%(answer)s”", question=question_text, answer=format_statement(text)
             )
 
 
@@ -97,27 +100,27 @@ def describe_new_questions(
 
     effect: the change by which this council recorded a new signed state of that other council.
     """
-    ruled = council.charter.check
-    if ruled is None or ruled.id != effect["child"] or effect["left"]:
+    reviewer = council.charter.check
+    if reviewer is None or reviewer.id != effect["child"] or effect["left"]:
         return ""
     seat, links = effect["seat"], council.branch.links
-    taken = next(
-        place for place, link in enumerate(links) if seat in link.seats and link.seats[seat].number == effect["number"]
+    epoch = next(
+        index for index, link in enumerate(links) if seat in link.seats and link.seats[seat].number == effect["number"]
     )
-    before = links[taken - 1].seats[seat].scrutiny if seat in links[taken - 1].seats else {}
-    out = []
-    for (parent, subject), said in links[taken].seats[seat].scrutiny.items():
+    before = links[epoch - 1].seats[seat].scrutiny if seat in links[epoch - 1].seats else {}
+    phrases = []
+    for (parent, subject), review in links[epoch].seats[seat].scrutiny.items():
         asked = before.get((parent, subject), TextReview()).questions
         if parent == council.id:
-            what = describe_subject(service, council, subject)
-            out += [
+            title = describe_subject(service, council, subject)
+            phrases += [
                 names.language.gettext(
-                    "they ask about %(text)s: “%(question)s”", text=what, question=format_statement(text)
+                    "they ask about %(text)s: “%(question)s”", text=title, question=format_statement(text)
                 )
-                for text in said.questions
+                for text in review.questions
                 if text not in asked
             ]
-    return "".join(f"; {words}" for words in out)
+    return "".join(f"; {phrase}" for phrase in phrases)
 
 
 def describe_review_effect(
@@ -131,33 +134,33 @@ def describe_review_effect(
     """
     language, kind = names.language, effect["kind"]
     if kind == "ask":
-        there, what = _name_review_subject(service, names, effect["parent"], effect["subject"])
+        parent_name, title = _get_review_names(service, names, effect["parent"], effect["subject"])
         return language.gettext(
             "%(council)s has been asked about %(text)s: “%(question)s”",
-            council=there,
-            text=what,
+            council=parent_name,
+            text=title,
             question=format_statement(effect["text"]),
         )
     if kind == "stay":
-        there, what = _name_review_subject(service, names, effect["parent"], effect["subject"])
+        parent_name, title = _get_review_names(service, names, effect["parent"], effect["subject"])
         return language.gettext(
             "%(council)s has to reconsider %(text)s: “%(why)s”",
-            council=there,
-            text=what,
+            council=parent_name,
+            text=title,
             why=format_statement(effect["text"]),
         )
     if kind == "answer":
-        asked = describe_question(council, effect["subject"], effect["question"], language)
+        question = describe_question(council, effect["subject"], effect["question"], language)
         return language.gettext(
-            "“%(question)s” was answered with “%(answer)s”", question=asked, answer=format_statement(effect["text"])
+            "“%(question)s” was answered with “%(answer)s”", question=question, answer=format_statement(effect["text"])
         )
     if kind == "endorsed":
-        what = describe_subject(service, council, effect["version"])
+        title = describe_subject(service, council, effect["version"])
         return language.gettext(
-            "enough councils agree with %(text)s: it comes into force once the questions are answered", text=what
+            "enough councils agree with %(text)s: it comes into force once the questions are answered", text=title
         )
-    what = describe_subject(service, council, effect["subject"])
-    why = get_review(council.head, effect["subject"]).stay
-    if why:
-        return language.gettext("we are reconsidering %(text)s: “%(why)s”", text=what, why=format_statement(why))
-    return language.gettext("we are reconsidering %(text)s", text=what)
+    title = describe_subject(service, council, effect["subject"])
+    reason = get_review(council.head, effect["subject"]).stay
+    if reason:
+        return language.gettext("we are reconsidering %(text)s: “%(why)s”", text=title, why=format_statement(reason))
+    return language.gettext("we are reconsidering %(text)s", text=title)

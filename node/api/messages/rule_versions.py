@@ -11,7 +11,7 @@ def list_outdated_nodes(nodes: Sequence[ListedNode], rules: Sequence[str]) -> li
 
 
 def list_unknown_nodes(nodes: Sequence[ListedNode]) -> list[ListedNode]:
-    """List the nodes of which it is not known which rules they support, since they were not connected yet."""
+    """List the nodes whose supported rules are unknown, because they have not connected yet."""
     return [node for node in nodes if node.rules is None]
 
 

@@ -16,33 +16,33 @@ def translate_choice(choice: str, language: Language) -> str:
     return language.gettext(ANSWER_LABELS[choice]) if choice in ANSWER_LABELS else choice
 
 
-def describe_settled_seat(mine: VoterAnswer, language: Language, *, unseen: bool) -> StatusText | None:
+def describe_settled_seat(entry: VoterAnswer, language: Language, *, unseen: bool) -> StatusText | None:
     """Tell a delegate, who votes for a member council, that there is nothing to do.
 
     That is the case if the council has decided its vote, or if no one can vote for it. Return None if the delegate can
     vote.
 
-    mine: the entry of the delegate's council in the ballot's list of voters.
+    entry: the entry of the delegate's council in the ballot's list of voters.
     unseen: whether votes are hidden until the end, so that councils cannot decide how their delegates vote.
     """
-    seat, name = mine.seat, mine.voter.name
+    seat, name = entry.seat, entry.voter.name
     if seat is None:
         return None
     if seat.says is not None:
-        words = language.gettext(
+        text = language.gettext(
             "%(council)s has answered: %(what)s. That is your vote; you do not need to do anything.",
             council=name,
             what=translate_choice(seat.says, language),
         )
-        own = (_describe_void_vote(seat, language),) if seat.said not in (None, seat.says) else ()
-        return StatusText("told", words, (), own)
+        notes = (_describe_void_vote(seat, language),) if seat.said not in (None, seat.says) else ()
+        return StatusText("told", text, (), notes)
     if seat.delegate is None and unseen:
         return StatusText("mute", language.gettext("No one can vote on behalf of %(council)s here.", council=name))
     if seat.delegate is None:
-        words = language.gettext(
+        text = language.gettext(
             "No one can vote on behalf of %(council)s here. What its members decide is its vote.", council=name
         )
-        return StatusText("mute", words)
+        return StatusText("mute", text)
     return None
 
 
@@ -57,49 +57,49 @@ def _list_former_delegates(seat: SeatVote) -> list[str]:
 
     seat: how this council voted.
     """
-    return [one for one in seat.before if one != seat.delegate]
+    return [name for name in seat.before if name != seat.delegate]
 
 
-def list_seat_notes(mine: VoterAnswer, language: Language) -> tuple[str, ...]:
+def list_seat_notes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:
     """List what a delegate should know before voting for a member council.
 
     This is which earlier votes no longer count, which choices are allowed, and how the council's members want to vote
     so far.
 
-    mine: the council's entry in the ballot's list of voters.
+    entry: the council's entry in the ballot's list of voters.
     """
-    seat = mine.seat
+    seat = entry.seat
     if seat is None:
         return ()
-    told = []
+    notes = []
     others = _list_former_delegates(seat)
     if len(others) < len(seat.before):
-        told.append(
+        notes.append(
             language.gettext("You now represent your council with another key, so your earlier vote no longer counts.")
         )
     if others:
-        told.append(
+        notes.append(
             language.gettext(
                 "You have taken over from %(people)s, so their vote no longer counts.",
                 people=language.format_list(others),
             )
         )
     if seat.may is not None:
-        words = language.gettext(
-            "%(council)s lets you choose from these: %(what)s.", council=mine.voter.name, what=seat.may
+        text = language.gettext(
+            "%(council)s lets you choose from these: %(what)s.", council=entry.voter.name, what=seat.may
         )
-        told.append(words)
+        notes.append(text)
         if seat.asked and seat.said is not None:
-            told.append(_describe_void_vote(seat, language))
-    return (*told, *list_seat_wishes(mine, language))
+            notes.append(_describe_void_vote(seat, language))
+    return (*notes, *list_seat_wishes(entry, language))
 
 
-def list_seat_wishes(mine: VoterAnswer, language: Language) -> tuple[str, ...]:
+def list_seat_wishes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:
     """Describe how the members of a council want it to vote, with the number of supporters, until it has decided.
 
-    mine: the council's entry in the ballot's list of voters.
+    entry: the council's entry in the ballot's list of voters.
     """
-    seat = mine.seat
+    seat = entry.seat
     if seat is None or seat.people is None:
         return ()
     return tuple(
@@ -109,7 +109,7 @@ def list_seat_wishes(mine: VoterAnswer, language: Language) -> tuple[str, ...]:
             wish.yes,
             yes=wish.yes,
             people=seat.people,
-            council=mine.voter.name,
+            council=entry.voter.name,
             what=translate_choice(wish.words, language),
             needed=wish.needed,
         )
@@ -117,17 +117,17 @@ def list_seat_wishes(mine: VoterAnswer, language: Language) -> tuple[str, ...]:
     )
 
 
-def list_seat_results(ballot: BallotAnswer, mine: VoterAnswer, reader: Reader) -> tuple[str, ...]:
+def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) -> tuple[str, ...]:
     """Describe the vote that was counted for a member council, and why it differs from its delegate's, if it does.
 
-    mine: the council's entry in the ballot's list of voters.
+    entry: the council's entry in the ballot's list of voters.
     """
-    seat, name, language = mine.seat, mine.voter.name, reader.language
+    seat, name, language = entry.seat, entry.voter.name, reader.language
     if seat is None or ballot.endorsement is not None:
         return ()
-    told = []
+    notes = []
     if seat.says is not None:
-        told.append(
+        notes.append(
             language.gettext(
                 "%(council)s answered: %(what)s. That was its vote.",
                 council=name,
@@ -135,34 +135,34 @@ def list_seat_results(ballot: BallotAnswer, mine: VoterAnswer, reader: Reader) -
             )
         )
     if seat.later is not None:
-        words = language.gettext(
+        text = language.gettext(
             "%(council)s answered “%(what)s” too late for this vote.",
             council=name,
             what=translate_choice(seat.later, language),
         )
-        told.append(words)
+        notes.append(text)
     if seat.may is not None and seat.verdict == "differs":
-        words = language.gettext(
+        text = language.gettext(
             "%(council)s let its delegate choose from these: %(what)s.", council=name, what=seat.may
         )
-        told.append(words)
-    own = mine.cast is not None and mine.cast.counted is False and seat.said is not None
-    if own and seat.verdict == "differs":
-        told.append(
+        notes.append(text)
+    is_uncounted = entry.cast is not None and entry.cast.counted is False and seat.said is not None
+    if is_uncounted and seat.verdict == "differs":
+        notes.append(
             language.gettext(
                 "That is why your “%(what)s” does not count.", what=translate_choice(seat.said or "", language)
             )
         )
-    elif own and seat.says is None:
-        told.append(language.gettext("Your vote arrived too late and does not count."))
+    elif is_uncounted and seat.says is None:
+        notes.append(language.gettext("Your vote arrived too late and does not count."))
     if others := _list_former_delegates(seat):
         people = language.format_list(others)
-        words = language.gettext(
+        text = language.gettext(
             "The vote by %(people)s does not count: someone else represents %(council)s now.",
             people=people,
             council=name,
         )
-        told.append(words)
-    if seat.vote is None and not told:
-        told.append(language.gettext("No one voted on behalf of %(council)s.", council=name))
-    return tuple(told)
+        notes.append(text)
+    if seat.vote is None and not notes:
+        notes.append(language.gettext("No one voted on behalf of %(council)s.", council=name))
+    return tuple(notes)

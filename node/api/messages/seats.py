@@ -45,7 +45,7 @@ class NameLookup(Protocol):
         """Return the name of another council."""
 
 
-def _name_member_council(council: Council, names: NameLookup, seat: bytes) -> str:
+def _get_council_name(council: Council, names: NameLookup, seat: bytes) -> str:
     carried = council.fold.seats.carried.get(seat)
     if carried is None:
         return names.language.gettext("an unknown council")
@@ -54,11 +54,11 @@ def _name_member_council(council: Council, names: NameLookup, seat: bytes) -> st
 
 def _join_delegates(persons: Iterable[bytes], names: NameLookup) -> str:
     """Join the names of a delegate and the substitutes: `Ana, then Ben`."""
-    words = ""
+    text = ""
     for person in persons:
         name = names.key_holder(person)
-        words = names.language.gettext("%(before)s, then %(after)s", before=words, after=name) if words else name
-    return words
+        text = names.language.gettext("%(before)s, then %(after)s", before=text, after=name) if text else name
+    return text
 
 
 def describe_seat_motion(council: Council, names: NameLookup, effect: SeatEffect) -> str:
@@ -73,20 +73,18 @@ def describe_seat_motion(council: Council, names: NameLookup, effect: SeatEffect
         case Part(parent):
             return language.gettext("leave %(council)s", council=names.council(parent))
         case SeatChild(application):
-            return language.gettext(
-                "let %(council)s join us", council=_name_member_council(council, names, application)
-            )
+            return language.gettext("let %(council)s join us", council=_get_council_name(council, names, application))
         case Suspend(seat, suspended):
-            who = _name_member_council(council, names, seat)
+            name = _get_council_name(council, names, seat)
             if suspended:
-                return language.gettext("stop %(council)s from voting here for now", council=who)
-            return language.gettext("let %(council)s vote here again", council=who)
+                return language.gettext("stop %(council)s from voting here for now", council=name)
+            return language.gettext("let %(council)s vote here again", council=name)
         case Believe(seat, _):
-            who = _name_member_council(council, names, seat)
-            return language.gettext("accept that %(council)s has changed its counting computers", council=who)
+            name = _get_council_name(council, names, seat)
+            return language.gettext("accept that %(council)s has changed its counting computers", council=name)
         case Mandated(parent, delegates, since, until):
-            who = _join_delegates([one.person for one in delegates], names)
-            return _describe_mandate(names, parent, who, format_term(since, until, language))
+            name = _join_delegates([delegate.person for delegate in delegates], names)
+            return _describe_mandate(names, parent, name, format_term(since, until, language))
         case ElectDelegates(parent=parent, since=since, until=until):
             return _describe_mandate(
                 names, parent, language.gettext("the person who is chosen"), format_term(since, until, language)
@@ -109,9 +107,12 @@ def describe_seat_motion(council: Council, names: NameLookup, effect: SeatEffect
             )
 
 
-def _describe_mandate(names: NameLookup, parent: bytes, who: str, time: str) -> str:
+def _describe_mandate(names: NameLookup, parent: bytes, delegates: str, term: str) -> str:
     return names.language.gettext(
-        "let %(people)s represent us in %(council)s %(time)s", people=who, council=names.council(parent), time=time
+        "let %(people)s represent us in %(council)s %(time)s",
+        people=delegates,
+        council=names.council(parent),
+        time=term,
     )
 
 
@@ -122,11 +123,11 @@ def describe_seat_operation(council: Council, names: NameLookup, id: bytes, body
     """
     match body:
         case Apply():
-            return f"submitted the application of {_name_member_council(council, names, id)}"
+            return f"submitted the application of {_get_council_name(council, names, id)}"
         case Carry(seat):
-            return f"passed on the decisions of {_name_member_council(council, names, seat)}"
+            return f"passed on the decisions of {_get_council_name(council, names, seat)}"
         case Tell(seat=seat):
-            return f"passed on to a vote what {_name_member_council(council, names, seat)} decided"
+            return f"passed on to a vote what {_get_council_name(council, names, seat)} decided"
         case _:
             return None
 
@@ -150,24 +151,24 @@ def _describe_parent_effect(names: NameLookup, effect: Mapping[str, Any]) -> str
     effect: the change, as plain data: joining or leaving that council, choosing or recalling delegates, or handing a
         subject up to it or taking it back.
     """
-    language, kind, above = names.language, effect["kind"], names.council(effect["parent"])
+    language, kind, parent = names.language, effect["kind"], names.council(effect["parent"])
     if kind == "join":
-        return language.gettext("we agreed to join %(council)s", council=above)
+        return language.gettext("we agreed to join %(council)s", council=parent)
     if kind == "part":
-        return language.gettext("we left %(council)s", council=above)
+        return language.gettext("we left %(council)s", council=parent)
     if kind == "recall":
-        who = names.key_holder(effect["person"])
-        return language.gettext("%(name)s no longer represents us in %(council)s", name=who, council=above)
+        name = names.key_holder(effect["person"])
+        return language.gettext("%(name)s no longer represents us in %(council)s", name=name, council=parent)
     if kind == "hand-up":
         matter = format_one_line(effect["matter"])
         if effect["handed"]:
-            return language.gettext("%(council)s decides “%(matter)s” from now on", matter=matter, council=above)
-        return language.gettext("we decide “%(matter)s” here again, not in %(council)s", matter=matter, council=above)
-    speaking = [one["person"] for one in effect["delegates"]]
+            return language.gettext("%(council)s decides “%(matter)s” from now on", matter=matter, council=parent)
+        return language.gettext("we decide “%(matter)s” here again, not in %(council)s", matter=matter, council=parent)
+    delegates = [delegate["person"] for delegate in effect["delegates"]]
     return language.gettext(
         "we chose %(people)s to represent us in %(council)s %(time)s",
-        people=_join_delegates(speaking, names),
-        council=above,
+        people=_join_delegates(delegates, names),
+        council=parent,
         time=format_term(effect["since"], effect["until"], language),
     )
 
@@ -179,15 +180,15 @@ def _describe_child_effect(council: Council, names: NameLookup, kind: str, effec
         tellers were recognized).
     effect: the change, as plain data.
     """
-    language, who = names.language, _name_member_council(council, names, effect["seat"])
+    language, name = names.language, _get_council_name(council, names, effect["seat"])
     if kind == "seat":
-        return language.gettext("%(council)s joined us", council=who)
+        return language.gettext("%(council)s joined us", council=name)
     if kind == "suspend":
         if effect["suspended"]:
-            return language.gettext("%(council)s cannot vote here for now", council=who)
-        return language.gettext("%(council)s can vote here again", council=who)
+            return language.gettext("%(council)s cannot vote here for now", council=name)
+        return language.gettext("%(council)s can vote here again", council=name)
     if kind == "believe":
-        return language.gettext("we accepted that %(council)s has changed its counting computers", council=who)
+        return language.gettext("we accepted that %(council)s has changed its counting computers", council=name)
     if effect["left"]:
-        return language.gettext("%(council)s left", council=who)
-    return language.gettext("news arrived from %(council)s", council=who)
+        return language.gettext("%(council)s left", council=name)
+    return language.gettext("news arrived from %(council)s", council=name)

@@ -28,13 +28,15 @@ def list_teller_administrators(names: PeopleNames, epoch: BranchEpoch, tellers: 
     tellers: the tellers' keys.
     """
     nodes = {teller.key: teller.node for teller in epoch.tellers}
-    found: list[str] = []
+    administrators: list[str] = []
     for node in (nodes[key] for key in tellers if key in nodes):
-        sharing = [(member.since, membership) for membership, member in epoch.members.items() if node in member.nodes]
-        first = min((since for since, _ in sharing), default=0)
-        people = sorted((names.person(who).name for since, who in sharing if since == first), key=str.casefold)
-        found.append("/".join(people[:_MAX_NAMED_OWNERS]) + ("/…" if len(people) > _MAX_NAMED_OWNERS else ""))
-    return sorted(found, key=lambda name: (not name, name.casefold()))
+        owners = [(member.since, membership) for membership, member in epoch.members.items() if node in member.nodes]
+        earliest = min((since for since, _ in owners), default=0)
+        people = sorted(
+            (names.person(membership).name for since, membership in owners if since == earliest), key=str.casefold
+        )
+        administrators.append("/".join(people[:_MAX_NAMED_OWNERS]) + ("/…" if len(people) > _MAX_NAMED_OWNERS else ""))
+    return sorted(administrators, key=lambda name: (not name, name.casefold()))
 
 
 def format_administrators(openers: Sequence[str], language: Language) -> str:
@@ -44,8 +46,8 @@ def format_administrators(openers: Sequence[str], language: Language) -> str:
     """
     computers = Counter(name for name in openers if name)
     names = [
-        name if number == 1 else language.gettext("%(name)s (%(number)s computers)", name=name, number=number)
-        for name, number in computers.items()
+        name if count == 1 else language.gettext("%(name)s (%(number)s computers)", name=name, number=count)
+        for name, count in computers.items()
     ]
     others = len(openers) - computers.total()
     if others:
@@ -68,7 +70,7 @@ def find_sole_observer(openers: Sequence[str], needed: int) -> str | None:
     openers: a name for each computer that opens the votes.
     needed: how many of them it takes.
     """
-    return next((name for name, number in Counter(openers).items() if name and number >= needed), None)
+    return next((name for name, count in Counter(openers).items() if name and count >= needed), None)
 
 
 def format_secrecy_option(openers: Sequence[str], needed: int, language: Language) -> str:
@@ -79,8 +81,8 @@ def format_secrecy_option(openers: Sequence[str], needed: int, language: Languag
     openers: the name of the administrator of each computer that decrypts the votes.
     needed: how many of these computers it takes.
     """
-    if who := find_sole_observer(openers, needed):
-        return language.gettext("Only %(who)s, whose computer does the counting", who=who)
+    if observer := find_sole_observer(openers, needed):
+        return language.gettext("Only %(who)s, whose computer does the counting", who=observer)
     if len(openers) == 1:
         return language.gettext("Only the administrator of the counting computer")
     return language.gettext(
@@ -108,26 +110,26 @@ def describe_vote_secrecy(openers: Sequence[str], needed: int, language: Languag
     openers: for each computer that decrypts the votes, the name of its administrator; empty if it is not known.
     needed: how many of these computers it takes to decrypt them.
     """
-    if (who := find_sole_observer(openers, needed)) is not None:
+    if (name := find_sole_observer(openers, needed)) is not None:
         return language.ngettext(
             "No one sees how you voted, but %(who)s could find out: the counting computer is theirs.",
             "No one sees how you voted, but %(who)s could find out: the counting computers are theirs.",
             needed,
-            who=who,
+            who=name,
         )
     if len(openers) == 1:
         return language.gettext(
             "No one sees how you voted, but the administrator of the counting computer could find out."
         )
-    who = format_administrators(openers, language)
+    name = format_administrators(openers, language)
     if len(openers) == needed:
-        return language.gettext("No one sees how you voted, unless %(who)s all work together.", who=who)
+        return language.gettext("No one sees how you voted, unless %(who)s all work together.", who=name)
     return language.ngettext(
         "No one sees how you voted, unless %(needed)s of %(who)s work together, or one of them cheats while the others cannot reach each other.",
         "No one sees how you voted, unless %(needed)s of %(who)s work together, or %(cheats)s of them cheat while the others cannot reach each other.",
         2 * needed - len(openers),
         needed=needed,
-        who=who,
+        who=name,
         cheats=2 * needed - len(openers),
     )
 
@@ -138,19 +140,21 @@ def summarize_secrecy(openers: Sequence[str], needed: int, language: Language, q
     openers: for each computer that decrypts the votes, the name of its administrator.
     needed: how many of these computers it takes to decrypt them.
     """
-    who = find_sole_observer(openers, needed)
-    if who is not None:
-        said = [language.gettext("Only %(who)s, whose computer does the counting, could see how you voted.", who=who)]
-        return [*said, *_warn_of_candidates(who, language, question)]
+    observer = find_sole_observer(openers, needed)
+    if observer is not None:
+        notes = [
+            language.gettext("Only %(who)s, whose computer does the counting, could see how you voted.", who=observer)
+        ]
+        return [*notes, *_warn_of_candidates(observer, language, question)]
     if len(openers) == 1:
         return [language.gettext("Only the administrator of the counting computer could see how you voted.")]
     return [describe_vote_secrecy(openers, needed, language)]
 
 
-def _warn_of_candidates(who: str, language: Language, question: QuestionAnswer) -> list[str]:
-    options = {one.casefold() for one in question.options}
-    judging = [one for one in dict.fromkeys((who, *who.split("/"))) if one.casefold() in options]
-    return [language.gettext("%(who)s is also one of the people you can vote for.", who=one) for one in judging]
+def _warn_of_candidates(observer: str, language: Language, question: QuestionAnswer) -> list[str]:
+    options = {option.casefold() for option in question.options}
+    candidates = [name for name in dict.fromkeys((observer, *observer.split("/"))) if name.casefold() in options]
+    return [language.gettext("%(who)s is also one of the people you can vote for.", who=name) for name in candidates]
 
 
 def list_main_secrecy_notes(
@@ -163,13 +167,13 @@ def list_main_secrecy_notes(
     people: how many may vote.
     question: what they are asked, if that is known.
     """
-    said = [describe_vote_secrecy(openers, needed, language), language.gettext("Everyone can see that you voted.")]
-    who = find_sole_observer(openers, needed)
-    if who is not None and question is not None:
-        said += _warn_of_candidates(who, language, question)
+    notes = [describe_vote_secrecy(openers, needed, language), language.gettext("Everyone can see that you voted.")]
+    observer = find_sole_observer(openers, needed)
+    if observer is not None and question is not None:
+        notes += _warn_of_candidates(observer, language, question)
     if people < _SMALL_GROUP:
-        said.append(language.gettext("If everyone votes the same way, everyone knows how each person voted."))
-    return said
+        notes.append(language.gettext("If everyone votes the same way, everyone knows how each person voted."))
+    return notes
 
 
 def list_secrecy_notes(
@@ -181,30 +185,30 @@ def list_secrecy_notes(
     needed: how many of these computers it takes to decrypt them.
     people: how many may vote.
     """
-    said = list_main_secrecy_notes(openers, needed, people, language, question)
+    notes = list_main_secrecy_notes(openers, needed, people, language, question)
     if people < _SMALL_GROUP:
-        said.append(
+        notes.append(
             language.gettext("If only one of you votes differently, that person knows how all the others voted.")
         )
     if len(openers) == 1:
-        said.append(
+        notes.append(
             language.gettext(
                 "With three counting computers, run by three people, no one could find out alone, and one could be off at the end."
             )
         )
     elif len(openers) == needed:
-        said.append(
+        notes.append(
             language.gettext(
                 "All these computers have to be on at the end. If one never comes back, no one will ever know the result."
             )
         )
     if question is not None and _count_possible_answers(question) > people:
-        said.append(
+        notes.append(
             language.gettext(
                 "At the end, all answers are shown without names, but a very unusual one could reveal whose it is."
             )
         )
-    return said
+    return notes
 
 
 def describe_opening_quorum(openers: Sequence[str], needed: int, language: Language) -> str | None:
@@ -236,11 +240,11 @@ def _count_possible_answers(question: QuestionAnswer) -> int:
 
     It is 8, for example, if voters can approve any of three options.
     """
-    takes, options = COUNTING_RULES[question.rule].takes, len(question.options)
-    if takes is QuestionElection:
+    election_type, options = COUNTING_RULES[question.rule].takes, len(question.options)
+    if election_type is QuestionElection:
         return len(question.answers)
-    if takes is RankedElection:
-        return sum(perm(options, named) for named in range(options + 1))
-    if takes is ScoreElection:
+    if election_type is RankedElection:
+        return sum(perm(options, ranked) for ranked in range(options + 1))
+    if election_type is ScoreElection:
         return int((question.settings["best"] + 2) ** options)
     return int(2**options)

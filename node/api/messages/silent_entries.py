@@ -7,34 +7,36 @@ from node.api.schemas.accounts import SilenceAnswer
 from node.api.schemas.people import PersonAnswer
 
 
-def describe_objection_time(answer: SilenceAnswer, whose: PersonAnswer | None, reader: Reader) -> str:
+def describe_objection_time(answer: SilenceAnswer, person: PersonAnswer | None, reader: Reader) -> str:
     """Say when an unconfirmed accounting entry will count if no one objects to it.
 
-    whose: the person whose confirmation is missing, if known.
+    person: the person whose confirmation is missing, if known.
     """
-    language, mine = reader.language, whose is not None and whose.membership == reader.me
-    if answer.away and whose is not None:
-        if mine:
+    language, is_reader = reader.language, person is not None and person.membership == reader.me
+    if answer.away and person is not None:
+        if is_reader:
             return language.gettext("It counts three days after you are back, unless you object.")
-        return language.gettext("It counts three days after %(name)s is back, unless someone objects.", name=whose.name)
+        return language.gettext(
+            "It counts three days after %(name)s is back, unless someone objects.", name=person.name
+        )
     if answer.until is None:
-        if mine:
+        if is_reader:
             return language.gettext("It counts in three days, unless you object.")
         return language.gettext("It counts in three days, unless someone objects.")
     until = language.until(answer.until, reader.now)
-    if mine:
+    if is_reader:
         return language.gettext("You can object %(until)s. Otherwise it counts.", until=until)
     return language.gettext("It counts if no one objects %(until)s.", until=until)
 
 
-def describe_unconfirmed(whose: Sequence[PersonAnswer], reader: Reader) -> str:
+def describe_unconfirmed(people: Sequence[PersonAnswer], reader: Reader) -> str:
     """Say who did not confirm an accounting entry that counts anyway, because no one objected to it.
 
-    whose: the people who did not confirm it. If there are none, the result is empty.
+    people: the people who did not confirm it. If there are none, the result is empty.
     """
     language = reader.language
-    names = [one.name for one in whose if one.membership != reader.me]
-    if len(names) < len(whose):
+    names = [person.name for person in people if person.membership != reader.me]
+    if len(names) < len(people):
         names.append(language.gettext("you"))
     if not names:
         return ""

@@ -56,13 +56,13 @@ def describe_proposal_status(answer: ProposalAnswer | ProposalLine, reader: Read
 
     If the proposal is a financial report whose adoption will not close the accounts, the text says so.
     """
-    found = _describe_proposal(answer, reader)
+    status = _describe_proposal(answer, reader)
     if not isinstance(answer, ProposalAnswer) or answer.closes is not False or answer.state == "withdrawn":
-        return found
-    why = reader.language.gettext(
+        return status
+    note = reader.language.gettext(
         "This report does not close our accounts: we agreed to another one first, or someone recorded something at the same moment. Propose a new one."
     )
-    return found._replace(more=(*found.more, why))
+    return status._replace(more=(*status.more, note))
 
 
 def _describe_proposal(answer: ProposalAnswer | ProposalLine, reader: Reader) -> StatusText:
@@ -70,8 +70,8 @@ def _describe_proposal(answer: ProposalAnswer | ProposalLine, reader: Reader) ->
     assert standing is not None, "a node of this version says how a proposal stands"
     day = "" if standing.settled is None else language.day(standing.settled, reader.now)
     if answer.state == "withdrawn":
-        words = language.gettext("%(name)s withdrew this %(day)s.", name=answer.author.name, day=day)
-        return StatusText("withdrawn", words, ("propose-anew",))
+        text = language.gettext("%(name)s withdrew this %(day)s.", name=answer.author.name, day=day)
+        return StatusText("withdrawn", text, ("propose-anew",))
     if answer.state == "adopted":
         return _describe_adopted(answer, standing, day, language)
     if standing.until is not None:
@@ -85,45 +85,45 @@ def _describe_proposal(answer: ProposalAnswer | ProposalLine, reader: Reader) ->
 def _describe_adopted(
     answer: ProposalAnswer | ProposalLine, standing: StandingAnswer, day: str, language: Language
 ) -> StatusText:
-    waits = answer.endorsement if isinstance(answer, ProposalAnswer) else None
-    if waits is not None and waits.state == "returned":
-        words = language.gettext("We decided this, but it is not in force: too few of our member councils agreed.")
-        return StatusText("returned", words, ("read-why",))
-    if waits is not None and waits.state != "in force":
-        words = language.gettext(
+    endorsement = answer.endorsement if isinstance(answer, ProposalAnswer) else None
+    if endorsement is not None and endorsement.state == "returned":
+        text = language.gettext("We decided this, but it is not in force: too few of our member councils agreed.")
+        return StatusText("returned", text, ("read-why",))
+    if endorsement is not None and endorsement.state != "in force":
+        text = language.gettext(
             "We decided this %(day)s. It is not in force yet. Councils that agree: %(endorsed)s of the %(needed)s needed.",
             day=day,
-            endorsed=waits.endorsed,
-            needed=waits.needed,
+            endorsed=endorsement.endorsed,
+            needed=endorsement.needed,
         )
-        return StatusText("endorsed", words, ("answer",))
+        return StatusText("endorsed", text, ("answer",))
     final = (language.gettext(FINAL_NOTE),)
     if standing.decided is None:
         return StatusText(
             "adopted", language.gettext("We decided this %(day)s, in a vote.", day=day), ("propose-else",), final
         )
-    words = language.ngettext(
+    text = language.ngettext(
         "We decided this %(day)s: %(yes)s of us agreed.",
         "We decided this %(day)s: %(yes)s of us agreed.",
         standing.decided,
         day=day,
         yes=standing.decided,
     )
-    return StatusText("adopted", words, ("propose-else",), final)
+    return StatusText("adopted", text, ("propose-else",), final)
 
 
 def _describe_enough(standing: StandingAnswer, language: Language) -> StatusText:
     if standing.forming:
-        words = language.ngettext(
+        text = language.ngettext(
             "Enough of us agree. It is decided once we have %(smallest)s members. So far: %(people)s.",
             "Enough of us agree. It is decided once we have %(smallest)s members. So far: %(people)s.",
             standing.people,
             smallest=standing.smallest,
             people=standing.people,
         )
-        return StatusText("forming", words, ("invite",))
-    words = language.gettext("Enough of us agree. It is decided as soon as the counting computer has received this.")
-    return StatusText("enough", words)
+        return StatusText("forming", text, ("invite",))
+    text = language.gettext("Enough of us agree. It is decided as soon as the counting computer has received this.")
+    return StatusText("enough", text)
 
 
 def _describe_open_proposal(
@@ -131,18 +131,16 @@ def _describe_open_proposal(
 ) -> StatusText:
     """Describe an open proposal that needs more support."""
     language, agree, needed = reader.language, len(status.agree), status.needed
-    latest = [one for one in answer.versions if one.latest] if isinstance(answer, ProposalAnswer) else []
-    if latest and all(one.erased for one in latest):
+    latest = [version for version in answer.versions if version.latest] if isinstance(answer, ProposalAnswer) else []
+    if latest and all(version.erased for version in latest):
         return StatusText("erased", language.gettext("This was deleted."), ("propose-else",))
     if len(status.texts) > 1:
-        names = join_names([one.name for one in status.texts], language)
-        words = language.gettext(
-            "There are several texts, by %(people)s. You can agree with one of them.", people=names
-        )
-        return StatusText("texts", words, ("compare",))
+        names = join_names([author.name for author in status.texts], language)
+        text = language.gettext("There are several texts, by %(people)s. You can agree with one of them.", people=names)
+        return StatusText("texts", text, ("compare",))
     if reader.me in status.agreed:
-        words = language.gettext("You agreed with an earlier version of this text.")
-        return StatusText("changed", words, ("see-new", "agree"))
+        text = language.gettext("You agreed with an earlier version of this text.")
+        return StatusText("changed", text, ("see-new", "agree"))
     if status.voted is not None:
         return StatusText(
             "refused", language.gettext("We voted on this text, and too few of us were in favour."), ("propose-else",)
@@ -154,8 +152,8 @@ def _describe_open_proposal(
     if status.lapsed:
         return StatusText("forgotten", language.gettext("Too few people agreed in time."), ("agree-anew",))
     if not agree and not status.comments:
-        words = language.gettext("%(name)s proposed this. No one has said anything yet.", name=answer.author.name)
-        return StatusText("new", words, ("say", "agree"))
+        text = language.gettext("%(name)s proposed this. No one has said anything yet.", name=answer.author.name)
+        return StatusText("new", text, ("say", "agree"))
     return StatusText("open", _describe_support(agree, needed, language, status.forming), ("agree", "disagree", "ask"))
 
 
@@ -169,13 +167,13 @@ def describe_motion_status(answer: MotionAnswer, reader: Reader) -> StatusText:
     """
     language = reader.language
     if answer.gone is not None:
-        words = language.gettext("What was decided here no longer applies: %(why)s.", why=language.gettext(answer.gone))
-        return StatusText("ended", words, ())
+        text = language.gettext("What was decided here no longer applies: %(why)s.", why=language.gettext(answer.gone))
+        return StatusText("ended", text, ())
     if answer.state == "effective":
-        words = language.ngettext(
+        text = language.ngettext(
             "Decided: %(yes)s of us agreed.", "Decided: %(yes)s of us agreed.", answer.yes, yes=answer.yes
         )
-        return StatusText("decided", words, (), (language.gettext(FINAL_NOTE),))
+        return StatusText("decided", text, (), (language.gettext(FINAL_NOTE),))
     if answer.why == "too old":
         return StatusText("forgotten", language.gettext("Too few people agreed in time."), ("agree-anew",))
     if answer.state == "lapsed":
@@ -191,19 +189,19 @@ def describe_motion_status(answer: MotionAnswer, reader: Reader) -> StatusText:
             ("invite",),
         )
     if answer.met:
-        words = language.gettext(
-            "Enough of us agree. It is decided as soon as the counting computer has received this."
-        )
-        return StatusText("enough", words)
-    again = describe_repeated_assent(answer, reader)
-    if again is not None:
-        return StatusText("open", again, ("agree", "disagree", "ask"))
-    if reader.me is not None and any(one.counts and one.member.membership == reader.me for one in answer.assents):
+        text = language.gettext("Enough of us agree. It is decided as soon as the counting computer has received this.")
+        return StatusText("enough", text)
+    repeat_note = describe_repeated_assent(answer, reader)
+    if repeat_note is not None:
+        return StatusText("open", repeat_note, ("agree", "disagree", "ask"))
+    if reader.me is not None and any(
+        assent.counts and assent.member.membership == reader.me for assent in answer.assents
+    ):
         return _describe_own_assent(answer.yes, answer.needed, language, answer.forming)
-    words = _describe_support(answer.yes, answer.needed, language, answer.forming)
+    text = _describe_support(answer.yes, answer.needed, language, answer.forming)
     if answer.assents and not answer.yes and not answer.forming:
-        words = language.gettext("No one agrees any more. It is decided once %(needed)s agree.", needed=answer.needed)
-    return StatusText("open", words, ("agree", "disagree", "ask"))
+        text = language.gettext("No one agrees any more. It is decided once %(needed)s agree.", needed=answer.needed)
+    return StatusText("open", text, ("agree", "disagree", "ask"))
 
 
 def describe_repeated_assent(answer: MotionAnswer, reader: Reader) -> str | None:
@@ -215,10 +213,12 @@ def describe_repeated_assent(answer: MotionAnswer, reader: Reader) -> str | None
     language = reader.language
     if answer.idle and not answer.forming:
         return language.gettext(ONE_MORE_YES)
-    mine = [one for one in answer.assents if reader.me is not None and one.member.membership == reader.me]
-    if not mine or any(one.counts for one in mine) or mine[-1].ended is None:
+    own_assents = [
+        assent for assent in answer.assents if reader.me is not None and assent.member.membership == reader.me
+    ]
+    if not own_assents or any(assent.counts for assent in own_assents) or own_assents[-1].ended is None:
         return None
-    if mine[-1].ended == "decided":
+    if own_assents[-1].ended == "decided":
         return language.gettext("You agreed before we decided otherwise. If you still want this, agree again.")
     return language.gettext("You agreed, but have voted against it since. If you want it after all, agree again.")
 
@@ -231,7 +231,7 @@ def _describe_own_assent(agree: int, needed: int, language: Language, forming: b
     if forming:
         return StatusText("agreed", language.gettext("You agree. Now it is up to the others."), ("take-back",))
     others = agree - 1
-    words = language.ngettext(
+    text = language.ngettext(
         "You and %(others)s other agree. It is decided once %(needed)s agree.",
         "You and %(others)s others agree. It is decided once %(needed)s agree.",
         others,
@@ -239,8 +239,8 @@ def _describe_own_assent(agree: int, needed: int, language: Language, forming: b
         needed=needed,
     )
     if not others:
-        words = language.gettext("You agree. It is decided once %(needed)s agree.", needed=needed)
-    return StatusText("agreed", words, ("take-back",))
+        text = language.gettext("You agree. It is decided once %(needed)s agree.", needed=needed)
+    return StatusText("agreed", text, ("take-back",))
 
 
 def _describe_support(agree: int, needed: int, language: Language, forming: bool) -> str:
@@ -267,37 +267,40 @@ def describe_council_status(answer: CouncilAnswer | CouncilLine, language: Langu
     administers one of the tellers (`stray`), or the council has too few members to decide (`forming`).
     """
     if isinstance(answer, CouncilAnswer) and (answer.rivals or answer.baseless is not None):
-        words = language.ngettext(
+        text = language.ngettext(
             "The counting computer has contradicted itself. Nothing here is final until we have talked about it.",
             "The counting computers have contradicted themselves. Nothing here is final until we have talked about it.",
             len(answer.tellers),
         )
-        return StatusText("divided", words)
-    if isinstance(answer, CouncilAnswer) and (told := describe_abandoned_tellers(answer.tellers, language)) is not None:
-        return StatusText("stray", told)
+        return StatusText("divided", text)
+    if (
+        isinstance(answer, CouncilAnswer)
+        and (warning := describe_abandoned_tellers(answer.tellers, language)) is not None
+    ):
+        return StatusText("stray", warning)
     if not answer.forming:
         return None
     if isinstance(answer, CouncilLine):
         return StatusText("forming", language.gettext("There are too few of us to decide yet."), ("invite",))
-    words = language.ngettext(
+    text = language.ngettext(
         "You are the only member so far. We can decide once there are %(smallest)s of us.",
         "There are %(people)s of us. We can decide once there are %(smallest)s.",
         answer.members,
         people=answer.members,
         smallest=answer.smallest,
     )
-    return StatusText("forming", words, ("invite",))
+    return StatusText("forming", text, ("invite",))
 
 
-def describe_offline_page(reader: Reader, seen: int) -> tuple[str, str]:
+def describe_offline_page(reader: Reader, loaded_at: int) -> tuple[str, str]:
     """Return two sentences that a loaded page shows while the web server cannot be reached.
 
     The first says how old the page is. The second appears when the reader presses a button.
 
-    seen: when the page was loaded, in ms.
+    loaded_at: when the page was loaded, in ms.
     """
     language = reader.language
     return (
-        language.gettext("This page shows how things were at %(hour)s.", hour=language.hour(seen)),
+        language.gettext("This page shows how things were at %(hour)s.", hour=language.hour(loaded_at)),
         language.gettext("The hall cannot be reached. Press again later."),
     )

@@ -27,17 +27,17 @@ _VOTE_TEXTS: Final = {
 """A voter's answer -> a sentence that says who gave it. None: they did not vote."""
 
 
-def describe_affected(said: Sequence[TouchAnswer], reader: Reader) -> str:
+def describe_affected(declarations: Sequence[TouchAnswer], reader: Reader) -> str:
     """Name the members who declared that a proposal or a ballot strongly affects them: `This strongly affects Ana.`
 
-    said: their declarations, whose texts the caller shows separately. If there are none, the result is empty.
+    declarations: what they declared, which the caller shows separately. If there are none, the result is empty.
     """
     language = reader.language
-    others = [one.member.name for one in said if one.member.membership != reader.me]
-    words = [language.gettext("This strongly affects you.")] if len(others) < len(said) else []
+    others = [item.member.name for item in declarations if item.member.membership != reader.me]
+    sentences = [language.gettext("This strongly affects you.")] if len(others) < len(declarations) else []
     if others:
-        words.append(language.gettext("This strongly affects %(people)s.", people=join_names(others, language)))
-    return " ".join(words)
+        sentences.append(language.gettext("This strongly affects %(people)s.", people=join_names(others, language)))
+    return " ".join(sentences)
 
 
 def describe_affected_to_author(answer: ProposalAnswer, reader: Reader) -> StatusText | None:
@@ -45,9 +45,9 @@ def describe_affected_to_author(answer: ProposalAnswer, reader: Reader) -> Statu
 
     None if the reader is not an author, or if no other member has said so.
     """
-    wrote = answer.standing is not None and reader.me in {author.membership for author in answer.standing.texts}
-    others = [one for one in answer.touched if one.member.membership != reader.me and not one.earlier]
-    if not wrote or not others or answer.state != "open":
+    is_author = answer.standing is not None and reader.me in {author.membership for author in answer.standing.texts}
+    others = [item for item in answer.touched if item.member.membership != reader.me and not item.earlier]
+    if not is_author or not others or answer.state != "open":
         return None
     return StatusText("touches", describe_affected(others, reader), ("change-text", "reply"))
 
@@ -60,19 +60,20 @@ def describe_affected_votes(ballot: BallotAnswer, reader: Reader) -> str:
     language = reader.language
     if not ballot.touched or ballot.result is None:
         return ""
-    given = {one.voter.membership: one.cast for one in ballot.votes}
+    casts = {vote.voter.membership: vote.cast for vote in ballot.votes}
     answers: dict[str | None, list[str]] = {}
-    for one in ballot.touched:
-        cast = given.get(one.member.membership)
+    for declaration in ballot.touched:
+        cast = casts.get(declaration.member.membership)
         answer = cast.choice if cast is not None and cast.counted else None
-        known = isinstance(answer, str) and answer in _VOTE_TEXTS and ballot.question.answers
-        if cast is not None and cast.counted and not known:  # a secret vote, or a choice among options
-            names = join_names([one.member.name for one in ballot.touched], language)
+        is_known = isinstance(answer, str) and answer in _VOTE_TEXTS and ballot.question.answers
+        if cast is not None and cast.counted and not is_known:
+            # The vote is secret, or is a choice among options, so only the names are given.
+            names = join_names([item.member.name for item in ballot.touched], language)
             return language.gettext("This strongly affected %(people)s.", people=names)
-        answers.setdefault(answer, []).append(one.member.name)
-    told = [
-        language.gettext(words, people=join_names(answers[key], language))
-        for key, words in _VOTE_TEXTS.items()
+        answers.setdefault(answer, []).append(declaration.member.name)
+    phrases = [
+        language.gettext(template, people=join_names(answers[key], language))
+        for key, template in _VOTE_TEXTS.items()
         if key in answers
     ]
-    return language.gettext("Of those strongly affected, %(what)s.", what="; ".join(told))
+    return language.gettext("Of those strongly affected, %(what)s.", what="; ".join(phrases))

@@ -7,19 +7,20 @@ from node.i18n.languages import Language, list_languages, load_language
 
 
 def get_headings(language: Language) -> ColumnTitles:
-    """Return the column headings of exported accounts in one language, or in English if the translation has a different
-    number of columns.
+    """Return the column headings of exported accounts in one language.
+
+    They fall back to English if the translation has a different number of columns.
     """
     # translators: the columns of a spreadsheet, in this order, with | between them
     columns = language.gettext(
         "date | description | category | account | type | minutes | hours | amount | currency | recorded by | entry"
     )
     # translators: the types of accounts in that spreadsheet, with | between them
-    sorts = language.gettext("member | all of us | cash or bank | household | on its way")
-    found = [" ".join(one.split()) for text in (columns, sorts) for one in text.split("|")]
-    words = ColumnTitles(*found) if len(found) == len(ENGLISH_TITLES) - 3 else ENGLISH_TITLES
+    account_types = language.gettext("member | all of us | cash or bank | household | on its way")
+    cells = [" ".join(cell.split()) for text in (columns, account_types) for cell in text.split("|")]
+    titles = ColumnTitles(*cells) if len(cells) == len(ENGLISH_TITLES) - 3 else ENGLISH_TITLES
     # translators: another type of account in that spreadsheet
-    return words._replace(
+    return titles._replace(
         point=language.decimal_separator,
         seat=language.gettext("another council"),
         # translators: a column in that spreadsheet, for entries that count only because no one objected
@@ -29,7 +30,5 @@ def get_headings(language: Language) -> ColumnTitles:
 
 @cache
 def list_all_headings() -> tuple[ColumnTitles, ...]:
-    """Return the column headings of exported accounts in all languages, because a table may have been exported in any
-    of them.
-    """
+    """Return the column headings of exported accounts in every language in which a table may have been exported."""
     return tuple(dict.fromkeys([ENGLISH_TITLES, *(get_headings(load_language(code)) for code in list_languages())]))

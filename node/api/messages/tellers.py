@@ -22,11 +22,11 @@ def describe_teller(teller: TellerAnswer, *, only: bool) -> str:
 
     only: whether it is the council's only teller, so that decisions have to wait while it is offline.
     """
-    which = "This computer" if teller.here else f"{teller.computer[:1].upper()}{teller.computer[1:]}"
+    subject = "This computer" if teller.here else f"{teller.computer[:1].upper()}{teller.computer[1:]}"
     if teller.connected or teller.here:
-        return f"{which} counts for the council."
-    off = " Decisions take effect once it is back." if only else ""
-    return f"{which} counts for the council, but cannot be reached at the moment.{off}"
+        return f"{subject} counts for the council."
+    note = " Decisions take effect once it is back." if only else ""
+    return f"{subject} counts for the council, but cannot be reached at the moment.{note}"
 
 
 def needs_all_tellers(profile: str) -> bool:
@@ -44,7 +44,7 @@ def describe_teller_quorum(profile: str) -> str | None:
 
     profile: the charter's setting for the tellers, a key of `TELLER_PROFILES`.
     """
-    n, f, q = (one := TELLER_PROFILES[profile]).n, one.f, one.q
+    n, f, q = (limits := TELLER_PROFILES[profile]).n, limits.f, limits.q
     if n == 1:
         return None
     if needs_all_tellers(profile):
@@ -52,12 +52,12 @@ def describe_teller_quorum(profile: str) -> str | None:
             f"All {n} have to be on. While one is off, no decision takes effect, and if one is lost, no one can find out the result of a "
             "secret vote. A dishonest one cannot decide anything alone."
         )
-    lies = (
+    dishonesty = (
         f"and {'a dishonest one' if f == 1 else f'{f} dishonest ones'} can do no harm"
         if f
         else "but a dishonest one could leave out votes, or split the council"
     )
-    return f"{q} of the {n} have to be on, so {n - q} can be off, {lies}."
+    return f"{q} of the {n} have to be on, so {n - q} can be off, {dishonesty}."
 
 
 def describe_unreachable_tellers(council: CouncilAnswer) -> str | None:
@@ -65,13 +65,15 @@ def describe_unreachable_tellers(council: CouncilAnswer) -> str | None:
 
     None if enough tellers can be reached.
     """
-    away = [teller for teller in council.tellers if not (teller.connected or teller.here)]
-    if len(council.tellers) - len(away) >= council.quorum:
+    offline = [teller for teller in council.tellers if not (teller.connected or teller.here)]
+    if len(council.tellers) - len(offline) >= council.quorum:
         return None
-    names = list(dict.fromkeys(map(format_administrator, away)))
+    names = list(dict.fromkeys(map(format_administrator, offline)))
     listed = names[0] if len(names) == 1 else f"{', '.join(names[:-1])} or {names[-1]}"
-    what = "The counting computer" if len(council.tellers) == 1 else "Too many of the counting computers"
-    return f"{what} cannot be reached, so no decision takes effect at the moment. Ask {listed} to type: moot node start"
+    subject = "The counting computer" if len(council.tellers) == 1 else "Too many of the counting computers"
+    return (
+        f"{subject} cannot be reached, so no decision takes effect at the moment. Ask {listed} to type: moot node start"
+    )
 
 
 def describe_abandoned_tellers(tellers: Iterable[TellerAnswer], language: Language = TERMINAL_LANGUAGE) -> str | None:
@@ -79,7 +81,7 @@ def describe_abandoned_tellers(tellers: Iterable[TellerAnswer], language: Langua
 
     None if there are no such tellers.
     """
-    names = list(dict.fromkeys(one.formerly for one in tellers if one.formerly is not None))
+    names = list(dict.fromkeys(teller.formerly for teller in tellers if teller.formerly is not None))
     if not names:
         return None
     return language.ngettext(
@@ -92,10 +94,10 @@ def describe_abandoned_tellers(tellers: Iterable[TellerAnswer], language: Langua
 
 def describe_teller_replacement(council: CouncilAnswer) -> str:
     """Say how to replace a council's tellers with the commands `moot node teller` and `moot motion`."""
-    number = len(council.tellers)
-    if number == 1:
+    count = len(council.tellers)
+    if count == 1:
         return f"To choose another counting computer, type on that one: moot node teller {council.council}. Then type here, with the text that this prints: moot motion tellers OFFER"
     return (
-        f"To choose other counting computers, type on each of the {number} new ones: moot node teller {council.council}. Then type here, with the texts that this prints: "
-        f"moot motion tellers{' OFFER' * number}"
+        f"To choose other counting computers, type on each of the {count} new ones: moot node teller {council.council}. Then type here, with the texts that this prints: "
+        f"moot motion tellers{' OFFER' * count}"
     )

@@ -16,9 +16,8 @@ _PART_LENGTH: Final = 2_000
 _MAX_WORDS: Final = 100_000
 """The number of words, in both texts together, up to which they are compared completely.
 
-For longer texts, everything between the first and the last difference counts as one change.
-
-No one writes that much, and it would block the node.
+For longer texts, which are rare, everything between the first and the last difference counts as one change, because a
+complete comparison would block the node.
 """
 _WORD_PATTERN: Final = re.compile(r"\s*\n\s*|\S+[^\S\n]*|[^\S\n]+")
 """A word with the spaces after it, or the end of a line."""
@@ -31,23 +30,23 @@ def diff_texts(before: str, after: str) -> list[DiffPart]:
     if len(old) + len(new) > _MAX_WORDS:
         return _diff_ends(old, new)
     parts: list[DiffPart] = []
-    found: dict[Literal["same", "gone", "new"], list[str]] = {"same": [], "gone": [], "new": []}
+    pending: dict[Literal["same", "gone", "new"], list[str]] = {"same": [], "gone": [], "new": []}
 
-    def told() -> None:
-        parts.extend((kind, "".join(words)) for kind, words in found.items() if words)
-        for words in found.values():
+    def flush() -> None:
+        parts.extend((kind, "".join(words)) for kind, words in pending.items() if words)
+        for words in pending.values():
             words.clear()
 
-    same = list(_align_words([word.strip() for word in old], [word.strip() for word in new]))
-    for place, (left, right) in enumerate(same):
-        if left is None or right is None or _is_isolated(same, place, new[right]):
-            found["gone"] += [] if left is None else [old[left]]
-            found["new"] += [] if right is None else [new[right]]
+    pairs = list(_align_words([word.strip() for word in old], [word.strip() for word in new]))
+    for index, (left, right) in enumerate(pairs):
+        if left is None or right is None or _is_isolated(pairs, index, new[right]):
+            pending["gone"] += [] if left is None else [old[left]]
+            pending["new"] += [] if right is None else [new[right]]
             continue
-        if found["gone"] or found["new"]:
-            told()
-        found["same"].append(new[right])
-    told()
+        if pending["gone"] or pending["new"]:
+            flush()
+        pending["same"].append(new[right])
+    flush()
     return parts
 
 
@@ -60,29 +59,29 @@ def _align_words(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int |
         yield from align_sequences(old, new)
         return
     lines = [_find_lines(words) for words in (old, new)]
-    texts = [[" ".join(words[at:end]) for at, end in found] for words, found in zip((old, new), lines, strict=True)]
+    texts = [
+        [" ".join(words[start:end]) for start, end in ranges] for words, ranges in zip((old, new), lines, strict=True)
+    ]
     left = right = 0
-    for gone, came in align_sequences(*texts) if len(texts[0]) * len(texts[1]) <= _MAX_PAIRS else ():
-        if gone is None or came is None:
+    for old_line, new_line in align_sequences(*texts) if len(texts[0]) * len(texts[1]) <= _MAX_PAIRS else ():
+        if old_line is None or new_line is None:
             continue
-        (start, end), (then, _) = lines[0][gone], lines[1][came]
-        yield from _align_in_parts(old, new, (left, start), (right, then))
-        yield from ((place, then + place - start) for place in range(start, end))
-        left, right = end, then + end - start
+        (start, end), (new_start, _) = lines[0][old_line], lines[1][new_line]
+        yield from _align_in_parts(old, new, (left, start), (right, new_start))
+        yield from ((index, new_start + index - start) for index in range(start, end))
+        left, right = end, new_start + end - start
     yield from _align_in_parts(old, new, (left, len(old)), (right, len(new)))
 
 
 def _diff_ends(old: list[str], new: list[str]) -> list[DiffPart]:
-    """Compare two long texts, given as lists of words: return everything between the first and the last difference as
-    one change.
-    """
-    first = _count_common_words(old, new)
-    last = _count_common_words(old[first:][::-1], new[first:][::-1])
-    ends = len(old) - last, len(new) - last
+    """Compare two long lists of words, treating everything between the first and the last difference as one change."""
+    prefix = _count_common_words(old, new)
+    suffix = _count_common_words(old[prefix:][::-1], new[prefix:][::-1])
+    ends = len(old) - suffix, len(new) - suffix
     parts: list[DiffPart] = [
-        ("same", "".join(new[:first])),
-        ("gone", "".join(old[first : ends[0]])),
-        ("new", "".join(new[first : ends[1]])),
+        ("same", "".join(new[:prefix])),
+        ("gone", "".join(old[prefix : ends[0]])),
+        ("new", "".join(new[prefix : ends[1]])),
         ("same", "".join(new[ends[1] :])),
     ]
     return [(kind, words) for kind, words in parts if words]
@@ -91,23 +90,23 @@ def _diff_ends(old: list[str], new: list[str]) -> list[DiffPart]:
 def _count_common_words(old: list[str], new: list[str]) -> int:
     """Return the number of equal words at the beginning of two texts."""
     pairs = enumerate(zip(old, new, strict=False))
-    return next((place for place, (left, right) in pairs if left != right), min(len(old), len(new)))
+    return next((index for index, (left, right) in pairs if left != right), min(len(old), len(new)))
 
 
 def _align_in_parts(
-    old: Sequence[str], new: Sequence[str], before: tuple[int, int], after: tuple[int, int]
+    old: Sequence[str], new: Sequence[str], old_range: tuple[int, int], new_range: tuple[int, int]
 ) -> Iterator[tuple[int | None, int | None]]:
     """Yield pairs of matching positions in two long lists of words, with None on the side that lacks a word.
 
     The lists are compared in chunks, so that the work grows only linearly with their lengths.
 
-    before, after: the `(start, end)` ranges of `old` and of `new` to compare.
+    old_range, new_range: the `(start, end)` ranges of `old` and of `new` to compare.
     """
-    (left, until), (right, then) = before, after
-    while left < until or right < then:
-        ends = min(left + _PART_LENGTH, until), min(right + _PART_LENGTH, then)
+    (left, old_end), (right, new_end) = old_range, new_range
+    while left < old_end or right < new_end:
+        ends = min(left + _PART_LENGTH, old_end), min(right + _PART_LENGTH, new_end)
         pairs = list(align_sequences(old[left : ends[0]], new[right : ends[1]]))
-        if ends != (until, then):
+        if ends != (old_end, new_end):
             # Words near the end of a part may belong to what follows it.
             cuts = range(3 * len(pairs) // 4, len(pairs) // 4, -1)
             pairs = pairs[: next((cut for cut in cuts if None not in pairs[cut - 1]), len(pairs))]
@@ -118,20 +117,20 @@ def _align_in_parts(
 
 def _find_lines(words: Sequence[str]) -> list[tuple[int, int]]:
     """Return the `(start, end)` range of each line in a list of words, in which an empty string marks a line break."""
-    ends = [place + 1 for place, word in enumerate(words) if not word]
+    ends = [index + 1 for index, word in enumerate(words) if not word]
     return [(start, end) for start, end in zip([0, *ends], [*ends, len(words)], strict=True) if start < end]
 
 
-def _is_isolated(pairs: list[tuple[int | None, int | None]], place: int, word: str) -> bool:
+def _is_isolated(pairs: list[tuple[int | None, int | None]], index: int, word: str) -> bool:
     """Return whether an unchanged word is between two changed ones.
 
     The comparison is easier to read if such a word is shown as part of the change.
 
     pairs: the aligned positions of the words in both texts.
-    place: the index of the word's pair.
+    index: the index of the word's pair.
     """
-    around = (pairs[place - 1], pairs[place + 1]) if 0 < place < len(pairs) - 1 else ()
-    return bool(around) and bool(word.strip()) and all(None in pair for pair in around)
+    neighbors = (pairs[index - 1], pairs[index + 1]) if 0 < index < len(pairs) - 1 else ()
+    return bool(neighbors) and bool(word.strip()) and all(None in pair for pair in neighbors)
 
 
 def align_sequences(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int | None, int | None]]:
@@ -150,14 +149,14 @@ def _compute_common_rows(old: Sequence[str], new: Sequence[str]) -> list[int]:
 
     Row `j` is for `new[:j]`. Its bit `i` is 0 if `old[:i + 1]` has a longer common subsequence with it than `old[:i]`.
     """
-    places: dict[str, int] = {}
-    for place, one in enumerate(old):
-        places[one] = places.get(one, 0) | 1 << place
-    every = (1 << len(old)) - 1
-    row, rows = every, [every]
-    for one in new:
-        common = row & places.get(one, 0)
-        row = ((row + common) | (row - common)) & every
+    masks: dict[str, int] = {}
+    for index, item in enumerate(old):
+        masks[item] = masks.get(item, 0) | 1 << index
+    all_bits = (1 << len(old)) - 1
+    row, rows = all_bits, [all_bits]
+    for item in new:
+        common = row & masks.get(item, 0)
+        row = ((row + common) | (row - common)) & all_bits
         rows.append(row)
     return rows
 
@@ -177,5 +176,5 @@ def _trace_alignment(
         else:
             left -= 1
             yield left, right
-    yield from ((None, place) for place in reversed(range(right)))
-    yield from ((place, None) for place in reversed(range(left)))
+    yield from ((None, index) for index in reversed(range(right)))
+    yield from ((index, None) for index in reversed(range(left)))

@@ -31,28 +31,28 @@ ANSWER_LABELS: Final = {
 """Fixed answer to a question, such as `yes` -> its label."""
 
 
-def format_choice(question: QuestionAnswer | BallotQuestion, chosen: Any, language: Language) -> str:
+def format_choice(question: QuestionAnswer | BallotQuestion, choice: Any, language: Language) -> str:
     """Format a member's vote: `Ali, then Mei`."""
     rule, options = COUNTING_RULES[question.rule], question.options
-    if (needed := read_pledge_question(question)) is not None:
-        return format_amounts(needed, chosen, language)
+    if (pledge_question := read_pledge_question(question)) is not None:
+        return format_amounts(pledge_question, choice, language)
     if rule.takes is QuestionElection:
-        return language.gettext(ANSWER_LABELS[chosen]) if chosen in ANSWER_LABELS else str(chosen)
+        return language.gettext(ANSWER_LABELS[choice]) if choice in ANSWER_LABELS else str(choice)
     if rule.takes is RankedElection:
         tiers = [
-            language.format_list([options[number] for number in tier]) for tier in _drop_unranked_tier(question, chosen)
+            language.format_list([options[number] for number in tier]) for tier in _drop_unranked_tier(question, choice)
         ]
-        words = tiers[0] if tiers else ""
+        text = tiers[0] if tiers else ""
         for tier in tiers[1:]:
-            words = language.gettext("%(before)s, then %(after)s", before=words, after=tier)
+            text = language.gettext("%(before)s, then %(after)s", before=text, after=tier)
     elif rule.takes is ScoreElection:
-        words = language.join_parts(f"{options[place]} {mark}" for place, mark in enumerate(chosen) if mark is not None)
+        text = language.join_parts(f"{options[index]} {mark}" for index, mark in enumerate(choice) if mark is not None)
     elif rule.takes is BudgetElection and "points" in rule.name:
-        words = language.join_parts(f"{options[place]} {points}" for place, points in chosen if points)
+        text = language.join_parts(f"{options[index]} {points}" for index, points in choice if points)
     else:
-        places = [pair[0] for pair in chosen] if rule.takes is BudgetElection else chosen
-        words = language.format_list([options[place] for place in places]) if places else ""
-    return words or language.gettext("None of them")
+        indexes = [pair[0] for pair in choice] if rule.takes is BudgetElection else choice
+        text = language.format_list([options[index] for index in indexes]) if indexes else ""
+    return text or language.gettext("None of them")
 
 
 def _drop_unranked_tier(
@@ -62,8 +62,8 @@ def _drop_unranked_tier(
 
     A tier is a group of equally ranked options. With four options, `[[0], [2], [1, 3]]` becomes `[[0], [2]]`.
     """
-    whole = sum(map(len, tiers)) == len(question.options)
-    return tiers[:-1] if whole and len(tiers) > 1 and len(tiers[-1]) > 1 else tiers
+    ranks_all = sum(map(len, tiers)) == len(question.options)
+    return tiers[:-1] if ranks_all and len(tiers) > 1 and len(tiers[-1]) > 1 else tiers
 
 
 def describe_medians(medians: Mapping[str, str], language: Language) -> str:
@@ -92,7 +92,7 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
     rule, first, elected = COUNTING_RULES[question.rule], rounds[0], result["elected"]
     if rule.takes is QuestionElection:
         return _describe_answers(dict(first["answers"]), language)
-    names = [question.options[place] for place in elected]
+    names = [question.options[index] for index in elected]
     if rule.takes is BudgetElection:
         left = get_money_left(question, result)
         budget, spent = question.settings["budget"], question.settings["budget"] - left
@@ -115,8 +115,8 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
             options=listed,
         )
     if rule.takes is ScoreElection:
-        if found := get_median_marks(restore_question(question), result):
-            return describe_medians(found, language)
+        if medians := get_median_marks(restore_question(question), result):
+            return describe_medians(medians, language)
         if "medians" in first:
             return _describe_best_medians(question, first["medians"], elected, language)
         return language.ngettext(
@@ -145,25 +145,25 @@ def _describe_best_medians(
 ) -> str:
     """Say which options won with the best median grade, or that a tie was broken by the grades next to the median."""
     last = medians[elected[-1]]
-    if equal := [place for place, mark in enumerate(medians) if mark == last and place not in elected]:
+    if equal := [index for index, mark in enumerate(medians) if mark == last and index not in elected]:
         return language.gettext(
             "%(options)s have the same middle rating, so the ratings next to it decide.",
-            options=language.format_list([question.options[place] for place in sorted([elected[-1], *equal])]),
+            options=language.format_list([question.options[index] for index in sorted([elected[-1], *equal])]),
         )
     return language.ngettext(
         "%(options)s has the best middle rating.",
         "%(options)s have the best middle ratings.",
         len(elected),
-        options=language.format_list([question.options[place] for place in elected]),
+        options=language.format_list([question.options[index] for index in elected]),
     )
 
 
 def _describe_answers(answers: dict[str, Any], language: Language) -> str:
-    if "agree" in answers:  # each answer has a bar of its own
+    if "agree" in answers:  # The chart has a bar for each answer, so the caption need not list them.
         return language.gettext(
             "%(yes)s of %(voted)s agree.", yes=answers["agree"], voted=sum(map(Fraction, answers.values()))
         )
-    words = language.gettext("%(yes)s for, %(no)s against.", yes=answers["yes"], no=answers["no"])
+    text = language.gettext("%(yes)s for, %(no)s against.", yes=answers["yes"], no=answers["no"])
     if not Fraction(answers["abstain"]):
-        return words
-    return " ".join((words, language.gettext("%(number)s said that either is fine.", number=answers["abstain"])))
+        return text
+    return " ".join((text, language.gettext("%(number)s said that either is fine.", number=answers["abstain"])))

@@ -45,17 +45,19 @@ async def export_accounts(
     file: `hours` or `money`, with the extension of the format, such as `hours.xlsx`.
     language: the language of the column headings; None for English.
     """
-    form = get_export_format(file)
-    sort = file.removesuffix(form)
-    if sort not in ("hours", "money"):
+    suffix = get_export_format(file)
+    kind = file.removesuffix(suffix)
+    if kind not in ("hours", "money"):
         raise Refused("book-form", "The accounts have hours and money: ask for hours.xlsx or money.xlsx.")
-    every, found = list(council.book.entries()), list[NamedEntry]()
-    for begin in range(0, len(every), _BATCH_SIZE):
-        found += build_export_items(service, council, names, every[begin : begin + _BATCH_SIZE], hours=sort == "hours")
+    entries, items = list(council.book.entries()), list[NamedEntry]()
+    for start in range(0, len(entries), _BATCH_SIZE):
+        items += build_export_items(
+            service, council, names, entries[start : start + _BATCH_SIZE], hours=kind == "hours"
+        )
         await trio.lowlevel.checkpoint()
     return await trio.to_thread.run_sync(
-        export_entries, form, found, get_headings(language or Language())
-    ), MEDIA_TYPES[form]
+        export_entries, suffix, items, get_headings(language or Language())
+    ), MEDIA_TYPES[suffix]
 
 
 def build_export_items(
@@ -72,31 +74,31 @@ def build_export_items(
     hours: True to export only the entries in hours, False for only those in money.
     whole: whether to include all lines of unconfirmed entries too, and not only the lines that affect balances.
     """
-    book, account = council.book, cache(partial(_build_account, names))
-    found = []
+    book, get_account = council.book, cache(partial(_build_account, names))
+    items = []
     for entry in entries:
         body = entry.body
         if (body.unit == MINUTES) != hours:
             continue
-        lines = body.lines if whole else _effective_lines(book, entry)
+        lines = body.lines if whole else _list_effective_lines(book, entry)
         if not lines:
             continue
-        bill = book.bill(body.on or b"")  # a bill holds the description once, for all who share it
-        said = (bill or entry) if body.text is None else entry
-        found.append(
+        bill = book.bill(body.on or b"")  # A bill holds the description once, for all who share it.
+        described = (bill or entry) if body.text is None else entry
+        items.append(
             NamedEntry(
                 format_operation_id(entry.id),
                 body.day,
                 body.unit,
-                tuple(NamedLine(account(sort, name), amount) for sort, name, amount in lines),
-                attachment_text(service, council, said.id, said.body.text) or "",
+                tuple(NamedLine(get_account(kind, name), amount) for kind, name, amount in lines),
+                attachment_text(service, council, described.id, described.body.text) or "",
                 _get_heading(book, body),
                 names.person(entry.author).name,
                 None if body.on is None else format_operation_id(body.on),
                 book.is_unconfirmed(entry.id),
             )
         )
-    return found
+    return items
 
 
 @cached_by_entry
@@ -106,12 +108,12 @@ def build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | 
     Returns None for entries between members.
     """
     body = entry.body
-    if body.unit == MINUTES or all(sort == MEMBER_ACCOUNT for sort, _, _ in body.lines):
+    if body.unit == MINUTES or all(kind == MEMBER_ACCOUNT for kind, _, _ in body.lines):
         return None
     lines = tuple(
-        NamedLine(_build_account(None, sort, name), amount) for sort, name, amount in _effective_lines(book, entry)
+        NamedLine(_build_account(None, kind, name), amount) for kind, name, amount in _list_effective_lines(book, entry)
     )
-    on = None if body.on is None else format_operation_id(body.on)
+    corrected_id = None if body.on is None else format_operation_id(body.on)
     return (
         NamedEntry(
             format_operation_id(entry.id),
@@ -119,7 +121,7 @@ def build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | 
             body.unit,
             lines,
             heading=_get_heading(book, body),
-            corrected_id=on,
+            corrected_id=corrected_id,
             unconfirmed=book.is_unconfirmed(entry.id),
         )
         if lines
@@ -127,7 +129,7 @@ def build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | 
     )
 
 
-def _effective_lines(book: Book, entry: SignedEntry[Entry]) -> Sequence[BookLine]:
+def _list_effective_lines(book: Book, entry: SignedEntry[Entry]) -> Sequence[BookLine]:
     """Return the lines of an accounting entry that affect balances.
 
     For an unconfirmed entry, these are only the lines for places where money is kept (such as the bank), plus one line
@@ -135,10 +137,10 @@ def _effective_lines(book: Book, entry: SignedEntry[Entry]) -> Sequence[BookLine
     """
     if book.counts(entry.id):
         return entry.body.lines
-    way = book.balances(entry.body.unit).get(Of(TRANSIT_ACCOUNT, entry.id))
+    in_transit = book.balances(entry.body.unit).get(Of(TRANSIT_ACCOUNT, entry.id))
     return (
-        [*(line for line in entry.body.lines if line[0] == PLACE_ACCOUNT), (TRANSIT_ACCOUNT, entry.id, way)]
-        if way
+        [*(line for line in entry.body.lines if line[0] == PLACE_ACCOUNT), (TRANSIT_ACCOUNT, entry.id, in_transit)]
+        if in_transit
         else ()
     )
 
@@ -148,15 +150,15 @@ def _get_heading(book: Book, body: Entry) -> str:
     return body.heading or (bill.body.heading if bill else None) or ""
 
 
-def _build_account(names: PeopleNames | None, sort: str, name: bytes) -> NamedAccount:
+def _build_account(names: PeopleNames | None, kind: str, name: bytes) -> NamedAccount:
     """Convert an account for an export. As in the council's accounts, `Kitchen` and `kitchen` are the same.
 
     names: the names of members; None to leave them out.
-    sort, name: the account's type, and its name in signed entries.
+    kind, name: the account's type, and its name in signed entries.
     """
-    if sort in (MEMBER_ACCOUNT, COUNCIL_ACCOUNT):
-        return NamedAccount(sort, name, "" if names is None else names.person(Membership(name)).name)
-    if sort == TRANSIT_ACCOUNT:
-        return NamedAccount(sort, b"", "")
-    folded = Of.of(sort, name).name
-    return NamedAccount(sort, folded, folded.decode())
+    if kind in (MEMBER_ACCOUNT, COUNCIL_ACCOUNT):
+        return NamedAccount(kind, name, "" if names is None else names.person(Membership(name)).name)
+    if kind == TRANSIT_ACCOUNT:
+        return NamedAccount(kind, b"", "")
+    folded = Of.of(kind, name).name
+    return NamedAccount(kind, folded, folded.decode())

@@ -25,11 +25,11 @@ class PriorVotes:
                 continue
             effect = read_effect(ballot.body.effect)
             if effect is not None:
-                last = self._last[_get_effect_key(effect)]
+                depths = self._last[_get_effect_key(effect)]
                 for id, cast in ballot.casts.items():
-                    last[cast.voter] = max(last.get(cast.voter, 0), self._depth(id))
+                    depths[cast.voter] = max(depths.get(cast.voter, 0), self._get_depth(id))
 
-    def _depth(self, operation: bytes) -> int:
+    def _get_depth(self, operation: bytes) -> int:
         return self._dag.depth[self._dag.rows[operation]]
 
     def voters_since(self, request: bytes, effect: Any) -> frozenset[bytes]:
@@ -37,8 +37,10 @@ class PriorVotes:
 
         request: the id of the operation that proposed or requested the change.
         """
-        began = self._depth(request)
-        return frozenset(who for who, depth in self._last.get(_get_effect_key(effect), {}).items() if depth > began)
+        request_depth = self._get_depth(request)
+        return frozenset(
+            voter for voter, depth in self._last.get(_get_effect_key(effect), {}).items() if depth > request_depth
+        )
 
 
 def _get_effect_key(effect: Any) -> bytes:

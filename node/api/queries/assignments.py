@@ -15,15 +15,15 @@ def get_assignment(council: Council, decision: bytes) -> Assignment:
     """Return who carries out a decision, and what they last reported.
 
     decision: a ballot, or the adopted version of a text. If a ballot adopted the text, both ids have the same
-    assignment. It continues when a later version replaces the text, unless the work was done by then.
+        assignment. It continues when a later version replaces the text, unless the work was done by then.
     """
-    roll, about = council.head.members, set[bytes]()
-    for earlier in _list_subjects(council, decision):
-        word = council.beside.undertaking(*about, roll=roll).word
-        if word is not None and isinstance(word.body, Undertake) and word.body.stands == "done":
-            about = set()
-        about |= earlier
-    return council.beside.undertaking(*about, roll=roll)
+    roll, subjects = council.head.members, set[bytes]()
+    for ids in _list_subjects(council, decision):
+        report = council.beside.undertaking(*subjects, roll=roll).word
+        if report is not None and isinstance(report.body, Undertake) and report.body.stands == "done":
+            subjects = set()
+        subjects |= ids
+    return council.beside.undertaking(*subjects, roll=roll)
 
 
 def build_assignment_answer(
@@ -35,21 +35,21 @@ def build_assignment_answer(
     """
     if not _is_in_force(council, decision):
         return None
-    found = get_assignment(council, decision)
-    people = [names.person(member) for member in found.people if member in council.head.members]
-    word = found.word
-    if word is None:
+    assignment = get_assignment(council, decision)
+    people = [names.person(member) for member in assignment.people if member in council.head.members]
+    report = assignment.word
+    if report is None:
         return UndertakingAnswer(people, None, None, None, None, None, None) if people else None
-    body = word.body
+    body = report.body
     assert isinstance(body, Undertake)
     return UndertakingAnswer(
         people=people,
         by=body.by,
         again=body.again,
         stands=body.stands,
-        text=attachment_text(service, council, word.id, body.text),
-        teller=names.person(word.author),
-        word=format_operation_id(word.id),
+        text=attachment_text(service, council, report.id, body.text),
+        teller=names.person(report.author),
+        word=format_operation_id(report.id),
     )
 
 
@@ -58,16 +58,16 @@ def list_assigned_decisions(council: Council) -> list[bytes]:
 
     For an adopted text this is the id of its version in force, and for any other decision the id of its ballot.
     """
-    found = set[bytes]()
-    for on in council.beside.undertaken:
-        ballot = council.box.ballots.get(on)
-        version = on if ballot is None else ballot.adopts
+    decisions = set[bytes]()
+    for subject in council.beside.undertaken:
+        ballot = council.box.ballots.get(subject)
+        version = subject if ballot is None else ballot.adopts
         if version is not None:
             text = council.head.in_force(council.talk.proposal_of.get(version, b""))
-            found.update(() if text is None else (text.version,))
+            decisions.update(() if text is None else (text.version,))
         elif ballot is not None and is_decision_in_force(council, ballot):
-            found.add(on)
-    return sorted(found)
+            decisions.add(subject)
+    return sorted(decisions)
 
 
 def _is_in_force(council: Council, decision: bytes) -> bool:
@@ -80,19 +80,25 @@ def _is_in_force(council: Council, decision: bytes) -> bool:
     if version is None:
         return ballot is not None and is_decision_in_force(council, ballot)
     proposal = council.talk.proposal_of.get(version, b"")
-    held = (head.adopted.get(proposal), head.in_force(proposal))
-    return any(one is not None and one.version == version for one in held)
+    adoptions = (head.adopted.get(proposal), head.in_force(proposal))
+    return any(adoption is not None and adoption.version == version for adoption in adoptions)
 
 
 def list_contributors_since(council: Council, decision: bytes, since: int) -> frozenset[Membership]:
     """Return the members who commented on a decision or its progress since `since`, in ms by their own clocks.
 
-    Setting the decision's label ("rule" or "to do") is no comment, since the author of a proposal does that.
+    Setting the decision's label ("rule" or "to do") does not count, since the author of a proposal does that.
     """
-    about, talk = set[bytes]().union(*_list_subjects(council, decision)), council.talk
-    said = [(one.author, one.time) for one in council.beside.about(*about) if not isinstance(one.body, Classify)]
-    said += [(talk.remarks[id].author, talk.remarks[id].time) for one in about for id in talk.thread.get(one, ())]
-    return frozenset(author for author, time in said if time >= since)
+    subjects, talk = set[bytes]().union(*_list_subjects(council, decision)), council.talk
+    contributions = [
+        (annotation.author, annotation.time)
+        for annotation in council.beside.about(*subjects)
+        if not isinstance(annotation.body, Classify)
+    ]
+    contributions += [
+        (talk.remarks[id].author, talk.remarks[id].time) for subject in subjects for id in talk.thread.get(subject, ())
+    ]
+    return frozenset(author for author, time in contributions if time >= since)
 
 
 def _list_subjects(council: Council, decision: bytes) -> list[set[bytes]]:
@@ -105,8 +111,8 @@ def _list_subjects(council: Council, decision: bytes) -> list[set[bytes]]:
     version = ballots[decision].adopts if decision in ballots else decision
     if version not in council.talk.proposal_of:
         return [{decision}]
-    versions, found = council.talk.proposals[council.talk.proposal_of[version]].versions, []
+    versions, subjects = council.talk.proposals[council.talk.proposal_of[version]].versions, []
     while version in versions:
-        found.append({version, *council.box.adopting.get(version, ())})
+        subjects.append({version, *council.box.adopting.get(version, ())})
         version = versions[version].replaces
-    return found[::-1]
+    return subjects[::-1]

@@ -86,7 +86,7 @@ def find_counted_votes(ballot: Ballot) -> dict[bytes, CastVote] | None:
 def format_certificate(figure: str, round: int, signatures: int, tellers: int) -> str:
     """Format a line such as `certified 412-97, round 0, 4 of 4 tellers`.
 
-    figure: the result in short.
+    figure: a summary of the result, such as `412-97`.
     round: the round in which the tellers agreed on it.
     signatures: how many tellers signed.
     """
@@ -102,16 +102,16 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
     outcome: Literal["decided", "no quorum", "lapsed"] = fields["outcome"]
     voter = "council" if ballot.endorsing else "person"
     data: dict[str, Any] | None = fields.get("result")
-    equal: dict[str, Any] | None = fields.get("equal")
+    unweighted: dict[str, Any] | None = fields.get("equal")
     classes: list[Any] = fields.get("classes", [])
     quorum = ballot.quorum
     names = PeopleNames(service, council)
-    taken = _find_epoch_effect(council, ballot)
+    epoch_effect = _find_epoch_effect(council, ballot)
     if outcome == "lapsed":
-        words, figure = "There is no result: each time the vote ended, too few of the tellers were on.", "lapsed"
+        headline, figure = "There is no result: each time the vote ended, too few of the tellers were on.", "lapsed"
         explanation = [f"After {len(ballot.instances) - 1} extensions, the ballot ended without a result."]
     elif data is None:
-        words, figure = (
+        headline, figure = (
             f"Without effect: only {fields['voted']} of {fields['people']} voted, which is too few.",
             "no quorum",
         )
@@ -122,19 +122,23 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
                 f"If there are fewer than {needed} secret votes, they are never opened: one voter would know how the other voted."
             ]
     else:
-        won, figure = [] if "refused" in data else list_winners(question, data), format_result(question, data)
-        but = _describe_no_effect(council, names, ballot, certified, taken) if is_decision_adopted(fields) else None
-        said = describe_outcome(question, data, classes, get_required_result_by_heads(fields))
-        words = format_result_headline(said, won, drawn=ballot.drawn, but=but)
+        winners, figure = [] if "refused" in data else list_winners(question, data), format_result(question, data)
+        caveat = (
+            _describe_no_effect(council, names, ballot, certified, epoch_effect)
+            if is_decision_adopted(fields)
+            else None
+        )
+        summary = describe_outcome(question, data, classes, get_required_result_by_heads(fields))
+        headline = format_result_headline(summary, winners, drawn=ballot.drawn, but=caveat)
         explanation = explain_rounds(question, data)
-    if gone := ballot.gone():
-        have = "has" if gone == 1 else "have"
-        explanation = [*explanation, f"{fields['people'] + gone} were asked, and {gone} {have} left since."]
+    if departed := ballot.gone():
+        verb = "has" if departed == 1 else "have"
+        explanation = [*explanation, f"{fields['people'] + departed} were asked, and {departed} {verb} left since."]
     if (withdrawn := describe_withdrawal(names, ballot)) is not None:
-        words, figure, explanation = f"{withdrawn[:1].upper()}{withdrawn[1:]}.", "withdrawn", []
+        headline, figure, explanation = f"{withdrawn[:1].upper()}{withdrawn[1:]}.", "withdrawn", []
     return ResultAnswer(
         outcome=outcome,
-        words=words,
+        words=headline,
         figures=figure,
         certified=format_certificate(figure, certified.round, len(certified.signatures), ballot.profile.n),
         adopted=is_decision_adopted(fields),
@@ -146,18 +150,20 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
         explanation=explanation,
         ties=[] if data is None else describe_ties(question, data, ballot.profile.f),
         result=to_json_value(data),
-        equal=to_json_value(equal),
-        equal_words=None if equal is None else f"With one vote per {voter}: {format_result(question, equal)}.",
+        equal=to_json_value(unweighted),
+        equal_words=None
+        if unweighted is None
+        else f"With one vote per {voter}: {format_result(question, unweighted)}.",
         classes=[
             ClassResult(
                 name,
                 people,
                 voted,
-                is_result_adopted(one),
-                describe_class_result(question, (name, people, voted, one)),
-                to_json_value(one),
+                is_result_adopted(result),
+                describe_class_result(question, (name, people, voted, result)),
+                to_json_value(result),
             )
-            for name, people, voted, one in classes
+            for name, people, voted, result in classes
         ],
         instance=fields["instance"],
         round=certified.round,
@@ -165,13 +171,13 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
         signatures=[format_did_key(key) for key, _ in certified.signatures],
         certificate=format_operation_id(certified.operation),
         beyond_recall=ballot.id in council.head.decided,
-        epoch=None if taken is None else taken[0],
+        epoch=None if epoch_effect is None else epoch_effect[0],
         effect=None
-        if taken is None or taken[1]["kind"] in ("decision", "lapse")
-        else describe_effect(service, council, names, taken[1]),
-        lapsed=_find_lapse_reason(council, ballot, certified, taken),
+        if epoch_effect is None or epoch_effect[1]["kind"] in ("decision", "lapse")
+        else describe_effect(service, council, names, epoch_effect[1]),
+        lapsed=_find_lapse_reason(council, ballot, certified, epoch_effect),
         vain=_find_no_effect_reason(ballot, certified) if is_decision_adopted(fields) else None,
-        endorses=None if taken is None else find_unendorsed_subject(council, taken[1]),
+        endorses=None if epoch_effect is None else find_unendorsed_subject(council, epoch_effect[1]),
         votes=ballot.choices(certified),
     )
 
@@ -204,9 +210,9 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     fields, question = _get_record_fields(certified), get_ballot_question(ballot.body, ballot.charter)
     data: dict[str, Any] = fields.get("result") or {}
     rounds = data.get("rounds") or [{}]
-    taken = _find_epoch_effect(council, ballot)
+    epoch_effect = _find_epoch_effect(council, ballot)
     elected = list_winners(question, data) if data else []
-    final_now, together = ballot.id in council.head.decided, sum_pledges(question, data)
+    is_final, totals = ballot.id in council.head.decided, sum_pledges(question, data)
     return ResultLine(
         outcome=fields["outcome"],
         adopted=is_decision_adopted(fields),
@@ -214,26 +220,26 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         elected=elected,
         persons=_elects_people(names, ballot, elected),
         tied=list_tied_options(question, data),
-        against=[name for name, _, _, theirs in fields.get("classes", []) if not theirs["elected"]],
+        against=[name for name, _, _, result in fields.get("classes", []) if not result["elected"]],
         voted=fields["voted"],
         people=fields["people"],
         left=ballot.gone(),
         needed=_get_quorum(ballot, fields["people"]),
-        final=final_now,
-        lapsed=_find_lapse_reason(council, ballot, certified, taken),
-        ended=None if taken is None else find_end_reason(council, names, *taken),
+        final=is_final,
+        lapsed=_find_lapse_reason(council, ballot, certified, epoch_effect),
+        ended=None if epoch_effect is None else find_end_reason(council, names, *epoch_effect),
         withdrawn=(ballot.called_off() or "council") if ballot.withdrawn() else None,
-        idle=final_now
+        idle=is_final
         and is_decision_adopted(fields)
         and ballot.body.effect is not None
-        and taken is not None
-        and taken[1]["kind"] == "decision",
+        and epoch_effect is not None
+        and epoch_effect[1]["kind"] == "decision",
         drawn=ballot.drawn,
-        waits=taken is not None and find_unendorsed_subject(council, taken[1]) is not None,
-        returned=taken is not None and has_failed_endorsement(council, *taken),
-        given=_build_pledge_lines(ballot, certified, question, together),
+        waits=epoch_effect is not None and find_unendorsed_subject(council, epoch_effect[1]) is not None,
+        returned=epoch_effect is not None and has_failed_endorsement(council, *epoch_effect),
+        given=_build_pledge_lines(ballot, certified, question, totals),
         marks=(data and get_median_marks(question, data)) or UNSET,
-        here=_build_remaining_pledges(council, names, ballot, question, together),
+        here=_build_remaining_pledges(council, names, ballot, question, totals),
     )
 
 
@@ -254,8 +260,8 @@ def list_votes_by_member(ballot: Ballot) -> dict[Membership, list[Any]]:
     Empty for secret ballots.
     """
     casts = {} if ballot.secret else find_counted_votes(ballot) or {}
-    said = {Membership(cast.voter): ballot.opened.get(cast.id, cast.choice) for cast in casts.values()}
-    return {member: vote for member, vote in said.items() if isinstance(vote, list)}
+    choices = {Membership(cast.voter): ballot.opened.get(cast.id, cast.choice) for cast in casts.values()}
+    return {member: vote for member, vote in choices.items() if isinstance(vote, list)}
 
 
 def _build_pledge_lines(
@@ -280,32 +286,32 @@ def _build_remaining_pledges(
     """
     if not totals:
         return UNSET
-    here = council.head.members
+    members = council.head.members
     if ballot.secret:
-        gone = {Membership(cast.voter) for cast in (find_counted_votes(ballot) or {}).values()} - here.keys()
-        return HereLine(gone=_list_people(names, gone), given=[]) if gone else UNSET
-    said = list_votes_by_member(ballot)
-    gone = {member for member, vote in said.items() if member not in here and any(vote)}
-    if not gone:
+        departed = {Membership(cast.voter) for cast in (find_counted_votes(ballot) or {}).values()} - members.keys()
+        return HereLine(gone=_list_people(names, departed), given=[]) if departed else UNSET
+    votes = list_votes_by_member(ballot)
+    departed = {member for member, vote in votes.items() if member not in members and any(vote)}
+    if not departed:
         return UNSET
-    left = subtract_votes(question, totals, [said[member] for member in gone])
+    remaining = subtract_votes(question, totals, [votes[member] for member in departed])
     return HereLine(
-        gone=_list_people(names, gone),
-        given=_build_lines(question, left, [vote for member, vote in said.items() if member not in gone]),
+        gone=_list_people(names, departed),
+        given=_build_lines(question, remaining, [vote for member, vote in votes.items() if member not in departed]),
     )
 
 
-def _list_people(names: PeopleNames, some: Iterable[Membership]) -> list[PersonAnswer]:
-    return sorted(map(names.person, some), key=lambda one: (one.name.casefold(), one.membership or ""))
+def _list_people(names: PeopleNames, memberships: Iterable[Membership]) -> list[PersonAnswer]:
+    return sorted(map(names.person, memberships), key=lambda person: (person.name.casefold(), person.membership or ""))
 
 
-def _build_lines(question: BallotQuestion, found: list[PledgeTotal], votes: Sequence[Any]) -> list[GivenLine]:
-    if not found:
+def _build_lines(question: BallotQuestion, totals: list[PledgeTotal], votes: Sequence[Any]) -> list[GivenLine]:
+    if not totals:
         return []
-    lean = list_gaps_without_largest(question, found, [vote for vote in votes if isinstance(vote, list)])
+    gaps = list_gaps_without_largest(question, totals, [vote for vote in votes if isinstance(vote, list)])
     return [
-        GivenLine(one.name, one.need, list(one.sums), one.enough, one.short, missing)
-        for one, missing in zip(found, lean, strict=True)
+        GivenLine(total.name, total.need, list(total.sums), total.enough, total.short, missing)
+        for total, missing in zip(totals, gaps, strict=True)
     ]
 
 
@@ -324,8 +330,8 @@ def _elects_people(names: PeopleNames, ballot: Ballot, elected: list[str]) -> bo
     """
     if isinstance(read_effect(ballot.body.effect), Elect | ElectDelegates):
         return True
-    called = {names.person(member).name.casefold() for member in ballot.roll} if elected else set()
-    return bool(elected) and all(option.casefold() in called for option in elected)
+    voter_names = {names.person(member).name.casefold() for member in ballot.roll} if elected else set()
+    return bool(elected) and all(option.casefold() in voter_names for option in elected)
 
 
 def _find_epoch_effect(council: Council, ballot: Ballot) -> tuple[int, dict[str, Any]] | None:
@@ -351,9 +357,9 @@ def _describe_no_effect(
     certified: the result that the tellers signed.
     epoch_effect: the return value of `_find_epoch_effect`.
     """
-    vain = _find_lapse_reason(council, ballot, certified, epoch_effect) or _find_no_effect_reason(ballot, certified)
-    if vain is not None:
-        return f"Without effect: {vain}"
+    reason = _find_lapse_reason(council, ballot, certified, epoch_effect) or _find_no_effect_reason(ballot, certified)
+    if reason is not None:
+        return f"Without effect: {reason}"
     return None if epoch_effect is None else describe_not_in_force(council, names, *epoch_effect)
 
 
@@ -388,10 +394,10 @@ def _find_lapse_reason(
     epoch_effect: the return value of `_find_epoch_effect`.
     """
     if epoch_effect is None:
-        # The next epoch will take it in, and what it will do can be predicted.
+        # No epoch has processed the result yet, so predict what the next one will do.
         effect = None if ballot.endorsing else ballot.effect(certified)
         return None if effect is None else predict_lapse_reason(council, effect, by_vote=True)
     if epoch_effect[1]["kind"] == "lapse":
         return str(epoch_effect[1]["why"])
-    aside = ballot.body.committee is not None and ballot.id not in council.head.resolved
-    return "the council has set it aside" if aside else None
+    is_overruled = ballot.body.committee is not None and ballot.id not in council.head.resolved
+    return "the council has set it aside" if is_overruled else None

@@ -13,14 +13,14 @@ def build_pinned_texts(service: CouncilService, council: Council, ballot: Ballot
 
     If the ballot names a proposal but no version, the latest version is used.
     """
-    talk, about = council.talk, council.talk.proposals.get(ballot.body.proposal or b"")
-    versions = ballot.body.pins or ([list_latest_versions(council, about)[-1].id] if about is not None else [])
-    found = [(id, talk.proposals[talk.proposal_of[id]].versions[id]) for id in versions if id in talk.proposal_of]
+    talk, proposal = council.talk, council.talk.proposals.get(ballot.body.proposal or b"")
+    ids = ballot.body.pins or ([list_latest_versions(council, proposal)[-1].id] if proposal is not None else [])
+    versions = [(id, talk.proposals[talk.proposal_of[id]].versions[id]) for id in ids if id in talk.proposal_of]
     return [
         PinnedText(
             format_operation_id(id),
             format_version_title(service, council, id),
             attachment_text(service, council, id, version.body.text),
         )
-        for id, version in found
+        for id, version in versions
     ]

@@ -65,12 +65,12 @@ _DECLINE_REASONS: Final = {
 
 def get_ballot(council: Council, id: bytes) -> Ballot:
     """Return the ballot with this id. Raises `Refused` if there is none."""
-    found = council.box.ballots.get(id)
-    if found is not None:
-        return found
-    said = council.without_effect.get(id)
-    why = f": {said.message}" if said is not None else "."
-    raise Refused("unknown-ballot", f"This computer has no vote {format_operation_id(id)} in this council{why}")
+    ballot = council.box.ballots.get(id)
+    if ballot is not None:
+        return ballot
+    refusal = council.without_effect.get(id)
+    reason = f": {refusal.message}" if refusal is not None else "."
+    raise Refused("unknown-ballot", f"This computer has no vote {format_operation_id(id)} in this council{reason}")
 
 
 def find_ballot_title(service: CouncilService, council: Council, ballot: Ballot) -> str | None:
@@ -83,7 +83,7 @@ def _get_state(ballot: Ballot, now: int) -> State:
 
     Certified means that the tellers have signed its result.
 
-    now: ms.
+    now: the current time, in ms since 1970.
     """
     if ballot.certified:
         return "certified"
@@ -115,7 +115,8 @@ def _find_void_reason(service: CouncilService, council: Council, ballot: Ballot)
         return "the members replaced the tellers after it was opened"
     if not ballot.accepted() and service.earliest_clock() >= ballot.body.deadline:
         return "too few of its tellers were there before its end"
-    if ballot.withdrawn():  # a secret ballot: its votes stay sealed, and there may never be a certificate that says so
+    if ballot.withdrawn():
+        # The votes of a withdrawn secret ballot stay sealed, so it may never get a certificate.
         return BALLOT_WITHDRAWN
     if ballot.secret and service.earliest_clock() >= compute_latest_end(ballot) + KEY_RETENTION:
         return "its tellers were off for too long, and have deleted its keys"
@@ -123,54 +124,56 @@ def _find_void_reason(service: CouncilService, council: Council, ballot: Ballot)
         return "some of its tellers lied about who voted, and to open the votes could tell how somebody did"
     if ballot.endorsing:
         return find_idle_endorsement_reason(service, council, ballot)
-    named = ballot.body.committee
-    if named is not None:
-        return find_committee_lapse_reason(council.head.committees, named, ballot.epoch)
+    committee = ballot.body.committee
+    if committee is not None:
+        return find_committee_lapse_reason(council.head.committees, committee, ballot.epoch)
     return find_obsolete_reason(council, read_effect(ballot.body.effect), service.earliest_clock(), by_vote=True)
 
 
 def _describe_status(service: CouncilService, council: Council, ballot: Ballot, state: State) -> str:
     """Describe the status of a ballot, without a full stop, such as `open: 4 of 9 have voted`."""
     people = len(ballot.roll)
-    gone = _find_void_reason(service, council, ballot)
-    if gone is not None and state != "declined":
-        withdrawn = describe_withdrawal(PeopleNames(service, council), ballot) if gone == BALLOT_WITHDRAWN else None
-        return withdrawn or f"without effect: {describe_failure(gone)}"
+    void_reason = _find_void_reason(service, council, ballot)
+    if void_reason is not None and state != "declined":
+        withdrawn = (
+            describe_withdrawal(PeopleNames(service, council), ballot) if void_reason == BALLOT_WITHDRAWN else None
+        )
+        return withdrawn or f"without effect: {describe_failure(void_reason)}"
     if ballot.drawn and state in ("open", "closed"):
         return "open: lots are drawn at the deadline" if state == "open" else "closed: lots are being drawn"
     if state == "certified":
         answer = build_ballot_result(service, council, ballot)
         assert answer is not None
-        recall = ", final" if answer.beyond_recall else ""
+        final_note = ", final" if answer.beyond_recall else ""
         certified = answer.certified
-        if answer.figures in answer.words:  # do not repeat the figures
+        if answer.figures in answer.words:  # Do not repeat the figures.
             certified = certified.replace(f" {answer.figures}", "", 1)
-        return f"{answer.words.rstrip('.')}; {certified}{recall}"
+        return f"{answer.words.rstrip('.')}; {certified}{final_note}"
     if state == "declined":
         declined = set(ballot.declines.values())
         rules = {_DECLINE_REASONS.get(rule, rule) for rule in declined}
-        anew = "open it again"
+        advice = "open it again"
         if "discussion" in declined:
-            anew += f" after {format_duration(ballot.charter.durations.discussion)} of discussion"
+            advice += f" after {format_duration(ballot.charter.durations.discussion)} of discussion"
         elif "notice" in declined:
-            anew += " with a later end"
-        return f"not accepted by the tellers, because {' and '.join(sorted(rules))}: {anew}"
+            advice += " with a later end"
+        return f"not accepted by the tellers, because {' and '.join(sorted(rules))}: {advice}"
     if state == "waiting":
         accepted = len({teller for teller, _ in ballot.accepts.values()})
         return f"waiting for the tellers: {accepted} of the {ballot.profile.q} needed have accepted it"
-    said = f"{count_voters(council, ballot)} of {people} have {'answered' if ballot.endorsing else 'voted'}"
-    if (asked := describe_withdrawal(PeopleNames(service, council), ballot)) is not None:
-        said = f"{said}; {asked}"
+    turnout = f"{count_voters(council, ballot)} of {people} have {'answered' if ballot.endorsing else 'voted'}"
+    if (withdrawal := describe_withdrawal(PeopleNames(service, council), ballot)) is not None:
+        turnout = f"{turnout}; {withdrawal}"
     if state == "open":
-        number = ballot.current.number
+        extensions = ballot.current.number
         if ballot.ends_early():
-            said += "; it ends ten minutes after the last vote if everyone has voted"
-        if not number:
-            return f"open: {said}"
-        often = "once" if number == 1 else f"{number} times"
-        return f"open, extended {often} because too few tellers were on at the deadline: {said}"
+            turnout += "; it ends ten minutes after the last vote if everyone has voted"
+        if not extensions:
+            return f"open: {turnout}"
+        times = "once" if extensions == 1 else f"{extensions} times"
+        return f"open, extended {times} because too few tellers were on at the deadline: {turnout}"
     closed = len({close.teller for close in ballot.current.closes.values()})
-    return f"closed: {said}; {closed} of {ballot.profile.n} tellers have sent their lists of votes, and {ballot.profile.q} have to agree"
+    return f"closed: {turnout}; {closed} of {ballot.profile.n} tellers have sent their lists of votes, and {ballot.profile.q} have to agree"
 
 
 def _build_head(service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot) -> BallotHead:
@@ -182,7 +185,7 @@ def _build_head(service: CouncilService, council: Council, names: PeopleNames, b
         opener=names.person(ballot.opener),
         time=council.time_of(ballot.id),
         deadline=ballot.get_end(ballot.current, now),
-        missed=next((one.deadline for one in ballot.instances[-2:-1] if one.deadline <= now), None),
+        missed=next((instance.deadline for instance in ballot.instances[-2:-1] if instance.deadline <= now), None),
         drawn=ballot.drawn,
         hidden=ballot.body.hidden,
         state=state,
@@ -209,9 +212,9 @@ def list_ballots(service: CouncilService, council: Council, since: int = 0) -> l
 
     since: leave out ballots that ended before this time (ms).
     """
-    every, running = council.box.ballots.values(), council.box.running
+    ballots, running = council.box.ballots.values(), council.box.running
     return _build_sorted_lines(
-        service, council, [one for one in every if one.id in running or one.current.deadline > since]
+        service, council, [ballot for ballot in ballots if ballot.id in running or ballot.current.deadline > since]
     )
 
 
@@ -220,16 +223,16 @@ def list_running_ballots(service: CouncilService, council: Council) -> list[Ball
     return _build_sorted_lines(service, council, council.box.running.values())
 
 
-def _build_sorted_lines(service: CouncilService, council: Council, some: Iterable[Ballot]) -> list[BallotLine]:
+def _build_sorted_lines(service: CouncilService, council: Council, ballots: Iterable[Ballot]) -> list[BallotLine]:
     names = PeopleNames(service, council)
     lines = service.faults.build_each(
-        "features", "a vote in a list", some, partial(build_ballot_line, service, council, names)
+        "features", "a vote in a list", ballots, partial(build_ballot_line, service, council, names)
     )
-    running = [one for one in lines if one.state in ("waiting", "open", "closed")]
-    over = [one for one in lines if one.state in ("certified", "declined")]
-    running.sort(key=lambda one: (one.deadline, one.ballot))
-    over.sort(key=lambda one: (-one.deadline, one.ballot))
-    return running + over
+    running = [line for line in lines if line.state in ("waiting", "open", "closed")]
+    finished = [line for line in lines if line.state in ("certified", "declined")]
+    running.sort(key=lambda line: (line.deadline, line.ballot))
+    finished.sort(key=lambda line: (-line.deadline, line.ballot))
+    return running + finished
 
 
 def build_question(question: BallotQuestion, people: int) -> QuestionAnswer:
@@ -281,9 +284,9 @@ def build_ballot_answer(
         pins=[format_operation_id(pin) for pin in body.pins],
         pinned=[describe_version(service, council, pin) for pin in body.pins],
         voiceless=[
-            format_operation_id(who)
-            for who, member in council.head.members.items()
-            if member.seat is not None and member.seat.suspended and who not in ballot.roll
+            format_operation_id(membership)
+            for membership, member in council.head.members.items()
+            if member.seat is not None and member.seat.suspended and membership not in ballot.roll
         ],
         early=True if ballot.ends_early() else msgspec.UNSET,
         texts=build_pinned_texts(service, council, ballot),
@@ -303,27 +306,31 @@ def build_ballot_answer(
         touched=list_affected_by_ballot(service, council, names, ballot),
         deed=build_assignment_answer(service, council, names, ballot.id) if ballot.certified else None,
         rule=is_rule(council, find_subject(council, ballot.id)),
-        openers=(keepers := list_openers(names, council, ballot)),
-        secrecy=list_secrecy_notes(keepers, ballot.profile.q, people, Language(), question) if ballot.secret else [],
+        openers=(openers := list_openers(names, council, ballot)),
+        secrecy=list_secrecy_notes(openers, ballot.profile.q, people, Language(), question) if ballot.secret else [],
     )
 
 
 def _build_classes(ballot: Ballot) -> list[ClassAnswer]:
     if ballot.classes is None or ballot.drawn:
         return []
-    shares = {one.name: one.share for one in ballot.classes.of}
-    out = []
+    shares = {voter_class.name: voter_class.share for voter_class in ballot.classes.of}
+    answers = []
     for name, members in ballot.division.items():
-        weight = str(ballot.weight(min(members))) if members else "0"  # a class whose members have all left
+        weight = str(ballot.weight(min(members))) if members else "0"  # All members of a class may have left.
         share = shares[name]
-        out.append(ClassAnswer(name, len(members), None if share is None else f"{share[0]}/{share[1]}", weight))
-    return out
+        answers.append(ClassAnswer(name, len(members), None if share is None else f"{share[0]}/{share[1]}", weight))
+    return answers
 
 
 def _count_supporters(council: Council, ballot: Ballot) -> int:
-    named = [council.box.supports.get(support) for support in ballot.body.supports]
-    who = {one[1] for one in named if one is not None and one[0] == ballot.body.proposal and one[1] in ballot.roll}
-    return len(who | {ballot.opener})
+    supports = [council.box.supports.get(support) for support in ballot.body.supports]
+    members = {
+        entry[1]
+        for entry in supports
+        if entry is not None and entry[0] == ballot.body.proposal and entry[1] in ballot.roll
+    }
+    return len(members | {ballot.opener})
 
 
 def _list_ballot_tellers(
@@ -337,7 +344,7 @@ def _list_ballot_tellers(
     certified = find_certificate(ballot)
     signed = set() if certified is None else {key for key, _ in certified.signatures}
     liars = {teller for teller, _, _ in list_teller_equivocations(ballot)}
-    out = []
+    answers = []
     for key in ballot.tellers:
         answer: Literal["accepted", "declined", "silent"] = "silent"
         if key in accepted:
@@ -345,7 +352,7 @@ def _list_ballot_tellers(
         elif key in ballot.declines:
             answer = "declined"
         rule = ballot.declines.get(key) if answer == "declined" else None
-        out.append(
+        answers.append(
             BallotTeller(
                 key=format_did_key(key),
                 peer=format_node_key(nodes[key]) if key in nodes else None,
@@ -359,19 +366,19 @@ def _list_ballot_tellers(
                 rule=rule,
             )
         )
-    return out
+    return answers
 
 
 def _build_instance(instance: CloseAttempt) -> InstanceAnswer:
     agreement = instance.agreement
-    what = instance.decided()
+    decision = instance.decided()
     outcome: Literal["counted", "extended", "lapsed"] | None = None
-    if what is not None:
+    if decision is not None:
         outcome = (
             "extended"
-            if isinstance(what, ExtendedBallot)
+            if isinstance(decision, ExtendedBallot)
             else "lapsed"
-            if isinstance(what, LapsedBallot)
+            if isinstance(decision, LapsedBallot)
             else "counted"
         )
     return InstanceAnswer(
@@ -387,14 +394,14 @@ def _build_instance(instance: CloseAttempt) -> InstanceAnswer:
 def list_supporters(service: CouncilService, council: Council, proposal: bytes) -> list[SupportAnswer]:
     """List the current members who have asked for a ballot on a proposal, in the order in which they first asked."""
     names = PeopleNames(service, council)
-    first: dict[bytes, tuple[int, bytes]] = {}
-    for support, (about, member) in council.box.supports.items():
-        if about == proposal and member in council.head.members:
-            at = (council.time_of(support), support)
-            first[member] = min(at, first.get(member, at))
+    earliest: dict[bytes, tuple[int, bytes]] = {}
+    for support, (supported, member) in council.box.supports.items():
+        if supported == proposal and member in council.head.members:
+            key = (council.time_of(support), support)
+            earliest[member] = min(key, earliest.get(member, key))
     return [
-        SupportAnswer(support=format_operation_id(support), member=names.person(who), time=time)
-        for who, (time, support) in sorted(first.items(), key=lambda item: item[1])
+        SupportAnswer(support=format_operation_id(support), member=names.person(membership), time=time)
+        for membership, (time, support) in sorted(earliest.items(), key=lambda item: item[1])
     ]
 
 
@@ -413,31 +420,33 @@ def build_vote_draft(service: CouncilService, council: Council, ballot: Ballot, 
             f"This vote is over. To see the result: moot ballot show {format_operation_id(ballot.id)[:15]}",
         )
     if state == "declined":
-        words = _describe_status(service, council, ballot, state)
-        raise Refused("ballot-declined", f"You cannot vote here, because this vote has no effect: {words}.")
+        status = _describe_status(service, council, ballot, state)
+        raise Refused("ballot-declined", f"You cannot vote here, because this vote has no effect: {status}.")
     if ballot.drawn:
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")
-    if (gone := _find_void_reason(service, council, ballot)) is not None:
-        raise Refused("ballot-committee", f"This vote will have no result: {describe_failure(gone)}.")
+    if (void_reason := _find_void_reason(service, council, ballot)) is not None:
+        raise Refused("ballot-committee", f"This vote will have no result: {describe_failure(void_reason)}.")
     if voter not in ballot.roll and ballot.body.committee is not None:
         raise Refused(
             "cast-roll",
             f"Only those who were in {format_committee_name(ballot.body.committee, TERMINAL_LANGUAGE)} when the vote started can answer.",
         )
     if voter not in ballot.roll:
-        here = "joined later" if voter in council.head.members else "is not a member"
-        raise Refused("cast-roll", f"Only those who were members when the vote started can answer. This person {here}.")
+        situation = "joined later" if voter in council.head.members else "is not a member"
+        raise Refused(
+            "cast-roll", f"Only those who were members when the vote started can answer. This person {situation}."
+        )
     seat = ballot.roll[Membership(voter)].seat
     if seat is not None and not seat.speaks(ballot.body.deadline):
-        why = "the council was suspended" if seat.suspended else "no delegate had a mandate up to the deadline"
+        reason = "the council was suspended" if seat.suspended else "no delegate had a mandate up to the deadline"
         raise Refused(
             "cast-mandate",
-            f"No delegate can vote for that council here: when the vote started, {why}. Its members can still decide its vote: moot mandate instruct",
+            f"No delegate can vote for that council here: when the vote started, {reason}. Its members can still decide its vote: moot mandate instruct",
         )
-    if choice is not None and (fault := check_choice(ballot.body.question, choice)) is not None:
+    if choice is not None and (error := check_choice(ballot.body.question, choice)) is not None:
         raise Refused(
-            fault.rule,
-            f"{fault.message} Write it like this: {describe_answer_format(get_ballot_question(ballot.body, ballot.charter))}",
+            error.rule,
+            f"{error.message} Write it like this: {describe_answer_format(get_ballot_question(ballot.body, ballot.charter))}",
         )
     latest = choose_casts(ballot.latest(Membership(voter)))
     revision = latest[0].revision + 1 if latest else 0
@@ -462,8 +471,8 @@ def encode_certificate(service: CouncilService, council: Council, ballot: Ballot
     certified = find_certificate(ballot)
     if certified is None:
         state = _get_state(ballot, service.earliest_clock())
-        words = _describe_status(service, council, ballot, state)
-        raise Refused("ballot-uncertified", f"This vote has no certificate yet: {words}.")
+        status = _describe_status(service, council, ballot, state)
+        raise Refused("ballot-uncertified", f"This vote has no certificate yet: {status}.")
 
     def load(operation: bytes) -> Envelope:
         envelope = service.find_envelope(council.id, operation)

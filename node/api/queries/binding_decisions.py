@@ -18,38 +18,38 @@ from protocol.ids import format_operation_id
 
 
 def list_endorsement_results(service: CouncilService, council: Council) -> Iterator[DecidedAnswer]:
-    """List the texts that parent councils asked this council to agree to (endorse), if the answers have been
-    counted.
-    """
+    """Yield the outcome of each counted ballot in which a parent council asked this council to endorse a text."""
     for id in sorted(council.head.parents & service.councils.keys()):
         parent = service.councils[id]
         for ballot in parent.box.ballots.values():
-            asked = any(
-                one.person == council.id and one.seat is not None and not one.seat.suspended
-                for one in ballot.roll.values()
+            was_asked = any(
+                member.person == council.id and member.seat is not None and not member.seat.suspended
+                for member in ballot.roll.values()
             )
-            found = build_binding_answer(service, parent, ballot, council) if ballot.endorsing and asked else None
-            if found is not None:
-                yield _build_decided_answer(service, parent, ballot, found)
+            binding = build_binding_answer(service, parent, ballot, council) if ballot.endorsing and was_asked else None
+            if binding is not None:
+                yield _build_decided_answer(service, parent, ballot, binding)
 
 
 def _build_decided_answer(
-    service: CouncilService, parent: Council, ballot: Ballot, found: BindingAnswer
+    service: CouncilService, parent: Council, ballot: Ballot, binding: BindingAnswer
 ) -> DecidedAnswer:
-    certified, text = find_certificate(ballot), found.endorsement
+    certified, endorsement = find_certificate(ballot), binding.endorsement
     assert certified is not None
-    called = get_endorsement_title(service, parent, ballot)
+    title = get_endorsement_title(service, parent, ballot)
     return DecidedAnswer(
         sort="ballot",
         id=format_operation_id(ballot.id),
-        title=called,
-        kind={"holds": "in-force", "refused": "returned"}.get(found.state),
-        words=called,
-        time=max(signed_at(service, parent, certified.operation), text.since or 0 if found.state == "holds" else 0),
+        title=title,
+        kind={"holds": "in-force", "refused": "returned"}.get(binding.state),
+        words=title,
+        time=max(
+            signed_at(service, parent, certified.operation), endorsement.since or 0 if binding.state == "holds" else 0
+        ),
         epoch=None,
         agreed=None,
         brief=None,
-        above=found,
+        above=binding,
     )
 
 
@@ -58,13 +58,13 @@ def get_endorsement_title(service: CouncilService, parent: Council, ballot: Ball
 
     Returns a description instead if this node does not have the log in which the text was proposed.
     """
-    asks = parent
+    asking_council = parent
     subject, effect = ballot.body.endorses or b"", read_effect(ballot.body.effect)
     if isinstance(effect, Instruct) and effect.parent in service.councils:
         parent = service.councils[effect.parent]
     if subject in parent.talk.proposal_of:
         return format_version_title(service, parent, subject)
-    return build_ballot_endorsement(service, asks, ballot).title
+    return build_ballot_endorsement(service, asking_council, ballot).title
 
 
 def build_binding_answer(
@@ -75,26 +75,30 @@ def build_binding_answer(
     None until the ballot is counted. If `parent` only forwarded the question from its own parent council, return the
     outcome in that higher council.
 
-    child: the member council from whose side it is seen.
+    child: the member council for which the outcome is described.
     """
     certified, effect = find_certificate(ballot), read_effect(ballot.body.effect)
     if certified is None:
         return None
-    text = build_ballot_endorsement(service, parent, ballot)
+    endorsement = build_ballot_endorsement(service, parent, ballot)
     if isinstance(effect, Instruct):
-        top = service.councils.get(effect.parent)
-        asked = None if top is None else top.box.ballots.get(effect.ballot)
-        further = None if top is None or asked is None else build_binding_answer(service, top, asked, parent)
-        return further or BindingAnswer("answered" if text.state == "answered" else "lapsed", text)
-    due = ballot.effect(certified)
-    if not isinstance(due, EndorsementResult):
-        return BindingAnswer("lapsed", text)
-    if not due.given:
-        return BindingAnswer("refused", text)
-    taken_back = not is_bound_by(child, parent.id, text.matter or "")
-    if text.state != "in force":
-        return BindingAnswer("soon" if text.state == "endorsed" else "lapsed", text, taken_back)
-    proposal = parent.talk.proposal_of.get(due.subject)
-    held = None if proposal is None else parent.head.in_force(proposal)
-    now = parent.charter.digest() if proposal is None else None if held is None else held.version
-    return BindingAnswer("holds" if now == due.subject else "replaced", text, taken_back)
+        grandparent = service.councils.get(effect.parent)
+        top_ballot = None if grandparent is None else grandparent.box.ballots.get(effect.ballot)
+        top_answer = (
+            None
+            if grandparent is None or top_ballot is None
+            else build_binding_answer(service, grandparent, top_ballot, parent)
+        )
+        return top_answer or BindingAnswer("answered" if endorsement.state == "answered" else "lapsed", endorsement)
+    result = ballot.effect(certified)
+    if not isinstance(result, EndorsementResult):
+        return BindingAnswer("lapsed", endorsement)
+    if not result.given:
+        return BindingAnswer("refused", endorsement)
+    taken_back = not is_bound_by(child, parent.id, endorsement.matter or "")
+    if endorsement.state != "in force":
+        return BindingAnswer("soon" if endorsement.state == "endorsed" else "lapsed", endorsement, taken_back)
+    proposal = parent.talk.proposal_of.get(result.subject)
+    adoption = None if proposal is None else parent.head.in_force(proposal)
+    in_force = parent.charter.digest() if proposal is None else None if adoption is None else adoption.version
+    return BindingAnswer("holds" if in_force == result.subject else "replaced", endorsement, taken_back)

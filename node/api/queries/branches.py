@@ -18,58 +18,60 @@ from protocol.log.operation import decode_envelope
 def build_branches(service: CouncilService, council: Council) -> SidesAnswer:
     """List the known branches (contradictory histories) of a council, and the one that this node should follow."""
     names, listed = PeopleNames(service, council), council.head.entitled() - {service.node}
-    told = {peer: side for peer, side in service.peer_branches.get_branches(council.id).items() if peer in listed}
+    peer_branches = {
+        peer: side for peer, side in service.peer_branches.get_branches(council.id).items() if peer in listed
+    }
     tellers = {teller.node for teller in council.head.tellers}
-    keepers = [names.node(teller.node) for teller in council.head.tellers]
-    others = {side.digest: side for side in told.values() if side is not None}
+    teller_names = [names.node(teller.node) for teller in council.head.tellers]
+    others = {side.digest: side for side in peer_branches.values() if side is not None}
     if not others:
         return SidesAnswer(sides=[], best=None, teller=None, lost=[], said={})
     first = min(side.first for side in others.values())
-    signed = {
+    times = {
         format_operation_id(id): decode_envelope(raw).operation.time for id, raw in service.list_rivals(council.id)
     }
-    since = {rival.digest: signed[rival.operation] for rival in list_rival_epochs(service, council)}
-    ours = [epoch for epoch in list_epochs(service, council) if epoch.number >= first]
+    since = {rival.digest: times[rival.operation] for rival in list_rival_epochs(service, council)}
+    own_epochs = [epoch for epoch in list_epochs(service, council) if epoch.number >= first]
 
-    def who(digest: bytes | None) -> list[str]:
-        follow = {names.node(peer) for peer, side in told.items() if (side and side.digest) == digest}
-        return sorted(follow, key=str.casefold)
+    def list_followers(digest: bytes | None) -> list[str]:
+        followers = {names.node(peer) for peer, side in peer_branches.items() if (side and side.digest) == digest}
+        return sorted(followers, key=str.casefold)
 
-    here = SideAnswer(
-        digest=ours[0].digest if ours else council.head.digest.hex(),
+    own_branch = SideAnswer(
+        digest=own_epochs[0].digest if own_epochs else council.head.digest.hex(),
         here=True,
         first=first,
         latest=council.head.number,
-        since=ours[0].time if ours else None,
-        nodes=who(None),
+        since=own_epochs[0].time if own_epochs else None,
+        nodes=list_followers(None),
     )
-    away = [
+    other_branches = [
         SideAnswer(
             digest=digest.hex(),
             here=False,
             first=side.first,
             latest=side.latest,
             since=since.get(digest.hex()),
-            nodes=who(digest),
+            nodes=list_followers(digest),
         )
         for digest, side in sorted(others.items())
     ]
-    best = find_branch_to_follow(told, tellers, teller=service.node in tellers)
+    best = find_branch_to_follow(peer_branches, tellers, teller=service.node in tellers)
     return SidesAnswer(
-        sides=[here, *away],
+        sides=[own_branch, *other_branches],
         best=None if best is None else best.hex(),
-        teller=None if service.node in tellers else " or ".join(keepers),
-        lost=ours,
+        teller=None if service.node in tellers else " or ".join(teller_names),
+        lost=own_epochs,
         said=_count_operations_by_member(council, names, first),
     )
 
 
-def _count_operations_by_member(council: Council, names: PeopleNames, first: int) -> dict[str, int]:
+def _count_operations_by_member(council: Council, names: PeopleNames, first_epoch: int) -> dict[str, int]:
     """Map members' names to how many operations they have signed since the council's history split.
 
-    first: the number of the first signed state (epoch) after that.
+    first_epoch: the number of the first signed state (epoch) after that.
     """
     dag = council.dag
-    since = [dag.ids[row] for row in dag.kept_rows() if dag.epoch[row] >= first]
-    people = [council.membership_of(operation) for operation in since]
+    operations = [dag.ids[row] for row in dag.kept_rows() if dag.epoch[row] >= first_epoch]
+    people = [council.membership_of(operation) for operation in operations]
     return dict(Counter(names.person(person).name for person in people if person is not None).most_common())

@@ -19,50 +19,50 @@ _CACHED_FUNCTIONS: Final = list[Callable[[Council], Any]]()
 _VALUES: "WeakKeyDictionary[Council, dict[Callable[[Council], Any], CachedValue[Any]]]" = WeakKeyDictionary()
 
 
-def cached_by_book(work_out: Callable[[Council], T]) -> Callable[[Council], T]:
+def cached_by_book(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     """Decorator: cache a function of a council until its accounts change or it has a new epoch (signed state).
 
     The value may thus depend on the accounts, the members and the treasurers. Callers must not change it.
     """
-    return _cache_value(work_out, lambda council: (council.head, council.book.changes))
+    return _cache_value(compute, lambda council: (council.head, council.book.changes))
 
 
-def cached_by_epochs(work_out: Callable[[Council], T]) -> Callable[[Council], T]:
+def cached_by_epochs(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     """Cache a value that depends only on the council's latest signed state (epoch)."""
-    return _cache_value(work_out, lambda council: (council.head,))
+    return _cache_value(compute, lambda council: (council.head,))
 
 
-def cached_by_results(work_out: Callable[[Council], T]) -> Callable[[Council], T]:
+def cached_by_results(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     """Decorator: cache a function of a council until a ballot's signed result arrives or may have been discarded."""
-    return _cache_value(work_out, lambda council: (council.box.results,))
+    return _cache_value(compute, lambda council: (council.box.results,))
 
 
 def cached_by_subject(
-    about: Callable[[Council], Threads[Any, Any, Any]],
+    get_threads: Callable[[Council], Threads[Any, Any, Any]],
 ) -> Callable[[Callable[[Council], T]], Callable[[Council], T]]:
     """Cache a value that depends only on the operations about one subject, such as meetings.
 
-    about: returns a council's operations about that subject.
+    get_threads: returns a council's operations about that subject.
     """
-    return lambda work_out: _cache_value(work_out, lambda council: (about(council).changes,))
+    return lambda compute: _cache_value(compute, lambda council: (get_threads(council).changes,))
 
 
-def cached_by_texts(work_out: Callable[[Council], T]) -> Callable[[Council], T]:
+def cached_by_texts(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     """Decorator: cache a function of a council until a text is written, withdrawn or erased.
 
     A new epoch (signed state of the council) also invalidates the cache. New comments do not, so the value must not
     depend on them.
     """
-    return _cache_value(work_out, lambda council: (council.head, council.talk.changes))
+    return _cache_value(compute, lambda council: (council.head, council.talk.changes))
 
 
 def _cache_value(
-    work_out: Callable[[Council], T], parts: Callable[[Council], tuple[object, ...]]
+    compute: Callable[[Council], T], get_key: Callable[[Council], tuple[object, ...]]
 ) -> Callable[[Council], T]:
-    @wraps(work_out)
+    @wraps(compute)
     def found(council: Council) -> T:
-        kept: CachedValue[T] = _VALUES.setdefault(council, {}).setdefault(work_out, CachedValue())
-        return kept.of(parts(council), lambda: work_out(council))
+        cached: CachedValue[T] = _VALUES.setdefault(council, {}).setdefault(compute, CachedValue())
+        return cached.of(get_key(council), lambda: compute(council))
 
     _CACHED_FUNCTIONS.append(found)
     return found
@@ -71,6 +71,6 @@ def _cache_value(
 def warm_caches(council: Council) -> Iterator[None]:
     """Compute all cached values of a council before a page needs them, in steps of a few hundredths of a second."""
     yield from entries_ahead(council)
-    for found in _CACHED_FUNCTIONS:
+    for function in _CACHED_FUNCTIONS:
         yield
-        found(council)
+        function(council)

@@ -22,19 +22,19 @@ def list_comments(
     """
     # Return a flat list with levels, because a nested one could be deeper than a parser's stack.
     talk, replies, edits = council.talk, dict[bytes, bytes](), dict[bytes, Annotation]()
-    found = list[tuple[bytes, int]]()
+    comments = list[tuple[bytes, int]]()
     todo = [(on, -1)]
     while todo:
         id, level = todo.pop()
-        under = sorted(talk.thread.get(id, ()), key=lambda one: (talk.remarks[one].depth, one), reverse=True)
-        todo += [(one, level + 1) for one in under]
+        children = sorted(talk.thread.get(id, ()), key=lambda child: (talk.remarks[child].depth, child), reverse=True)
+        todo += [(child, level + 1) for child in children]
         if level < 0 or (shown is not None and id not in shown):
             continue
-        found.append((id, level))
-        if made := list_edits(council, id):
-            edits[id] = made[-1]
-        if (last := edits.get(talk.remarks[id].on)) is not None:
-            replies[id] = last.id
+        comments.append((id, level))
+        if comment_edits := list_edits(council, id):
+            edits[id] = comment_edits[-1]
+        if (parent_edit := edits.get(talk.remarks[id].on)) is not None:
+            replies[id] = parent_edit.id
     informed = _find_informed_replies(council, replies)
     return [
         CommentAnswer(
@@ -49,7 +49,7 @@ def list_comments(
             edited=edits[id].time if id in edits else None,
             to_earlier=id in replies and id not in informed,
         )
-        for id, level in found
+        for id, level in comments
         for remark in [talk.remarks[id]]
     ]
 
@@ -66,32 +66,32 @@ def _find_informed_replies(council: Council, replies: Mapping[bytes, bytes]) -> 
     rows = {dag.rows[id]: dag.rows[edit] for id, edit in replies.items()}
     if not rows:
         return set()
-    # An operation comes after those that it builds on. So one pass finds which edits each one builds on.
-    bits = {row: 1 << place for place, row in enumerate(sorted(set(rows.values())))}
+    # Rows are in topological order, so one pass finds the edits that each operation descends from.
+    bits = {row: 1 << index for index, row in enumerate(sorted(set(rows.values())))}
     first = min(bits)
-    known = list[int]()
+    masks = list[int]()
     for row in range(first, max(rows) + 1):
         mask = bits.get(row, 0)
         for dep in dag.deps(row):
             if dep >= first:
-                mask |= known[dep - first]
-        known.append(mask)
-    return {dag.ids[row] for row, edit in rows.items() if row > edit and known[row - first] & bits[edit]}
+                mask |= masks[dep - first]
+        masks.append(mask)
+    return {dag.ids[row] for row, edit in rows.items() if row > edit and masks[row - first] & bits[edit]}
 
 
 def get_comment_subject(council: Council, operation: bytes) -> bytes:
     """Return the proposal, ballot, motion or question that a discussion is about, given any comment in it."""
-    talk, said = council.talk, council.beside.said
-    while operation in talk.remarks or operation in said:
-        operation = talk.remarks[operation].on if operation in talk.remarks else said[operation].body.on
+    talk, annotations = council.talk, council.beside.said
+    while operation in talk.remarks or operation in annotations:
+        operation = talk.remarks[operation].on if operation in talk.remarks else annotations[operation].body.on
     idea = council.ideas.idea(operation)
     return talk.proposal_of.get(operation, operation) if idea is None else idea.body.ask
 
 
-def is_withdrawn_question(council: Council, about: bytes) -> bool:
-    """Return whether `about` is the id of a quick question or idea question that was withdrawn or erased.
+def is_withdrawn_question(council: Council, operation: bytes) -> bool:
+    """Return whether `operation` is the id of a quick question or idea question that was withdrawn or erased.
 
     The comments on such a question are hidden too.
     """
-    asked = council.quick.question(about) or council.ideas.question(about)
-    return asked is not None and (asked.back or asked.asked.title in council.erased(about))
+    question = council.quick.question(operation) or council.ideas.question(operation)
+    return question is not None and (question.back or question.asked.title in council.erased(operation))

@@ -21,12 +21,12 @@ def list_committees(service: CouncilService, council: Council) -> list[Committee
     """List all committees by name, with dissolved ones last."""
     names = PeopleNames(service, council)
     decisions = _group_decisions(service, council)
-    now = council.head.committees
-    gone = sorted({name for link in council.branch.links for name in link.committees} - now.keys())
+    current = council.head.committees
+    dissolved = sorted({name for link in council.branch.links for name in link.committees} - current.keys())
     answers = [
-        _build_committee(names, name, committee, decisions.get(name, [])) for name, committee in sorted(now.items())
+        _build_committee(names, name, committee, decisions.get(name, [])) for name, committee in sorted(current.items())
     ]
-    return answers + [CommitteeAnswer(name, "", [], None, True, decisions.get(name, [])) for name in gone]
+    return answers + [CommitteeAnswer(name, "", [], None, True, decisions.get(name, [])) for name in dissolved]
 
 
 def build_coming_state(service: CouncilService, council: Council) -> ComingAnswer:
@@ -43,7 +43,7 @@ def build_coming_state(service: CouncilService, council: Council) -> ComingAnswe
         matters=sorted((format_operation_id(parent), matter) for parent, matter in state.matters),
         away=sorted(map(format_operation_id, list_absent_members(council))),
         suspended=sorted(
-            format_operation_id(member) for member, one in state.members.items() if one.seat and one.seat.suspended
+            format_operation_id(id) for id, member in state.members.items() if member.seat and member.seat.suspended
         ),
     )
 
@@ -63,24 +63,24 @@ def _build_committee(
 
 def _group_decisions(service: CouncilService, council: Council) -> dict[str, list[CommitteeDecision]]:
     """Map the name of each committee to its decisions that have taken effect or lapsed, the latest first."""
-    out: dict[str, list[CommitteeDecision]] = {}
+    decisions: dict[str, list[CommitteeDecision]] = {}
     for link in reversed(council.branch.links):
         for effect in link.effects:
             ballot = council.box.ballots.get(effect.get("ballot", b""))
             if ballot is not None and ballot.body.committee is not None:
                 decision = _build_decision(service, council, ballot, link.number, effect)
-                out.setdefault(ballot.body.committee, []).append(decision)
-    return out
+                decisions.setdefault(ballot.body.committee, []).append(decision)
+    return decisions
 
 
 def _build_decision(
     service: CouncilService, council: Council, ballot: Ballot, epoch: int, effect: Mapping[str, Any]
 ) -> CommitteeDecision:
     state: Literal["stands", "set aside", "lapsed"] = "stands" if ballot.id in council.head.resolved else "set aside"
-    came = build_ballot_result(service, council, ballot)
-    words = "" if came is None else f"{came.words.rstrip('.')} ({came.figures})."
+    result = build_ballot_result(service, council, ballot)
+    text = "" if result is None else f"{result.words.rstrip('.')} ({result.figures})."
     if effect["kind"] == "lapse":
-        state, words = "lapsed", f"Without effect: {describe_failure(effect['why'])}."
+        state, text = "lapsed", f"Without effect: {describe_failure(effect['why'])}."
     return CommitteeDecision(
-        format_operation_id(ballot.id), find_ballot_title(service, council, ballot), epoch, state, words
+        format_operation_id(ballot.id), find_ballot_title(service, council, ballot), epoch, state, text
     )

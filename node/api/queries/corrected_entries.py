@@ -23,19 +23,21 @@ def list_cancelled_entries(corrected: Mapping[bytes, bytes], ids: set[bytes]) ->
 
 def find_reversed_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
     """Return the accounting entry that `entry` cancels by moving the same amounts back. None if it does not do that."""
-    wrong = None if entry.body.on is None else book.entry(entry.body.on)
-    alike = wrong is not None and wrong.body.unit == entry.body.unit
-    return wrong if wrong and alike and sorted(entry.body.lines) == reverse_lines(wrong.body.lines) else None
+    original = None if entry.body.on is None else book.entry(entry.body.on)
+    same_unit = original is not None and original.body.unit == entry.body.unit
+    return (
+        original if original and same_unit and sorted(entry.body.lines) == reverse_lines(original.body.lines) else None
+    )
 
 
 @cached_by_entry
 def _find_reversal_pair(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, bytes] | None:
     """Return the ids of the accounting entry that was reversed and of `entry`, its reversal.
 
-    None if `entry` is no reversal, or if it does not count because someone denied it.
+    None if `entry` is not a reversal, or if it does not count because someone denied it.
     """
-    wrong = find_reversed_entry(book, entry)
-    return (wrong.id, entry.id) if wrong and (book.counts(entry.id) or not book.said(entry.id, no=True)) else None
+    original = find_reversed_entry(book, entry)
+    return (original.id, entry.id) if original and (book.counts(entry.id) or not book.said(entry.id, no=True)) else None
 
 
 @cached_sum(_find_reversal_pair)
@@ -46,9 +48,9 @@ def list_corrected_entries(pairs: list[tuple[bytes, bytes]]) -> dict[bytes, byte
 
     Callers pass only a council. The `cached_sum` decorator supplies `pairs`, each an entry's id and its reversal's id.
     """
-    found, others = dict[bytes, bytes](), set[bytes]()
-    for wrong, other in pairs:
-        if wrong not in found and wrong not in others:
-            found[wrong] = other
-            others.add(other)
-    return found
+    corrected, reversals = dict[bytes, bytes](), set[bytes]()
+    for original, reversal in pairs:
+        if original not in corrected and original not in reversals:
+            corrected[original] = reversal
+            reversals.add(reversal)
+    return corrected

@@ -59,16 +59,16 @@ def build_council_line(service: CouncilService, council: Council) -> CouncilLine
 def _is_only_reader(service: CouncilService, council: Council) -> bool:
     """Return whether this node may read a council's log only because it belongs to a member council."""
     people = [member for member in council.head.members.values() if member.seat is None]
-    own = {teller.node for teller in council.head.tellers}.union(*(member.nodes for member in people))
-    return service.node not in own and service.node in council.head.carriers()
+    own_nodes = {teller.node for teller in council.head.tellers}.union(*(member.nodes for member in people))
+    return service.node not in own_nodes and service.node in council.head.carriers()
 
 
 def build_council_answer(
     service: CouncilService,
     council: Council,
     connected: Set[bytes],
-    silent: str | None,
-    astray: Mapping[bytes, str | None],
+    silence_reason: str | None,
+    clock_problems: Mapping[bytes, str | None],
     waiting: int = 0,
     *,
     digest: bool = False,
@@ -76,15 +76,15 @@ def build_council_answer(
     """Build the API's answer about a council.
 
     connected: the nodes that this node is connected to.
-    silent: why this node's teller is not signing; None if it is.
-    astray: a teller's key -> what is wrong with that teller's clock.
+    silence_reason: why this node's teller is not signing; None if it is.
+    clock_problems: a teller's key -> what is wrong with that teller's clock.
     waiting: how many received operations are still missing their dependencies.
     digest: whether to include the digest of the council's state.
     """
     head, names = council.head, PeopleNames(service, council)
-    waits = [member for member in head.members.values() if member.seat is not None and member.seat.suspended]
-    now = {teller.node for teller in head.tellers}
-    former = tuple(teller for teller in head.former if teller.node not in now)
+    suspended = [member for member in head.members.values() if member.seat is not None and member.seat.suspended]
+    teller_nodes = {teller.node for teller in head.tellers}
+    former = tuple(teller for teller in head.former if teller.node not in teller_nodes)
     return CouncilAnswer(
         council=format_operation_id(council.id),
         name=" ".join(head.charter.name.split()),
@@ -97,13 +97,13 @@ def build_council_answer(
         smallest=head.charter.size.min,
         largest=head.charter.size.max,
         forming=head.forming,
-        absent=sum(member.absent for member in head.members.values()) - len(waits),
-        suspended=len(waits),
+        absent=sum(member.absent for member in head.members.values()) - len(suspended),
+        suspended=len(suspended),
         operations=len(council),
         heads=len(council.heads()),
         state_digest=council.digest().hex() if digest else "",
         profile=head.profile,
-        tellers=list_tellers(service, council, names, head.tellers, connected, silent, astray),
+        tellers=list_tellers(service, council, names, head.tellers, connected, silence_reason, clock_problems),
         tellers_digest=council.coming().tellers_digest().hex(),
         offices=list_offices(service, council),
         rivals=service.count_new_rivals(council.id),
@@ -112,7 +112,7 @@ def build_council_answer(
         waiting=waiting,
         lacking=len(service.list_missing_attachments(council.id)),
         quorum=TELLER_PROFILES[head.profile].q,
-        former=list_tellers(service, council, names, former, connected, silent, astray),
+        former=list_tellers(service, council, names, former, connected, silence_reason, clock_problems),
     )
 
 
@@ -121,16 +121,22 @@ def build_council_for_node(local: NodeContext, council: Council, *, digest: bool
 
     digest: include the digest of its state.
     """
-    silent = local.teller.find_silence_reason(council.id, PeopleNames(local.service, council).node)
+    silence_reason = local.teller.find_silence_reason(council.id, PeopleNames(local.service, council).node)
     waiting = local.arrival_counts.count_waiting(council)
-    astray = {
+    clock_problems = {
         teller.key: local.teller.find_clock_problem(council.id)
         if teller.key == local.service.teller
         else local.teller.clocks.describe_peer_offset(teller.node)
         for teller in council.head.tellers
     }
     return build_council_answer(
-        local.service, council, local.network.list_connected_peers(), silent, astray, waiting, digest=digest
+        local.service,
+        council,
+        local.network.list_connected_peers(),
+        silence_reason,
+        clock_problems,
+        waiting,
+        digest=digest,
     )
 
 
@@ -172,7 +178,7 @@ def list_members(service: CouncilService, council: Council) -> list[MemberAnswer
 
 def count_voters(council: Council) -> int:
     """Return how many members have a vote. Member councils that are suspended or only review texts have none."""
-    return sum(1 for one in council.head.members.values() if one.seat is None or not one.seat.suspended)
+    return sum(1 for member in council.head.members.values() if member.seat is None or not member.seat.suspended)
 
 
 def list_nodes(service: CouncilService, council: Council, network: Network) -> list[ListedNode]:
@@ -180,9 +186,9 @@ def list_nodes(service: CouncilService, council: Council, network: Network) -> l
 
     Their addresses are those in the list of members, and those that this node knows.
     """
-    met = network.list_known_peers()
-    known = {neighbour.peer: neighbour.addresses for neighbour in met}
-    rules = {neighbour.peer: neighbour.rules for neighbour in met} | {service.node: tuple(sorted(KNOWN_RULES))}
+    peers = network.list_known_peers()
+    known_addresses = {neighbour.peer: neighbour.addresses for neighbour in peers}
+    rules = {neighbour.peer: neighbour.rules for neighbour in peers} | {service.node: tuple(sorted(KNOWN_RULES))}
     head, names = council.head, PeopleNames(service, council)
     owners = {node: membership for membership, member in head.members.items() for node in member.nodes}
     tellers = {teller.node for teller in head.tellers}
@@ -193,10 +199,10 @@ def list_nodes(service: CouncilService, council: Council, network: Network) -> l
     return [
         ListedNode(
             peer=format_node_key(key),
-            addresses=list(dict.fromkeys([*listed.get(key, ()), *known.get(key, ())])),
+            addresses=list(dict.fromkeys([*listed.get(key, ()), *known_addresses.get(key, ())])),
             teller=key in tellers,
             name=names.person(owners[key]).name if key in owners else None,
-            rules=None if (told := rules.get(key)) is None else list(told),
+            rules=None if (supported := rules.get(key)) is None else list(supported),
         )
         for key in [*sorted(tellers), *(key for key in listed if key not in tellers)]
     ]
@@ -209,10 +215,10 @@ def list_invitation_addresses(
 
     This node comes first, then the tellers, then others.
     """
-    ways = {service.node: select_addresses(service.node, network.list_own_addresses())}
-    for one in list_nodes(service, council, network):
-        ways.setdefault(key := parse_node_key(one.peer), select_addresses(key, one.addresses))
-    return tuple((key, addresses) for key, addresses in ways.items() if addresses)[:MAX_NODES]
+    by_node = {service.node: select_addresses(service.node, network.list_own_addresses())}
+    for node in list_nodes(service, council, network):
+        by_node.setdefault(key := parse_node_key(node.peer), select_addresses(key, node.addresses))
+    return tuple((key, addresses) for key, addresses in by_node.items() if addresses)[:MAX_NODES]
 
 
 def build_charter_answer(service: CouncilService, council: Council) -> CharterAnswer:
@@ -265,16 +271,16 @@ def list_join_requests(service: CouncilService, council: Council) -> list[Reques
     names = PeopleNames(service, council)
     pending = council.pending()
     members = council.head.persons()
-    moved: dict[bytes, list[str]] = {}
+    motions: dict[bytes, list[str]] = {}
     for _, motion in sorted(pending.motions.items()):
         if isinstance(motion.effect, Admit):
-            moved.setdefault(motion.effect.request, []).append(format_operation_id(motion.id))
+            motions.setdefault(motion.effect.request, []).append(format_operation_id(motion.id))
     answers = []
     for id, (invitation, time, body) in sorted(pending.requests.items(), key=lambda item: (item[1][1], item[0])):
         ticket = pending.invitations[invitation]
-        late = ticket.expires is not None and time > ticket.expires
-        spent = ticket.withdrawn or ticket.used >= ticket.uses or late
-        if spent or body.person in members or body.device in pending.devices_ever:
+        is_expired = ticket.expires is not None and time > ticket.expires
+        is_unusable = ticket.withdrawn or ticket.used >= ticket.uses or is_expired
+        if is_unusable or body.person in members or body.device in pending.devices_ever:
             continue
         letter = None if body.letter is None else service.find_attachment(council.id, id, body.letter)
         answers.append(
@@ -285,7 +291,7 @@ def list_join_requests(service: CouncilService, council: Council) -> list[Reques
                 name=names.applicant(id, body.person),
                 letter=None if letter is None else letter.data.decode("utf-8", "replace"),
                 time=time,
-                motions=moved.get(id, []),
+                motions=motions.get(id, []),
             )
         )
     return answers
@@ -293,10 +299,12 @@ def list_join_requests(service: CouncilService, council: Council) -> list[Reques
 
 def list_rival_epochs(service: CouncilService, council: Council) -> list[RivalAnswer]:
     """List signed states of a council that contradict the history on this node, which keeps them as evidence."""
-    out = []
+    rivals = []
     for id, raw in service.list_rivals(council.id):
         envelope = decode_envelope(raw)
         if envelope.operation.kind == "council.epoch":
             claim = read_epoch_claim(int(envelope.operation.body["number"]), envelope.parts()[0], 0, [])
-            out.append(RivalAnswer(operation=format_operation_id(id), number=claim.number, digest=claim.digest.hex()))
-    return sorted(out, key=lambda rival: (rival.number, rival.digest))
+            rivals.append(
+                RivalAnswer(operation=format_operation_id(id), number=claim.number, digest=claim.digest.hex())
+            )
+    return sorted(rivals, key=lambda rival: (rival.number, rival.digest))

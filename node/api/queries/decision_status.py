@@ -41,10 +41,10 @@ def describe_not_in_force(council: Council, names: PeopleNames, epoch: int, effe
         return "Not in force: too few of the member councils agreed"
     if find_unendorsed_subject(council, effect) is not None:
         return "Not in force yet: the member councils have to agree first"
-    why = find_end_reason(council, names, epoch, effect)
-    if why is None:
+    reason = find_end_reason(council, names, epoch, effect)
+    if reason is None:
         return None
-    return f"{'No longer in force' if effect['kind'] in ('adopt', 'charter') else 'No longer valid'}: {why}"
+    return f"{'No longer in force' if effect['kind'] in ('adopt', 'charter') else 'No longer valid'}: {reason}"
 
 
 def has_failed_endorsement(council: Council, epoch: int, effect: Mapping[str, Any]) -> bool:
@@ -57,13 +57,13 @@ def has_failed_endorsement(council: Council, epoch: int, effect: Mapping[str, An
     """
     if find_unendorsed_subject(council, effect) is None:
         return False
-    asked = find_endorsement_ballot(
+    ballot = find_endorsement_ballot(
         council, effect["version"] if effect["kind"] == "adopt" else effect["charter"], epoch
     )
-    if asked is None or not asked.certified:
+    if ballot is None or not ballot.certified:
         return False
-    due = asked.effect(asked.certified[max(asked.certified)])
-    return isinstance(due, EndorsementResult) and not due.given
+    result = ballot.effect(ballot.certified[max(ballot.certified)])
+    return isinstance(result, EndorsementResult) and not result.given
 
 
 def _find_text_end_reason(council: Council, language: Language, epoch: int, effect: Mapping[str, Any]) -> str | None:
@@ -75,12 +75,12 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
     head = council.head
     match effect["kind"]:
         case "adopt":
-            held = head.adopted[effect["proposal"]]
-            if held.version != effect["version"]:
+            adoption = head.adopted[effect["proposal"]]
+            if adoption.version != effect["version"]:
                 return language.gettext("another text has replaced it")
             if has_failed_endorsement(council, epoch, effect):
                 return language.gettext("too few of our member councils agreed")
-            return language.gettext("its text was deleted") if _is_text_erased(council, held.version) else None
+            return language.gettext("its text was deleted") if _is_text_erased(council, adoption.version) else None
         case "charter":
             later = _find_later_epoch(council, epoch, "charter")
             return None if later is None else language.gettext("our rules have changed again since")
@@ -88,20 +88,24 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
             committee = head.committees.get(effect["committee"])
             if committee is None:
                 return language.gettext("that committee no longer exists")
-            same = digest(committee.remit.encode()) == effect["remit"] and set(committee.members) <= {
+            is_same = digest(committee.remit.encode()) == effect["remit"] and set(committee.members) <= {
                 *effect["members"]
             }
-            return None if same else language.gettext("the committee has changed since")
+            return None if is_same else language.gettext("the committee has changed since")
         case "join":
             return None if effect["parent"] in head.parents else language.gettext("we have since left that council")
         case "part":
             return language.gettext("we have since decided otherwise") if effect["parent"] in head.parents else None
         case "instruct":
-            said = own_instruction(council, effect["parent"], effect["ballot"])
-            return None if said is None or said.number <= epoch else language.gettext("we have since decided otherwise")
+            instruction = own_instruction(council, effect["parent"], effect["ballot"])
+            return (
+                None
+                if instruction is None or instruction.number <= epoch
+                else language.gettext("we have since decided otherwise")
+            )
         case "hand-up":
-            up = (effect["parent"], effect["matter"]) in head.matters
-            return None if up == effect["handed"] else language.gettext("we have since decided otherwise")
+            is_handed_up = (effect["parent"], effect["matter"]) in head.matters
+            return None if is_handed_up == effect["handed"] else language.gettext("we have since decided otherwise")
         case _:
             return None
 
@@ -111,13 +115,13 @@ def _is_text_erased(council: Council, version: bytes) -> bool:
     return proposal.versions[version].body.text in council.erased(version)
 
 
-def _describe_departures(names: PeopleNames, left: Sequence[bytes]) -> str:
+def _describe_departures(names: PeopleNames, departed: Sequence[bytes]) -> str:
     """Say that these people are no longer members."""
     return names.language.ngettext(
         "%(people)s is no longer a member",
         "%(people)s are no longer members",
-        len(left),
-        people=format_member_names(names, left),
+        len(departed),
+        people=format_member_names(names, departed),
     )
 
 
@@ -130,22 +134,24 @@ def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effe
     head, language = council.head, names.language
     match effect["kind"]:
         case "office":
-            now = head.offices.get(effect["office"], ())
-            back = list_returned_members(council)
-            left = [member for member in effect["members"] if member not in head.members]
-            if gone := [member for member in left if member not in back]:
-                return _describe_departures(names, gone)
-            if rejoined := [back[member] for member in left if back[member] not in now]:
+            holders = head.offices.get(effect["office"], ())
+            returned = list_returned_members(council)
+            former = [member for member in effect["members"] if member not in head.members]
+            if departed := [member for member in former if member not in returned]:
+                return _describe_departures(names, departed)
+            if rejoined := [returned[member] for member in former if returned[member] not in holders]:
                 return language.ngettext(
                     "%(people)s left and rejoined, and has to be elected again",
                     "%(people)s left and rejoined, and have to be elected again",
                     len(rejoined),
                     people=format_member_names(names, rejoined),
                 )
-            if set(now) != {back.get(member, member) for member in effect["members"]}:
-                if not now:
+            if set(holders) != {returned.get(member, member) for member in effect["members"]}:
+                if not holders:
                     return language.gettext("no one has that task now")
-                return language.gettext("that task now belongs to %(people)s", people=format_member_names(names, now))
+                return language.gettext(
+                    "that task now belongs to %(people)s", people=format_member_names(names, holders)
+                )
         case "admit" | "rekey":
             member = head.members.get(Membership(effect["membership"]))
             if member is None:
@@ -158,8 +164,8 @@ def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effe
                 return language.gettext("the counting computers have changed since")
         case "recall":
             mandate = head.mandates.get(effect["parent"])
-            again = mandate is not None and effect["person"] in dict(mandate.delegates)
-            return language.gettext("we have since decided otherwise") if again else None
+            is_delegate = mandate is not None and effect["person"] in dict(mandate.delegates)
+            return language.gettext("we have since decided otherwise") if is_delegate else None
         case "mandate":
             return _find_mandate_end_reason(head, language, effect)
     return None
@@ -178,8 +184,8 @@ def _find_mandate_end_reason(head: EpochState, language: Language, effect: Mappi
         return language.gettext("no one represents us there now")
     if mandate.delegates[0][0] != effect["delegates"][0]["person"]:
         return language.gettext("someone else represents us there now")
-    same = (mandate.since, mandate.until) == (effect["since"], effect["until"])
-    return None if same else language.gettext("we have since decided otherwise")
+    is_same_term = (mandate.since, mandate.until) == (effect["since"], effect["until"])
+    return None if is_same_term else language.gettext("we have since decided otherwise")
 
 
 def _find_later_epoch(council: Council, epoch: int, kind: str) -> int | None:

@@ -23,10 +23,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
 _MINOR_EFFECTS: Final = frozenset({"admit", "lapse"})
-"""Kinds of changes that members decide by motions, but that are not listed as decisions.
-
-No one looks them up there.
-"""
+"""Kinds of changes that members decide by motions, but that are too minor to list as decisions."""
 
 
 _ENDORSEMENT_EFFECTS: Final = frozenset({"in-force", "returned"})
@@ -51,39 +48,39 @@ def list_decisions(
     """
     names = PeopleNames(service, council)
     motions = _list_assented_decisions(service, council, names, since, most, until)
-    found = [*_list_results(service, council, names, since, most, until), *motions]
+    decisions = [*_list_results(service, council, names, since, most, until), *motions]
     if above:
         with service.faults.isolate("features", "the results of endorsements"):
-            found += [one for one in list_endorsement_results(service, council) if one.time > since]
-        found += _list_parent_results(service, council, since)
-    return sorted(found, key=lambda one: (-one.time, one.id))[:most]
+            decisions += [decision for decision in list_endorsement_results(service, council) if decision.time > since]
+        decisions += _list_parent_results(service, council, since)
+    return sorted(decisions, key=lambda decision: (-decision.time, decision.id))[:most]
 
 
 def _list_results(
-    service: CouncilService, council: Council, names: PeopleNames, since: int, most: int | None, until: int | None
+    service: CouncilService, council: Council, names: PeopleNames, since: int, limit: int | None, until: int | None
 ) -> Iterator[DecidedAnswer]:
     """Yield the results of the ballots that were counted after `since` and no later than `until` (ms).
 
-    most: yield only this many of the newest results, plus any others counted at the same moment; None for all.
+    limit: yield only this many of the newest results, plus any others counted at the same moment; None for all.
     """
-    every = _list_counted_ballots(council)
-    first = bisect_left(every, (since + 1,))
-    last = len(every) if until is None else bisect_left(every, (until + 1,))
-    if most is not None and last - first > max(0, most):
+    counted = _list_counted_ballots(council)
+    first = bisect_left(counted, (since + 1,))
+    last = len(counted) if until is None else bisect_left(counted, (until + 1,))
+    if limit is not None and last - first > max(0, limit):
         # Include all that were counted at the same moment.
-        first = bisect_left(every, (every[last - most][0],)) if most > 0 else last
+        first = bisect_left(counted, (counted[last - limit][0],)) if limit > 0 else last
     yield from service.faults.build_each(
         "features",
         "the result of a vote",
-        every[first:last],
-        lambda one: _build_result(service, council, names, council.box.ballots[one[1]], one[0]),
+        counted[first:last],
+        lambda item: _build_result(service, council, names, council.box.ballots[item[1]], item[0]),
     )
 
 
 @cached_by_results
 def _list_counted_ballots(council: Council) -> list[tuple[int, bytes]]:
     """Return `(time of the result in ms, ballot id)` for each counted ballot, the oldest first."""
-    return sorted((one.final.time, one.id) for one in council.box.ballots.values() if one.final is not None)
+    return sorted((ballot.final.time, ballot.id) for ballot in council.box.ballots.values() if ballot.final is not None)
 
 
 def _list_parent_results(service: CouncilService, council: Council, since: int) -> Iterator[DecidedAnswer]:
@@ -96,35 +93,35 @@ def _list_parent_results(service: CouncilService, council: Council, since: int) 
         names, name = PeopleNames(service, parent), " ".join(parent.charter.name.split())
         for ballot in parent.box.ballots.values():
             certified = None if ballot.endorsing else find_certificate(ballot)
-            asked = any(one.seat is not None and one.person == council.id for one in ballot.roll.values())
-            if certified is None or not asked or certified.time <= since:
+            was_asked = any(member.seat is not None and member.person == council.id for member in ballot.roll.values())
+            if certified is None or not was_asked or certified.time <= since:
                 continue
             if any("referred" in parent.settled[id][1] for id in ballot.certificates if id in parent.settled):
                 continue
             with service.faults.isolate("features", "the result of a vote in a parent council"):
-                found = _build_result(service, parent, names, ballot, certified.time)
-                yield msgspec.structs.replace(found, by=name, deed=None, on=None, rule=None)
+                decision = _build_result(service, parent, names, ballot, certified.time)
+                yield msgspec.structs.replace(decision, by=name, deed=None, on=None, rule=None)
 
 
 def _build_result(
     service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot, time: int
 ) -> DecidedAnswer:
-    taken = next((council.settled[id] for id in sorted(ballot.certificates) if id in council.settled), None)
-    effect = None if taken is None or taken[1]["kind"] in ("decision", "lapse") else taken[1]
-    if ballot.endorsing and taken is not None and taken[1]["kind"] in _ENDORSEMENT_EFFECTS:
-        return _build_endorsement_result(service, council, names, *taken, time)
-    called = find_ballot_title(service, council, ballot)
+    settled = next((council.settled[id] for id in sorted(ballot.certificates) if id in council.settled), None)
+    effect = None if settled is None or settled[1]["kind"] in ("decision", "lapse") else settled[1]
+    if ballot.endorsing and settled is not None and settled[1]["kind"] in _ENDORSEMENT_EFFECTS:
+        return _build_endorsement_result(service, council, names, *settled, time)
+    title = find_ballot_title(service, council, ballot)
     return DecidedAnswer(
         sort="ballot",
         id=format_operation_id(ballot.id),
-        title=called,
+        title=title,
         kind=None if effect is None else str(effect["kind"]),
-        words=(called or "a vote") if effect is None else describe_effect(service, council, names, effect),
+        words=(title or "a vote") if effect is None else describe_effect(service, council, names, effect),
         time=time,
-        epoch=None if taken is None else taken[0],
+        epoch=None if settled is None else settled[0],
         agreed=None,
         brief=build_result_line(council, names, ballot),
-        ended=None if taken is None else find_end_reason(council, names, *taken),
+        ended=None if settled is None else find_end_reason(council, names, *settled),
         deed=build_assignment_answer(service, council, names, ballot.id),
         on=format_operation_id(ballot.id),
         rule=is_rule(council, find_subject(council, ballot.id)),
@@ -159,18 +156,18 @@ def _build_endorsement_result(
 
 
 def _list_assented_decisions(
-    service: CouncilService, council: Council, names: PeopleNames, since: int, most: int | None, until: int | None
+    service: CouncilService, council: Council, names: PeopleNames, since: int, limit: int | None, until: int | None
 ) -> Iterator[DecidedAnswer]:
     """Yield the decisions that members made by agreeing to motions, or that followed from member councils' answers.
 
     since, until: only decisions after and up to these times (ms).
-    most: stop after about this many of the newest; None for all.
+    limit: stop after about this many of the newest; None for all.
     """
     count, links = 0, council.branch.links
     for number, effects in reversed(_list_assented_effects(council)):
         operation = links[number].operation
         time = signed_at(service, council, operation)
-        if (since and time <= since) or (most is not None and count >= most):
+        if (since and time <= since) or (limit is not None and count >= limit):
             return
         for effect in reversed(effects) if until is None or time <= until else ():
             count += 1
@@ -184,8 +181,8 @@ def _list_assented_effects(council: Council) -> list[tuple[int, list[dict[str, A
 
     Each group comes with the number of the council's signed state (epoch) that put the decisions into effect.
     """
-    found = ((link.number, list(filter(_is_decided_without_vote, link.effects))) for link in council.branch.links[1:])
-    return [one for one in found if one[1]]
+    groups = ((link.number, list(filter(_is_decided_without_vote, link.effects))) for link in council.branch.links[1:])
+    return [group for group in groups if group[1]]
 
 
 def _is_decided_without_vote(effect: Mapping[str, Any]) -> bool:

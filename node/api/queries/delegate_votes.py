@@ -67,7 +67,7 @@ def asks_member_councils(ballot: Ballot) -> bool:
 
 
 def list_delegate_votes(council: Council, ballot: Ballot) -> list[DelegateVote]:
-    """List the member councils that a ballot asks, each with its instruction and its delegate's vote, in no order.
+    """List the member councils that a ballot asks, each with its instruction and its delegate's vote, unsorted.
 
     Councils that answered and then left are included.
     """
@@ -105,22 +105,22 @@ class _BallotVotes(NamedTuple):
 
 
 def _build_vote(council: Council, votes: _BallotVotes, seat: Membership) -> DelegateVote:
-    ballot, obeys, casts = votes.ballot, votes.obedience.get(seat), votes.casts.get(seat, [])
-    instruction = None if obeys is None else obeys.point.instruction
+    ballot, compliance, casts = votes.ballot, votes.obedience.get(seat), votes.casts.get(seat, [])
+    instruction = None if compliance is None else compliance.point.instruction
     device = _find_device(council, votes, seat)
     counted = _find_counted_vote(votes, seat, device)
-    # A vote that was on time comes before a later one that was not.
-    on_time = [*(() if obeys is None else obeys.said), *(() if counted is None else (counted,))]
+    # Prefer a vote that was on time to a later one that was not.
+    on_time = [*(() if compliance is None else compliance.said), *(() if counted is None else (counted,))]
     recorded, latest = council.head.seats.get(seat), _find_latest_state(council, seat)
     is_running = votes.counted is None and not ballot.current.closes
     return DelegateVote(
         seat=seat,
         instruction=instruction,
-        undelivered=None if latest is None else _find_undelivered(ballot, latest, obeys),
+        undelivered=None if latest is None else _find_undelivered(ballot, latest, compliance),
         has_delegate=device is not None,
-        own=_find_latest(one for one in on_time if one.device == device)
-        or _find_latest(one for one in casts if one.device == device),
-        former=_find_latest(one for one in casts if one.device != device),
+        own=_find_latest(cast for cast in on_time if cast.device == device)
+        or _find_latest(cast for cast in casts if cast.device == device),
+        former=_find_latest(cast for cast in casts if cast.device != device),
         counted=counted,
         is_replaced=not ballot.endorsing and _is_replaced(council, ballot, votes.opening[seat], device),
         is_being_replaced=is_running
@@ -142,7 +142,7 @@ def _find_device(council: Council, votes: _BallotVotes, seat: Membership) -> byt
         return None
     if votes.counted is None and not ballot.current.closes and seat in council.head.seats and seat in votes.roll:
         return find_delegate_key(council, ballot, seat, votes.obedience)
-    # Today's delegate says nothing about a vote that is over.
+    # The ballot is over, so use the delegate of that time and not the current one.
     if seat in votes.obedience:
         return votes.obedience[seat].point.device
     cast = (votes.counted or {}).get(seat) or _find_latest(votes.casts.get(seat, ()))
@@ -164,13 +164,13 @@ def _find_counted_vote(votes: _BallotVotes, seat: Membership, device: bytes | No
         return votes.counted.get(seat)
     if seat not in votes.roll:
         return None
-    casts = [one for one in votes.casts.get(seat, ()) if (one.voter, one.device) not in votes.void]
-    # Hidden ballots are never told who the delegate is, so the vote of a recalled one stays until it is replaced.
-    own = casts if votes.ballot.body.hidden else [one for one in casts if one.device == device]
-    obeys = votes.obedience.get(seat)
-    if obeys is None or obeys.point.instruction is None:
-        return _find_latest(own)
-    return obeys.point.cast(own, votes.ballot.body.question)
+    casts = [cast for cast in votes.casts.get(seat, ()) if (cast.voter, cast.device) not in votes.void]
+    # Hidden ballots do not track changes of delegate, so a recalled delegate's vote counts until it is replaced.
+    own_casts = casts if votes.ballot.body.hidden else [cast for cast in casts if cast.device == device]
+    compliance = votes.obedience.get(seat)
+    if compliance is None or compliance.point.instruction is None:
+        return _find_latest(own_casts)
+    return compliance.point.cast(own_casts, votes.ballot.body.question)
 
 
 def _find_latest_state(council: Council, seat: Membership) -> EpochLink | None:
@@ -185,17 +185,21 @@ def _find_latest_state(council: Council, seat: Membership) -> EpochLink | None:
     return later[-1][0] if later else recorded
 
 
-def _find_undelivered(ballot: Ballot, state: EpochLink, obeys: InstructionCompliance | None) -> Instruction | None:
+def _find_undelivered(ballot: Ballot, state: EpochLink, compliance: InstructionCompliance | None) -> Instruction | None:
     """Return a member council's decision on how to vote (its instruction) if the ballot has not received it yet.
 
     None if there is no such decision, or if the ballot could not use it: votes are hidden, or an endorsement needs one
     undivided answer and the instruction gives none.
 
     state: the member council's signed state, from which the instruction is read.
-    obeys: the ballot's record of the latest instruction from that council; None if it has received none.
+    compliance: the ballot's record of the latest instruction from that council; None if it has received none.
     """
     instruction = state.instructions.get((ballot.council, ballot.id))
-    if instruction is None or ballot.body.hidden or (obeys is not None and instruction.number <= obeys.point.number):
+    if (
+        instruction is None
+        or ballot.body.hidden
+        or (compliance is not None and instruction.number <= compliance.point.number)
+    ):
         return None
     is_undivided = not instruction.alone and [share for share, _ in instruction.split] == [1]
     return instruction if is_undivided or not ballot.endorsing else None
@@ -214,12 +218,12 @@ def _is_replaced(council: Council, ballot: Ballot, member: Member, device: bytes
     """Return whether the delegate who represented a member council when a ballot opened can no longer vote for it.
 
     member: the member council as it was when the ballot opened.
-    device: the key of its current delegate, or None if it has none. A new key of the same person is no change.
+    device: the key of its current delegate, or None if it has none. A new key of the same person does not count.
     """
-    first = _get_voting_key(ballot, member)
-    if first is None or first == device:
+    opening_key = _get_voting_key(ballot, member)
+    if opening_key is None or opening_key == device:
         return False
     if device is None:
         return True
     people = {key: person for key, (person, _) in list_seat_delegates(council, member.membership).items()}
-    return people.get(device) != people.get(first)
+    return people.get(device) != people.get(opening_key)

@@ -13,10 +13,10 @@ def build_discussion_end(local: NodeContext, council: Council, proposal: bytes) 
     teller, or if tellers have declined a ballot on the proposal because the discussion was not over. Otherwise it
     estimates it from when the proposal arrived here or was written, and `sure` in the result is false.
     """
-    came = local.teller.received(proposal)
-    span = council.charter.durations.discussion * 1000
-    if came is not None and len(council.head.tellers) == 1:
-        return RipeAnswer(at=came + span, sure=True)
+    received_at = local.teller.received(proposal)
+    period_ms = council.charter.durations.discussion * 1000
+    if received_at is not None and len(council.head.tellers) == 1:
+        return RipeAnswer(at=received_at + period_ms, sure=True)
     # Tellers that declined a ballot for this reason had the proposal by the time of that ballot.
     declined = [
         signed_at(local.service, council, ballot.id)
@@ -24,6 +24,6 @@ def build_discussion_end(local: NodeContext, council: Council, proposal: bytes) 
         if ballot.body.proposal == proposal and "discussion" in ballot.declines.values()
     ]
     if declined:
-        return RipeAnswer(at=min(declined) + span, sure=True)
-    written = council.talk.proposals[proposal].ordered()[0].time
-    return RipeAnswer(at=(written if came is None else came) + span, sure=False)
+        return RipeAnswer(at=min(declined) + period_ms, sure=True)
+    written_at = council.talk.proposals[proposal].ordered()[0].time
+    return RipeAnswer(at=(written_at if received_at is None else received_at) + period_ms, sure=False)

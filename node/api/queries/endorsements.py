@@ -65,19 +65,19 @@ def build_endorsements(service: CouncilService, council: Council) -> Endorsement
     running ballots. In the second, the next deadline comes first.
     """
     head = council.head
-    texts = sorted((head.adopted[place].epoch, place) for place in head.referred)
-    waits = [_find_adopted_subject(service, council, place) for _, place in texts]
+    texts = sorted((head.adopted[proposal].epoch, proposal) for proposal in head.referred)
+    subjects = [_find_adopted_subject(service, council, proposal) for _, proposal in texts]
     if head.amendment is not None:
-        waits.append(_find_charter_subject(service, council, head.amendment.charter.digest()))
-    waits += [
-        _get_ballot_subject(service, council, one)
-        for one in list_running_endorsements(council)
-        if one.body.effect is not None
+        subjects.append(_find_charter_subject(service, council, head.amendment.charter.digest()))
+    subjects += [
+        _get_ballot_subject(service, council, ballot)
+        for ballot in list_running_endorsements(council)
+        if ballot.body.effect is not None
     ]
     # If people open ballots about the same thing at the same time, it is still one question.
-    once = {(one.id, str(one.passes)): one for one in waits if one is not None}
+    distinct = {(subject.id, str(subject.passes)): subject for subject in subjects if subject is not None}
     return EndorsementsAnswer(
-        [_build_answer(service, council, one, _find_ballot(council, one)) for one in once.values()],
+        [_build_answer(service, council, subject, _find_ballot(council, subject)) for subject in distinct.values()],
         _list_parent_questions(service, council),
     )
 
@@ -87,8 +87,8 @@ def find_proposal_endorsement(service: CouncilService, council: Council, proposa
 
     The answer omits the full text. None if no version was adopted, or if it needs no endorsement.
     """
-    found = _find_adopted_subject(service, council, proposal)
-    return None if found is None else _build_answer(service, council, found, _find_ballot(council, found))
+    subject = _find_adopted_subject(service, council, proposal)
+    return None if subject is None else _build_answer(service, council, subject, _find_ballot(council, subject))
 
 
 def build_ballot_endorsement(service: CouncilService, council: Council, ballot: Ballot) -> EndorsementAnswer:
@@ -96,26 +96,26 @@ def build_ballot_endorsement(service: CouncilService, council: Council, ballot: 
     return _build_answer(service, council, _get_ballot_subject(service, council, ballot), ballot)
 
 
-def get_endorsement(service: CouncilService, council: Council, subject: bytes) -> EndorsementAnswer:
+def get_endorsement(service: CouncilService, council: Council, subject_id: bytes) -> EndorsementAnswer:
     """Return a text to which the member councils have to agree, with their answers so far.
 
-    subject: the id of a version of a proposal, the digest of a charter, or the ballot that asks for it.
+    subject_id: the id of a version of a proposal, the digest of a charter, or the ballot that asks for it.
     """
-    ballot = council.box.ballots.get(subject)
-    proposal = council.talk.proposal_of.get(subject)
+    ballot = council.box.ballots.get(subject_id)
+    proposal = council.talk.proposal_of.get(subject_id)
     if ballot is not None and ballot.endorsing:
-        found: _EndorsementSubject | None = _get_ballot_subject(service, council, ballot)
+        subject: _EndorsementSubject | None = _get_ballot_subject(service, council, ballot)
     else:
-        found = (
-            _find_charter_subject(service, council, subject)
+        subject = (
+            _find_charter_subject(service, council, subject_id)
             if proposal is None
             else _find_adopted_subject(service, council, proposal)
         )
-        ballot = None if found is None else _find_ballot(council, found)
-    if found is None:
+        ballot = None if subject is None else _find_ballot(council, subject)
+    if subject is None:
         raise Refused("unknown-endorsement", "The member councils are not asked about this, and never were.")
     return msgspec.structs.replace(
-        _build_answer(service, council, found, ballot), text=_get_subject_text(service, council, found, ballot)
+        _build_answer(service, council, subject, ballot), text=_get_subject_text(service, council, subject, ballot)
     )
 
 
@@ -128,9 +128,11 @@ def _get_subject_text(
         return attachment_text(service, council, subject.id, proposal.versions[subject.id].body.text)
     if subject.passes is not None:
         parent = service.councils.get(subject.passes.parent)
-        asked = None if parent is None else parent.box.ballots.get(subject.passes.ballot)
-        if parent is not None and asked is not None:
-            return _get_subject_text(service, parent, _get_ballot_subject(service, parent, asked), asked)
+        parent_ballot = None if parent is None else parent.box.ballots.get(subject.passes.ballot)
+        if parent is not None and parent_ballot is not None:
+            return _get_subject_text(
+                service, parent, _get_ballot_subject(service, parent, parent_ballot), parent_ballot
+            )
         return None if ballot is None else attachment_text(service, council, ballot.id, ballot.body.text)
     amendment = council.head.amendment
     if amendment is None or amendment.charter.digest() != subject.id:
@@ -151,8 +153,10 @@ def find_idle_endorsement_reason(service: CouncilService, council: Council, ball
     effect = read_effect(ballot.body.effect)
     if isinstance(effect, Instruct):
         parent = service.councils.get(effect.parent)
-        asked = None if parent is None else parent.box.ballots.get(effect.ballot)
-        return "the council above has counted already" if asked is not None and asked.certified else None
+        parent_ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+        return (
+            "the council above has counted already" if parent_ballot is not None and parent_ballot.certified else None
+        )
     if ballot.body.endorses not in council.head.waiting():
         return "what it asks about waits no more"
     if _find_ballot(council, _get_ballot_subject(service, council, ballot)) is not ballot:
@@ -164,9 +168,7 @@ def find_idle_endorsement_reason(service: CouncilService, council: Council, ball
 
 
 def _find_adopted_subject(service: CouncilService, council: Council, proposal: bytes) -> _EndorsementSubject | None:
-    """Return the adopted version of a proposal. None if there is none that needs, or needed, the agreement of the
-    member councils.
-    """
+    """Return a proposal's adopted version if it needs or needed the member councils' agreement, otherwise None."""
     adopted = council.head.adopted.get(proposal)
     if adopted is None or (
         proposal not in council.head.referred and _find_epoch_in_force(council, adopted.version) is None
@@ -176,17 +178,19 @@ def _find_adopted_subject(service: CouncilService, council: Council, proposal: b
     return _EndorsementSubject(adopted.version, title, proposal, adopted.matter, adopted.epoch)
 
 
-def _find_charter_subject(service: CouncilService, council: Council, subject: bytes) -> _EndorsementSubject | None:
-    """Return the charter with the digest `subject`. None if the member councils never had to endorse it."""
-    decided = [
+def _find_charter_subject(
+    service: CouncilService, council: Council, charter_digest: bytes
+) -> _EndorsementSubject | None:
+    """Return the charter with the digest `charter_digest`. None if the member councils never had to endorse it."""
+    epochs = [
         link.number
         for link in council.branch.links
         for effect in link.effects
-        if effect["kind"] == "charter" and effect["charter"] == subject and "referred" in effect
+        if effect["kind"] == "charter" and effect["charter"] == charter_digest and "referred" in effect
     ]
     return (
-        _EndorsementSubject(subject, audience_language(service).gettext("new rules"), epoch=decided[-1])
-        if decided
+        _EndorsementSubject(charter_digest, audience_language(service).gettext("new rules"), epoch=epochs[-1])
+        if epochs
         else None
     )
 
@@ -197,20 +201,22 @@ def _get_ballot_subject(service: CouncilService, council: Council, ballot: Ballo
     assert subject is not None
     if isinstance(effect, Instruct):
         parent = service.councils.get(effect.parent)
-        asked = None if parent is None else parent.box.ballots.get(effect.ballot)
-        if parent is not None and asked is not None:
-            return _EndorsementSubject(subject, _get_ballot_subject(service, parent, asked).title, passes=effect)
+        parent_ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+        if parent is not None and parent_ballot is not None:
+            return _EndorsementSubject(
+                subject, _get_ballot_subject(service, parent, parent_ballot).title, passes=effect
+            )
         language, title = audience_language(service), attachment_text(service, council, ballot.id, ballot.body.title)
-        named = " ".join((title or language.gettext("a text from the common council")).split())
-        return _EndorsementSubject(subject, f"'{named}'" if language.is_precise else named, passes=effect)
+        label = " ".join((title or language.gettext("a text from the common council")).split())
+        return _EndorsementSubject(subject, f"'{label}'" if language.is_precise else label, passes=effect)
     proposal = council.talk.proposal_of.get(subject)
-    now = (
+    current = (
         _find_charter_subject(service, council, subject)
         if proposal is None
         else _find_adopted_subject(service, council, proposal)
     )
-    if now is not None and now.id == subject:
-        return now
+    if current is not None and current.id == subject:
+        return current
     return _EndorsementSubject(subject, format_version_label(service, council, subject), proposal)
 
 
@@ -221,8 +227,8 @@ def _find_epoch_in_force(council: Council, subject: bytes) -> BranchEpoch | None
     """
     for link in reversed(council.branch.links):
         for effect in link.effects:
-            named = effect["kind"] == "in-force" and effect["version"] == subject
-            if named or (effect["kind"] == "charter" and effect["charter"] == subject and "referred" not in effect):
+            is_match = effect["kind"] == "in-force" and effect["version"] == subject
+            if is_match or (effect["kind"] == "charter" and effect["charter"] == subject and "referred" not in effect):
                 return link
     return None
 
@@ -234,21 +240,19 @@ def _find_ballot(council: Council, subject: _EndorsementSubject) -> Ballot | Non
     """Return the ballot that asks the member councils to endorse a text.
 
     If there are several, it is the first one that is running, or else the last one that was counted.
-
-    subject: the text.
     """
     return find_endorsement_ballot(council, subject.id, subject.epoch, subject.passes)
 
 
 def _list_parent_questions(service: CouncilService, council: Council) -> list[AskedAnswer]:
     """List the texts that parent councils ask this one to endorse now, the next deadline first."""
-    out = []
+    questions = []
     for parent in [service.councils[id] for id in sorted(council.head.parents) if id in service.councils]:
         for ballot in list_running_endorsements(parent):
             subject = _get_ballot_subject(service, parent, ballot)
             seats = [seat for seat, member in ballot.roll.items() if member.person == council.id]
             if seats and _find_ballot(parent, subject) is ballot:
-                out.append(
+                questions.append(
                     AskedAnswer(
                         council=format_operation_id(council.id),
                         council_name=PeopleNames(service, council).council(council.id),
@@ -257,7 +261,7 @@ def _list_parent_questions(service: CouncilService, council: Council) -> list[As
                         endorsement=_build_answer(service, parent, subject, ballot),
                     )
                 )
-    return sorted(out, key=lambda one: (one.endorsement.deadline or 0, one.endorsement.subject))
+    return sorted(questions, key=lambda question: (question.endorsement.deadline or 0, question.endorsement.subject))
 
 
 # --- status -------------------------------------------------------------------------------------------
@@ -269,19 +273,19 @@ def _build_answer(
     names = PeopleNames(service, council)
     charter = council.charter if ballot is None else ballot.charter
     # The charter may no longer have such a rule.
-    ruled = charter.endorsement or Endorsement(Threshold("more_than", 1, 2), 0)
-    asked = (
+    rule = charter.endorsement or Endorsement(Threshold("more_than", 1, 2), 0)
+    endorsers = (
         list_future_endorsers(service, council, subject.matter)
         if ballot is None
         else list_endorsers(service, council, ballot)
     )
-    yes = [one for one in asked if one.state == "yes"]
-    people, given = sum(one.people for one in asked), sum(one.people for one in yes)
-    needed, people_needed = ruled.threshold.needed(len(asked)), ruled.threshold.needed(people)
-    tally = f"{len(yes)} of {len(asked)} councils agree, with {given} of {people} people; {needed} councils with {people_needed} people are needed"
-    state, words = _get_state(council, subject, ballot, asked, tally)
+    yes = [endorser for endorser in endorsers if endorser.state == "yes"]
+    people, people_endorsed = sum(endorser.people for endorser in endorsers), sum(endorser.people for endorser in yes)
+    needed, people_needed = rule.threshold.needed(len(endorsers)), rule.threshold.needed(people)
+    tally = f"{len(yes)} of {len(endorsers)} councils agree, with {people_endorsed} of {people} people; {needed} councils with {people_needed} people are needed"
+    state, description = _get_state(council, subject, ballot, endorsers, tally)
     entered = _find_epoch_in_force(council, subject.id) if state == "in force" else None
-    came = None if entered is None else service.find_envelope(council.id, entered.operation)
+    envelope = None if entered is None else service.find_envelope(council.id, entered.operation)
     referred = None if subject.proposal is None else council.head.referred.get(subject.proposal)
     return EndorsementAnswer(
         council=format_operation_id(council.id),
@@ -293,20 +297,20 @@ def _build_answer(
         matter=subject.matter or None,
         above=None if subject.passes is None else names.council(subject.passes.parent),
         state=state,
-        words=words,
+        words=description,
         epoch=subject.epoch or None,
-        since=None if came is None else came.operation.time,
+        since=None if envelope is None else envelope.operation.time,
         before=_describe_previous_version(service, council, referred),
         ballot=None if ballot is None else format_operation_id(ballot.id),
         deadline=None if ballot is None else ballot.current.deadline,
-        notice=compute_notice(council, subject.id, ruled),
-        threshold=ruled.threshold.words(),
+        notice=compute_notice(council, subject.id, rule),
+        threshold=rule.threshold.words(),
         endorsed=len(yes),
         needed=needed,
-        people_endorsed=given,
+        people_endorsed=people_endorsed,
         people_needed=people_needed,
         people=people,
-        councils=asked,
+        councils=endorsers,
         review=_find_subject_review(service, council, subject),
     )
 
@@ -321,25 +325,33 @@ def _find_subject_review(
     if subject.passes is None:
         return find_review(service, council, subject.id)
     parent = service.councils.get(subject.passes.parent)
-    asked = None if parent is None else parent.box.ballots.get(subject.passes.ballot)
+    parent_ballot = None if parent is None else parent.box.ballots.get(subject.passes.ballot)
     return (
         None
-        if parent is None or asked is None
-        else _find_subject_review(service, parent, _get_ballot_subject(service, parent, asked))
+        if parent is None or parent_ballot is None
+        else _find_subject_review(service, parent, _get_ballot_subject(service, parent, parent_ballot))
     )
 
 
-def _describe_previous_version(service: CouncilService, council: Council, waits: PendingText | None) -> str | None:
-    return None if waits is None or waits.before is None else describe_version(service, council, waits.before.version)
+def _describe_previous_version(service: CouncilService, council: Council, pending: PendingText | None) -> str | None:
+    return (
+        None
+        if pending is None or pending.before is None
+        else describe_version(service, council, pending.before.version)
+    )
 
 
 def _get_state(
-    council: Council, subject: _EndorsementSubject, ballot: Ballot | None, asked: Sequence[EndorserAnswer], tally: str
+    council: Council,
+    subject: _EndorsementSubject,
+    ballot: Ballot | None,
+    endorsers: Sequence[EndorserAnswer],
+    tally: str,
 ) -> tuple[State, str]:
     """Return the state of a text's endorsement, and a description such as `is in force: enough member councils agreed`.
 
     ballot: the ballot that asks the member councils, if there is one.
-    asked: these councils with their answers.
+    endorsers: these councils with their answers.
     tally: how many of them agree, in words.
     """
     head = council.head
@@ -351,33 +363,39 @@ def _get_state(
     if entered is not None:
         return "in force", "is in force: enough member councils agreed"
     certified = None if ballot is None else find_certificate(ballot)
-    again = "is in its second reading, and " if subject.id in head.stayed else ""
+    prefix = "is in its second reading, and " if subject.id in head.stayed else ""
     questions = len(list_open_questions(head, subject.id))
-    many = "one question about it is unanswered" if questions == 1 else f"{questions} questions about it are unanswered"
-    about = f"; {many}" if questions else ""
+    unanswered = (
+        "one question about it is unanswered" if questions == 1 else f"{questions} questions about it are unanswered"
+    )
+    suffix = f"; {unanswered}" if questions else ""
     if ballot is None:
-        return "waits", f"{again}waits for the member councils, which have not been asked yet{about}"
+        return "waits", f"{prefix}waits for the member councils, which have not been asked yet{suffix}"
     if certified is None and subject.passes is None and subject.id not in head.waiting():
         return "lapsed", _REPLACED_TEXT
     if certified is None:
-        return "asked", f"{again}waits for the member councils: {tally}{about}"
-    due = ballot.effect(certified)
-    if not isinstance(due, EndorsementReply | EndorsementResult):
+        return "asked", f"{prefix}waits for the member councils: {tally}{suffix}"
+    result = ballot.effect(certified)
+    if not isinstance(result, EndorsementReply | EndorsementResult):
         return (
             "lapsed",
             "is still waiting: the answers could not be counted, so the member councils have to be asked again",
         )
-    if isinstance(due, EndorsementReply):
-        return "answered", f"has its answer: the member councils say {'yes' if due.given else 'no'}"
+    if isinstance(result, EndorsementReply):
+        return "answered", f"has its answer: the member councils say {'yes' if result.given else 'no'}"
     if subject.id not in head.waiting():
         return "lapsed", _REPLACED_TEXT
-    if not due.given:
-        return "returned", f"went back to the council: {_describe_refusals(asked)}"
-    then = "in a minute" if not questions else "once the questions about it are answered"
-    return "endorsed", f"has enough agreement, and comes into force {then}"
+    if not result.given:
+        return "returned", f"went back to the council: {_describe_refusals(endorsers)}"
+    when = "in a minute" if not questions else "once the questions about it are answered"
+    return "endorsed", f"has enough agreement, and comes into force {when}"
 
 
-def _describe_refusals(asked: Sequence[EndorserAnswer]) -> str:
+def _describe_refusals(endorsers: Sequence[EndorserAnswer]) -> str:
     """Describe why too few councils endorsed a text: which of them refused and why, or that too few answered."""
-    refused = [f"{one.name} disagreed" + (f" ({one.why})" if one.why else "") for one in asked if one.state == "no"]
+    refused = [
+        f"{endorser.name} disagreed" + (f" ({endorser.why})" if endorser.why else "")
+        for endorser in endorsers
+        if endorser.state == "no"
+    ]
     return ", ".join(refused) or "too few of the member councils agreed in time"

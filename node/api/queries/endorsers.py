@@ -45,20 +45,20 @@ class _EndorsingBallot(NamedTuple):
 
 def list_endorsers(service: CouncilService, council: Council, ballot: Ballot) -> list[EndorserAnswer]:
     """List the member councils that a ballot asks to endorse a text, by name."""
-    said = _EndorsingBallot.from_ballot(service, council, ballot)
-    found = [_build_endorser_answer(service, council, said, seat) for seat in ballot.roll]
-    return sorted(found, key=lambda one: (one.name.casefold(), one.council))
+    context = _EndorsingBallot.from_ballot(service, council, ballot)
+    endorsers = [_build_endorser_answer(service, council, context, seat) for seat in ballot.roll]
+    return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
 
 
 def list_future_endorsers(service: CouncilService, council: Council, matter: str) -> list[EndorserAnswer]:
     """List the councils that would be asked to endorse a text on a subject (`matter`), by name."""
     names, head = PeopleNames(service, council), council.head
-    found = []
+    endorsers = []
     for seat in list_bound_seats(head, matter):
         member = head.members[Membership(seat)]
         assert member.seat is not None
         if not member.seat.suspended:
-            found.append(
+            endorsers.append(
                 EndorserAnswer(
                     council=format_operation_id(member.person),
                     name=names.council(member.person),
@@ -70,7 +70,7 @@ def list_future_endorsers(service: CouncilService, council: Council, matter: str
                     councils=[],
                 )
             )
-    return sorted(found, key=lambda one: (one.name.casefold(), one.council))
+    return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
 
 
 def build_endorser(service: CouncilService, council: Council, ballot: Ballot, seat: Membership) -> EndorserAnswer:
@@ -84,67 +84,69 @@ def build_endorser(service: CouncilService, council: Council, ballot: Ballot, se
 
 
 def _build_endorser_answer(
-    service: CouncilService, council: Council, said: _EndorsingBallot, seat: Membership
+    service: CouncilService, council: Council, context: _EndorsingBallot, seat: Membership
 ) -> EndorserAnswer:
-    ballot = said.ballot
+    ballot = context.ballot
     child = ballot.roll[seat].person
-    here = service.councils.get(child)
-    state, told = _get_counted_answer(said, seat)
-    below = None if here is None else find_child_ballot(here, council.id, ballot.id)
-    councils = [] if here is None or below is None else list_endorsers(service, here, below)
-    if told is not None:
-        words = _ANSWER_TEXTS.get(state, "answers")
-    elif (late := latest_instruction(service, council, child, ballot.id)) is not None:
-        words = _describe_uncounted_instruction(late, over=state == "silent")
+    child_council = service.councils.get(child)
+    state, instruction = _get_counted_answer(context, seat)
+    child_ballot = None if child_council is None else find_child_ballot(child_council, council.id, ballot.id)
+    councils = (
+        [] if child_council is None or child_ballot is None else list_endorsers(service, child_council, child_ballot)
+    )
+    if instruction is not None:
+        status = _ANSWER_TEXTS.get(state, "answers")
+    elif (uncounted := latest_instruction(service, council, child, ballot.id)) is not None:
+        status = _describe_uncounted_instruction(uncounted, is_over=state == "silent")
     elif state == "silent":
-        words = "did not answer in time"
-    elif here is None:
-        words = "has not answered yet"
+        status = "did not answer in time"
+    elif child_council is None:
+        status = "has not answered yet"
     else:
-        words = next(_describe_progress(here, council.id, ballot.id, councils), "has not started to decide")
-    why = None if told is None else " ".join(told.why.split()) or None
+        status = next(_describe_progress(child_council, council.id, ballot.id, councils), "has not started to decide")
+    reason = None if instruction is None else " ".join(instruction.why.split()) or None
     return EndorserAnswer(
         council=format_operation_id(child),
-        name=said.names.council(child),
+        name=context.names.council(child),
         people=int(ballot.weight(seat)),
         state=state,
-        why=why,
-        words=words if why is None else f"{words}: {why}",
-        here=here is not None,
+        why=reason,
+        words=status if reason is None else f"{status}: {reason}",
+        here=child_council is not None,
         councils=councils,
     )
 
 
-def _get_counted_answer(said: _EndorsingBallot, seat: Membership) -> tuple[State, Instruction | None]:
+def _get_counted_answer(context: _EndorsingBallot, seat: Membership) -> tuple[State, Instruction | None]:
     """Return whether a member council endorses a text according to the ballot, and its own decision on how to vote.
 
     The answer is `yes`, `no` or `abstain`. Without a vote that counts, it is `deciding` until the ballot is counted and
     `silent` afterwards, and the decision is None.
 
-    said: the ballot that asks the member councils to endorse the text.
+    context: the ballot that asks the member councils to endorse the text.
     seat: the member council's membership.
     """
-    obeys = said.obeys.get(seat)
-    if said.counting is not None:
-        cast = said.counting.get(seat)
+    compliance = context.obeys.get(seat)
+    if context.counting is not None:
+        cast = context.counting.get(seat)
     else:
-        cast = None if obeys is None else obeys.point.cast((), said.ballot.body.question)
-    if cast is None or obeys is None:
-        return ("deciding" if said.counting is None else "silent"), None
+        cast = None if compliance is None else compliance.point.cast((), context.ballot.body.question)
+    if cast is None or compliance is None:
+        return ("deciding" if context.counting is None else "silent"), None
     state: State = msgspec.convert(cast.choice, Literal["yes", "no", "abstain"])
-    return state, obeys.point.instruction
+    return state, compliance.point.instruction
 
 
-def _describe_uncounted_instruction(told: Instruction, *, over: bool) -> str:
-    """Describe a member council's instruction (`told`, its decision on how to vote), and why it is not counted.
+def _describe_uncounted_instruction(instruction: Instruction, *, is_over: bool) -> str:
+    """Describe a member council's instruction (its decision on how to vote), and why it is not counted.
 
-    over: whether the ballot has been counted.
+    is_over: whether the ballot has been counted.
     """
-    if told.alone:
+    if instruction.alone:
         return "answered without asking its own member councils, which does not count"
-    if len(told.split) != 1 or told.split[0][0] != 1:
+    if len(instruction.split) != 1 or instruction.split[0][0] != 1:
         return "gave no clear answer, which does not count"
-    return f"answered {told.split[0][1]}, {'but too late' if over else 'but this has not arrived yet'}"
+    return f"answered {instruction.split[0][1]}, {'but too late' if is_over else 'but this has not arrived yet'}"
 
 
 def find_child_ballot(child: Council, parent: bytes, ballot: bytes) -> Ballot | None:
@@ -153,27 +155,31 @@ def find_child_ballot(child: Council, parent: bytes, ballot: bytes) -> Ballot | 
     None if it has not asked them.
     """
     wanted = Instruct(parent, ballot)
-    found = [
-        one
-        for one in child.box.ballots.values()
-        if one.endorsing and not one.refused() and read_effect(one.body.effect) == wanted
+    candidates = [
+        other
+        for other in child.box.ballots.values()
+        if other.endorsing and not other.refused() and read_effect(other.body.effect) == wanted
     ]
-    return min(found, key=lambda one: (not one.certified, one.epoch, one.id), default=None)
+    return min(candidates, key=lambda other: (not other.certified, other.epoch, other.id), default=None)
 
 
-def _describe_progress(child: Council, parent: bytes, ballot: bytes, asked: list[EndorserAnswer]) -> Iterator[str]:
+def _describe_progress(child: Council, parent: bytes, ballot: bytes, endorsers: list[EndorserAnswer]) -> Iterator[str]:
     """Yield phrases that say how far a member council (`child`) is with its answer to a ballot of its parent.
 
     Each follows the council's name, such as `is asking its own member councils: 2 of 5 agree`.
 
-    asked: its own member councils with their answers, if it asked them.
+    endorsers: its own member councils with their answers, if it asked them.
     """
-    if asked:
-        yes = sum(1 for one in asked if one.state == "yes")
-        yield f"is asking its own member councils: {yes} of {len(asked)} agree"
-    for one in child.box.running.values():
-        effect = read_effect(one.body.effect)
-        if isinstance(effect, Instruct) and (effect.parent, effect.ballot) == (parent, ballot) and not one.refused():
+    if endorsers:
+        yes = sum(1 for endorser in endorsers if endorser.state == "yes")
+        yield f"is asking its own member councils: {yes} of {len(endorsers)} agree"
+    for running in child.box.running.values():
+        effect = read_effect(running.body.effect)
+        if (
+            isinstance(effect, Instruct)
+            and (effect.parent, effect.ballot) == (parent, ballot)
+            and not running.refused()
+        ):
             yield f"is voting on whether to say {_describe_choice(effect)}"
     counts = [
         (child.count(motion), motion.effect)

@@ -21,7 +21,7 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
 _BATCH_DELAY = 0.05  # seconds
-# Seconds without an event, after which a sign of life is sent, so that clients notice when a node is gone.
+# After this many seconds without an event, a keepalive is sent, so that clients notice when a node is gone.
 _KEEPALIVE_INTERVAL = 10.0
 
 
@@ -38,15 +38,15 @@ async def stream_changes(
         yield _build_message("ready", MomentEvent(moment=service.state_id))
         while True:
             try:
-                news = await wait_for_event(subscription, changed)
+                event = await wait_for_event(subscription, changed)
             except StopAsyncIteration:
                 return
             changed = service.changed
-            if news is None:
+            if event is None:
                 yield _build_message("alive", MomentEvent())
                 continue
             yield _build_message("changed", MomentEvent(moment=service.state_id))
-            # A log that is being received brings thousands of events. One look afterwards covers them all.
+            # Receiving a log causes thousands of events. Merge them, since one reload afterwards covers them all.
             await trio.sleep(_BATCH_DELAY)
             subscription.drain()
 
@@ -65,58 +65,58 @@ async def stream_events(
         yield _build_message("ready", MomentEvent())
         while True:
             try:
-                news = await wait_for_event(subscription, changed)
+                event = await wait_for_event(subscription, changed)
             except StopAsyncIteration:
                 return
             changed = service.changed
             if joining != (joining := service.list_pending_joins()):
                 requests = [build_join_answer(service, pending) for pending in joining]
                 yield _build_message("joining", JoiningEvent(joining=requests))
-            if isinstance(news, MissedEvents):
-                yield _build_message("missed", MissedEvent(count=news.count))
-            elif isinstance(news, CouncilEvent):
-                for message in _build_event_messages(service, news):
+            if isinstance(event, MissedEvents):
+                yield _build_message("missed", MissedEvent(count=event.count))
+            elif isinstance(event, CouncilEvent):
+                for message in _build_event_messages(service, event):
                     yield message
-            elif news is None:
+            elif event is None:
                 yield _build_message("alive", MomentEvent())
 
 
 async def wait_for_event(
-    subscription: Subscription, changed: trio.Event, within: float | None = None
+    subscription: Subscription, changed: trio.Event, timeout: float | None = None
 ) -> CouncilEvent | MissedEvents | bool | None:
     """Wait for the subscription's next event, and return it.
 
     Returns False if `changed` was set first, and None on timeout. Raises `StopAsyncIteration` if the subscription has
     ended.
 
-    within: the timeout in seconds. It is capped at the interval between `alive` events, which is also the default.
+    timeout: the timeout in seconds. It is capped at the interval between `alive` events, which is also the default.
     """
-    came: list[CouncilEvent | MissedEvents] = []
+    received: list[CouncilEvent | MissedEvents] = []
     ended: list[StopAsyncIteration] = []
     async with trio.open_nursery() as nursery:
 
-        async def news() -> None:
+        async def receive_event() -> None:
             try:
-                came.append(await anext(subscription))
+                received.append(await anext(subscription))
             except StopAsyncIteration as end:
                 ended.append(end)
             nursery.cancel_scope.cancel()
 
-        async def change() -> None:
+        async def wait_for_change() -> None:
             await changed.wait()
-            # Changes to a council arrive as events too, and those go first.
+            # Changes to a council arrive as events too, so give such an event the chance to be received first.
             await trio.lowlevel.checkpoint()
             nursery.cancel_scope.cancel()
 
         nursery.cancel_scope.deadline = trio.current_time() + min(
-            _KEEPALIVE_INTERVAL, _KEEPALIVE_INTERVAL if within is None else within
+            _KEEPALIVE_INTERVAL, _KEEPALIVE_INTERVAL if timeout is None else timeout
         )
-        nursery.start_soon(news)
-        nursery.start_soon(change)
+        nursery.start_soon(receive_event)
+        nursery.start_soon(wait_for_change)
     if ended:
         raise ended[0]
-    if came:
-        return came[0]
+    if received:
+        return received[0]
     return False if changed.is_set() else None
 
 
@@ -124,10 +124,10 @@ def _build_message(name: str, data: Answer) -> ServerSentEventMessage:
     return ServerSentEventMessage(event=name, data=msgspec.json.encode(data).decode())
 
 
-def _build_event_messages(service: CouncilService, news: CouncilEvent) -> Iterator[ServerSentEventMessage]:
-    council = service.get_council(news.council)
+def _build_event_messages(service: CouncilService, event: CouncilEvent) -> Iterator[ServerSentEventMessage]:
+    council = service.get_council(event.council)
     id_text = format_operation_id(council.id)
-    match news.event:
+    match event.event:
         case operation_outcomes.OperationAdded(id, kind, without_effect):
             yield _build_message(
                 "operation",
@@ -139,8 +139,8 @@ def _build_event_messages(service: CouncilService, news: CouncilEvent) -> Iterat
                     without_effect=None if without_effect is None else without_effect.message,
                 ),
             )
-            if without_effect is None and (about := _build_ballot_event(service, council, id, kind)) is not None:
-                yield _build_message("ballot", about)
+            if without_effect is None and (ballot_event := _build_ballot_event(service, council, id, kind)) is not None:
+                yield _build_message("ballot", ballot_event)
         case operation_outcomes.EpochEntered(number, digest, effects):
             names = PeopleNames(service, council)
             yield _build_message(
@@ -153,13 +153,13 @@ def _build_event_messages(service: CouncilService, news: CouncilEvent) -> Iterat
                 ),
             )
         case AttachmentsArrived(operation, indices):
-            came = AttachmentEvent(
+            arrived = AttachmentEvent(
                 council=id_text, operation=format_operation_id(operation), attachments=sorted(indices)
             )
-            yield _build_message("attachment", came)
+            yield _build_message("attachment", arrived)
         case operation_outcomes.AttachmentsErased(operation, indices):
-            gone = ErasedEvent(council=id_text, operation=format_operation_id(operation), attachments=sorted(indices))
-            yield _build_message("erased", gone)
+            erased = ErasedEvent(council=id_text, operation=format_operation_id(operation), attachments=sorted(indices))
+            yield _build_message("erased", erased)
         case operation_outcomes.OperationsForgotten(operations):
             ids = [format_operation_id(id) for id in operations]
             yield _build_message("forgotten", ForgottenEvent(council=id_text, operations=ids))
@@ -168,18 +168,18 @@ def _build_event_messages(service: CouncilService, news: CouncilEvent) -> Iterat
 def _build_ballot_event(service: CouncilService, council: Council, id: bytes, kind: str) -> BallotEvent | None:
     """Return an extra event if an operation has opened a ballot or certified its result, otherwise None.
 
-    id, kind: those of the operation.
+    id, kind: the operation's id and kind.
     """
-    box, names = council.box.ballots, PeopleNames(service, council)
-    if kind in ("ballot.open", "assembly.open") and id in box:
-        shown = build_ballot_line(service, council, names, box[id])
-        words = f"{shown.opener.name} opened the vote '{shown.title or 'without a title'}'"
-        return BallotEvent(council=format_operation_id(council.id), what="opened", words=words, ballot=shown)
+    ballots, names = council.box.ballots, PeopleNames(service, council)
+    if kind in ("ballot.open", "assembly.open") and id in ballots:
+        line = build_ballot_line(service, council, names, ballots[id])
+        text = f"{line.opener.name} opened the vote '{line.title or 'without a title'}'"
+        return BallotEvent(council=format_operation_id(council.id), what="opened", words=text, ballot=line)
     if kind == "teller.certify":
-        for ballot in box.values():
+        for ballot in ballots.values():
             # Several tellers may send the same certificate. Only the first one is reported.
             if list(ballot.certificates) == [id]:
-                shown = build_ballot_line(service, council, names, ballot)
-                words = f"the vote '{shown.title or 'without a title'}': {shown.words}"
-                return BallotEvent(council=format_operation_id(council.id), what="result", words=words, ballot=shown)
+                line = build_ballot_line(service, council, names, ballot)
+                text = f"the vote '{line.title or 'without a title'}': {line.words}"
+                return BallotEvent(council=format_operation_id(council.id), what="result", words=text, ballot=line)
     return None

@@ -50,8 +50,8 @@ def save_planned_move(service: CouncilService, council: bytes, node: bytes) -> N
     This starts the period in which its private groups can say whether they move too. Recording the same move again
     does not restart it.
     """
-    known = _load_move(service)
-    if known is None or (known.council, known.node) != (council, node):
+    saved = _load_move(service)
+    if saved is None or (saved.council, saved.node) != (council, node):
         service.save_fact(_FACT_NAME, msgspec.json.encode(PlannedMove(council, node, service.clock() + _ANSWER_MS)))
 
 
@@ -108,14 +108,14 @@ def get_groups_status(local: NodeContext) -> GroupsStatus:
     move = find_planned_move(service)
     if move is None:
         return GroupsStatus()
-    groups = [one for one in service.councils.values() if one.charter.chooses]
+    groups = [council for council in service.councils.values() if council.charter.chooses]
     # Operations after the first copy are sent when the council's move is completed.
-    coming = [one for one in groups if is_moving_along(one, move)]
-    is_waiting = any(not local.network.had_copy(one.id, move.node) for one in coming) or any(
-        not has_answered(service, move, one, member) for one in groups for member in one.head.members
+    moving = [group for group in groups if is_moving_along(group, move)]
+    is_waiting = any(not local.network.had_copy(group.id, move.node) for group in moving) or any(
+        not has_answered(service, move, group, member) for group in groups for member in group.head.members
     )
     return GroupsStatus(
-        move.until if is_waiting and service.clock() < move.until else None, any(map(list_open_votes, coming))
+        move.until if is_waiting and service.clock() < move.until else None, any(map(list_open_votes, moving))
     )
 
 
@@ -125,7 +125,7 @@ def list_open_votes(council: Council) -> list[Ballot]:
     A council cannot move to another computer while it has any. Declined and withdrawn ballots are left out, since they
     decide nothing and may never get a signed result.
     """
-    return [one for one in council.box.running.values() if not one.refused() and not one.withdrawn()]
+    return [ballot for ballot in council.box.running.values() if not ballot.refused() and not ballot.withdrawn()]
 
 
 def skips_groups(service: CouncilService, council: Council, tellers: set[bytes]) -> bool:
@@ -141,9 +141,9 @@ def skips_groups(service: CouncilService, council: Council, tellers: set[bytes])
     return (
         service.node not in tellers
         and (move is None or move.node not in tellers)
-        and any(one.node == service.node for one in council.head.tellers)
+        and any(teller.node == service.node for teller in council.head.tellers)
         and any(member.seat is None for member in council.head.members.values())
-        and any(one.charter.chooses for one in service.councils.values())
+        and any(other.charter.chooses for other in service.councils.values())
     )
 
 
@@ -152,4 +152,6 @@ def has_lost_its_server(service: CouncilService, group: Council) -> bool:
 
     That is the case if all its tellers are on the former hosting server, which will never answer again.
     """
-    return group.charter.chooses and {one.node for one in group.head.tellers} <= group_move.list_former_servers(service)
+    return group.charter.chooses and {teller.node for teller in group.head.tellers} <= group_move.list_former_servers(
+        service
+    )

@@ -24,13 +24,13 @@ def build_hiding_answer(
     comment: the id of the comment or idea.
     """
     author = council.membership_of(comment)
-    about = council.ideas if comment in council.ideas.said else council.beside
-    last, folded = about.folding(comment, author, council.head.members)
-    if not last:
+    annotations = council.ideas if comment in council.ideas.said else council.beside
+    latest, folded = annotations.folding(comment, author, council.head.members)
+    if not latest:
         return None
     return FoldingAnswer(
         folded=folded,
-        appeal=any(_is_appeal(annotation, author) for annotation in last),
+        appeal=any(_is_appeal(annotation, author) for annotation in latest),
         words=[
             HideAnswer(
                 member=names.person(annotation.author),
@@ -38,7 +38,7 @@ def build_hiding_answer(
                 reason=attachment_text(service, council, annotation.id, annotation.body.reason),
                 time=annotation.time,
             )
-            for annotation in last
+            for annotation in latest
             if isinstance(annotation.body, Hide | TopicHide)
         ],
     )
@@ -54,13 +54,13 @@ def list_appeals(council: Council) -> Iterator[tuple[Annotation, frozenset[Membe
 
     Each comes with a set of members: the author, and those who have answered the appeal.
     """
-    about = {annotation.body.on for annotation in council.beside.hides.values()}
-    for words in sorted(about):
-        author = council.membership_of(words)
-        last, folded = council.beside.folding(words, author, council.head.members)
-        asked = next((place for place, annotation in enumerate(last) if _is_appeal(annotation, author)), None)
-        if folded and asked is not None:
-            yield last[asked], frozenset(annotation.author for annotation in last[asked:])
+    comments = {annotation.body.on for annotation in council.beside.hides.values()}
+    for comment in sorted(comments):
+        author = council.membership_of(comment)
+        latest, folded = council.beside.folding(comment, author, council.head.members)
+        appeal_index = next((index for index, annotation in enumerate(latest) if _is_appeal(annotation, author)), None)
+        if folded and appeal_index is not None:
+            yield latest[appeal_index], frozenset(annotation.author for annotation in latest[appeal_index:])
 
 
 def _is_appeal(annotation: Annotation | TopicOperation, author: bytes | None) -> bool:

@@ -6,7 +6,7 @@ from node.api.schemas.hosting import HostAnswer, HostedCouncil
 
 def build_host_answer(host: HostInterface) -> HostAnswer:
     """Build the API's answer about a server that hosts councils: its sign-up link, limit, problems and councils."""
-    councils = [build_hosted_council(one) for one in host.list_councils()]
+    councils = [build_hosted_council(status) for status in host.list_councils()]
     return HostAnswer(link=host.link, most=host.most, problems=host.find_problems(), councils=councils)
 
 

@@ -1,4 +1,4 @@
-"""Proposals, votes and decisions that are not about single members.
+"""Proposals, votes and decisions that are not about individual members.
 
 Only these are shown to people outside the council, on its public pages and in a chat. Votes about someone's office or
 admission, about what members can give, and reports on their accounts stay among the members.
@@ -33,18 +33,16 @@ def is_impersonal_ballot(names: PeopleNames, ballot: Ballot) -> bool:
     is_personal_change = body.effect is not None and body.effect["kind"] not in _IMPERSONAL_EFFECTS
     if ballot.drawn or is_personal_change or read_pledge_question(question) is not None:
         return False
-    people = {name.casefold() for who in ballot.roll for name in _list_names(names, who)}
+    people = {name.casefold() for member in ballot.roll for name in _list_names(names, member)}
     return people.isdisjoint(option.casefold() for option in question.options)
 
 
-def _list_names(names: PeopleNames, who: bytes) -> tuple[str, ...]:
+def _list_names(names: PeopleNames, membership: bytes) -> tuple[str, ...]:
     """Return two names of a member: the one that this node displays, and the one that the member chose.
 
     If the chosen name is unknown, the displayed one is returned twice.
-
-    who: the id of the membership.
     """
-    person = names.person(who)
+    person = names.person(membership)
     return (person.name, person.own_name or person.name)
 
 
@@ -58,13 +56,13 @@ def is_impersonal_proposal(council: Council, proposal: Proposal) -> bool:
 
 def list_impersonal_ballots(council: Council, names: PeopleNames) -> list[Ballot]:
     """List the running ballots that are not about individual members, the earliest deadline first."""
-    found = [one for one in council.box.running.values() if is_impersonal_ballot(names, one)]
-    return sorted(found, key=lambda one: (one.current.deadline, one.id))
+    ballots = [ballot for ballot in council.box.running.values() if is_impersonal_ballot(names, ballot)]
+    return sorted(ballots, key=lambda ballot: (ballot.current.deadline, ballot.id))
 
 
 def list_impersonal_proposals(council: Council) -> list[Proposal]:
-    """List the open proposals that are not about single members, the latest first."""
-    return [one for one in list_open_proposals(council) if is_impersonal_proposal(council, one)]
+    """List the open proposals that are not about individual members, the latest first."""
+    return [proposal for proposal in list_open_proposals(council) if is_impersonal_proposal(council, proposal)]
 
 
 def list_impersonal_decisions(
@@ -76,15 +74,15 @@ def list_impersonal_decisions(
     most: how many decisions to examine before filtering; None for all.
     """
     names = PeopleNames(service, council)
-    for one in list_decisions(service, council, since, most):
-        id = parse_operation_id(one.id)
-        if one.title is None or one.sort == "motion":
+    for decision in list_decisions(service, council, since, most):
+        id = parse_operation_id(decision.id)
+        if decision.title is None or decision.sort == "motion":
             continue
-        if one.sort == "ballot" and not is_impersonal_ballot(names, council.box.ballots[id]):
+        if decision.sort == "ballot" and not is_impersonal_ballot(names, council.box.ballots[id]):
             continue
-        if one.sort == "proposal" and not is_impersonal_proposal(council, council.talk.proposals[id]):
+        if decision.sort == "proposal" and not is_impersonal_proposal(council, council.talk.proposals[id]):
             continue
-        yield one
+        yield decision
 
 
 def is_impersonal_item(council: Council, names: PeopleNames, id: bytes) -> bool:
@@ -92,7 +90,7 @@ def is_impersonal_item(council: Council, names: PeopleNames, id: bytes) -> bool:
 
     False for those about individual members, such as elections, pledges and financial reports, and for other ids.
 
-    id: of a ballot, a proposal, or a version of a proposal's text.
+    id: the id of a ballot, a proposal, or a version of a proposal's text.
     """
     ballot, proposal = council.box.ballots.get(id), council.talk.proposals.get(council.talk.proposal_of.get(id, id))
     if ballot is not None:

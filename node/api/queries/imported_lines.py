@@ -11,13 +11,13 @@ def build_imported_marks(council: Council) -> MarksAnswer:
     If an author withdrew an entry, its hash is left out, and the same line can be imported again.
     """
     book = council.book
-    there = [
+    imported = [
         (entry.body.mark, entry.body)
         for entry in book.entries()
         if entry.body.mark is not None
         and (not book.missing(entry.id) or entry.author not in book.said(entry.id, no=True))
     ]
     return MarksAnswer(
-        marks=sorted({mark.hex() for mark, _ in there}),
-        before=max((body.day for _, body in there if body.heading == OPENING_DEBT_HEADING), default=None),
+        marks=sorted({mark.hex() for mark, _ in imported}),
+        before=max((body.day for _, body in imported if body.heading == OPENING_DEBT_HEADING), default=None),
     )

@@ -39,25 +39,27 @@ def _describe_former_delegate(service: CouncilService, council: Council, device:
     None if the key `device` never belonged to a delegate in `council`.
     """
     for seat, link in council.head.seats.items():
-        spoke = list_seat_delegates(council, seat).get(device)
-        if spoke is not None:
-            who, child = (
-                get_delegate_name(service, council, link.council, spoke[0]),
+        delegate = list_seat_delegates(council, seat).get(device)
+        if delegate is not None:
+            name, child = (
+                get_delegate_name(service, council, link.council, delegate[0]),
                 PeopleNames(service, council).council(link.council),
             )
-            return f"{who} no longer represents {child}, which has recalled {who} or chosen someone else."
+            return f"{name} no longer represents {child}, which has recalled {name} or chosen someone else."
     return None
 
 
 def _describe_uncounted_vote(ballot: Ballot, cast: bytes, now: int) -> str | None:
-    counting = find_counted_votes(ballot)
-    if counting is None:
-        late = now >= ballot.current.deadline and not ballot.seen.get(cast)
+    counted = find_counted_votes(ballot)
+    if counted is None:
+        is_late = now >= ballot.current.deadline and not ballot.seen.get(cast)
         return (
-            "The ballot is over. This vote only counts if a teller received it before the deadline." if late else None
+            "The ballot is over. This vote only counts if a teller received it before the deadline."
+            if is_late
+            else None
         )
-    if cast in counting:
+    if cast in counted:
         return None
-    if ballot.casts[cast].voter in {other.voter for other in counting.values()}:
+    if ballot.casts[cast].voter in {other.voter for other in counted.values()}:
         return "Another vote by the same member counts in this ballot."
     return "The ballot is over, and too few of the tellers received this vote on time."

@@ -23,11 +23,11 @@ def latest_instruction(service: CouncilService, parent: Council, child: bytes, b
     It is read from the council's own log if that is here, otherwise from its signed states in the parent's log. None if
     there is none.
     """
-    own = service.councils.get(child)
-    if own is None:
+    council = service.councils.get(child)
+    if council is None:
         links = [link for link in parent.head.seats.values() if link.council == child]
         return links[0].instructions.get((parent.id, ballot)) if links else None
-    return own_instruction(own, parent.id, ballot)
+    return own_instruction(council, parent.id, ballot)
 
 
 def own_instruction(council: Council, parent: bytes, ballot: bytes) -> Instruction | None:
@@ -69,14 +69,14 @@ def list_instruction_motions(council: Council, ballot: bytes) -> list[Motion]:
 
     The one with the most support comes first.
     """
-    found = [
+    motions = [
         motion
         for motion in council.pending().motions.values()
         if isinstance(motion.effect, Instruct)
         and motion.effect.ballot == ballot
         and find_superseded_reason(council, motion) is None
     ]
-    return sorted(found, key=lambda motion: (-len(council.count(motion).yes), motion.id))
+    return sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.id))
 
 
 def list_proposed_instructions(council: Council, ballot: bytes) -> list[ProposedInstruction]:
@@ -84,17 +84,19 @@ def list_proposed_instructions(council: Council, ballot: bytes) -> list[Proposed
 
     The one with the most support comes first.
     """
-    out: list[ProposedInstruction] = []
+    choices: list[ProposedInstruction] = []
     for motion in list_instruction_motions(council, ballot):
         count, effect = council.count(motion), motion.effect
         assert isinstance(effect, Instruct)
         yes = frozenset(count.yes)
-        place = next((place for place, one in enumerate(out) if _is_same_instruction(one.effect, effect)), None)
-        if place is None:
-            out.append(ProposedInstruction(motion, effect, yes, count.needed, frozenset(), count.idle))
+        index = next(
+            (index for index, choice in enumerate(choices) if _is_same_instruction(choice.effect, effect)), None
+        )
+        if index is None:
+            choices.append(ProposedInstruction(motion, effect, yes, count.needed, frozenset(), count.idle))
         else:
-            out[place] = out[place]._replace(apart=(out[place].apart | yes) - out[place].yes)
-    return [one for one in out if one.yes]
+            choices[index] = choices[index]._replace(apart=(choices[index].apart | yes) - choices[index].yes)
+    return [choice for choice in choices if choice.yes]
 
 
 def build_instruction_plan(
@@ -109,25 +111,29 @@ def build_instruction_plan(
 
     why: the reason to give in a new motion.
     """
-    if (fault := check_choice(ballot.body.question, choice)) is not None:
-        raise Refused(fault.rule, fault.message)
+    if (error := check_choice(ballot.body.question, choice)) is not None:
+        raise Refused(error.rule, error.message)
     effect = Instruct(parent.id, ballot.id, [(1, 1, choice)], why=why)
     motions = list_instruction_motions(council, ballot.id)
-    same = [one for one in motions if _is_same_instruction(one.effect, effect)]
-    mine = {
-        one.id: [id for id, given in one.assents.items() if given[0] == me and id not in one.withdrawn]
-        for one in motions
+    matching = [motion for motion in motions if _is_same_instruction(motion.effect, effect)]
+    own_assents = {
+        motion.id: [id for id, assent in motion.assents.items() if assent[0] == me and id not in motion.withdrawn]
+        for motion in motions
     }
-    says = own_instruction(council, parent.id, ballot.id)
-    done = says is not None and says.split == ((Fraction(1), choice),)
+    instruction = own_instruction(council, parent.id, ballot.id)
+    is_decided = instruction is not None and instruction.split == ((Fraction(1), choice),)
     return TellingAnswer(
         assent=[]
-        if done
-        else [format_operation_id(one.id) for one in same if not mine[one.id] or council.count(one).idle],
-        effect=None if same or done else effect_data(effect.data()),
-        back=[format_operation_id(id) for one in motions if one not in same for id in mine[one.id]],
+        if is_decided
+        else [
+            format_operation_id(motion.id)
+            for motion in matching
+            if not own_assents[motion.id] or council.count(motion).idle
+        ],
+        effect=None if matching or is_decided else effect_data(effect.data()),
+        back=[format_operation_id(id) for motion in motions if motion not in matching for id in own_assents[motion.id]],
     )
 
 
-def _is_same_instruction(one: object, other: Instruct) -> bool:
-    return isinstance(one, Instruct) and is_same_effect(effect_data(one.data()), effect_data(other.data()))
+def _is_same_instruction(effect: object, other: Instruct) -> bool:
+    return isinstance(effect, Instruct) and is_same_effect(effect_data(effect.data()), effect_data(other.data()))

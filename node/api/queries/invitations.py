@@ -31,23 +31,23 @@ class SentInvitation(NamedTuple):
 def list_sent_invitations(service: CouncilService, council: Council, now: int) -> list[SentInvitation]:
     """List the council's invitations, valid ones first and then the latest first.
 
-    now: ms.
+    now: the current time, in ms since 1970.
     """
     names, pending = PeopleNames(service, council), council.pending()
     joined, asked = defaultdict[bytes, list[str]](list), defaultdict[bytes, list[str]](list)
     for request, (invitation, _, body) in pending.requests.items():
         asked[invitation].append(names.applicant(request, body.person))
     for membership in council.head.members:
-        said = service.find_envelope(council.id, membership)
-        if said is not None and said.operation.kind in REQUEST_KINDS:
-            joined[said.operation.deps[0]].append(names.person(membership).name)
-    found = []
-    for id, one in pending.invitations.items():
-        late = one.expires is not None and one.expires <= now
-        used = one.used + len(asked[id]) >= one.uses
+        envelope = service.find_envelope(council.id, membership)
+        if envelope is not None and envelope.operation.kind in REQUEST_KINDS:
+            joined[envelope.operation.deps[0]].append(names.person(membership).name)
+    invitations = []
+    for id, record in pending.invitations.items():
+        is_expired = record.expires is not None and record.expires <= now
+        is_used_up = record.used + len(asked[id]) >= record.uses
         state: Literal["open", "used", "over", "withdrawn"] = (
-            "withdrawn" if one.withdrawn else "used" if used else "over" if late else "open"
+            "withdrawn" if record.withdrawn else "used" if is_used_up else "over" if is_expired else "open"
         )
-        by, time = names.person(one.inviter), signed_at(service, council, id)
-        found.append(SentInvitation(id, by, time, state, one.uses, one.expires, joined[id], asked[id]))
-    return sorted(found, key=lambda one: (one.state != "open", -one.time, one.invitation))
+        inviter, time = names.person(record.inviter), signed_at(service, council, id)
+        invitations.append(SentInvitation(id, inviter, time, state, record.uses, record.expires, joined[id], asked[id]))
+    return sorted(invitations, key=lambda sent: (sent.state != "open", -sent.time, sent.invitation))

@@ -13,13 +13,15 @@ from protocol.log.operation import decode_envelope
 
 def build_join_answer(service: CouncilService, pending: PendingJoin) -> JoinAnswer:
     """Build the API's answer about a pending request to join a council, or a pending download of a council's log."""
-    above = not pending.raw and any(pending.council in one.head.parents for one in service.councils.values())
-    seat = above and pending.state == "waiting"
+    is_parent = not pending.raw and any(
+        pending.council in council.head.parents for council in service.councils.values()
+    )
+    awaits_seat = is_parent and pending.state == "waiting"
     return JoinAnswer(
         request=format_operation_id(pending.request),
         council=format_operation_id(pending.council),
-        state="seat" if seat else pending.state,
-        message="" if seat else pending.message,
+        state="seat" if awaits_seat else pending.state,
+        message="" if awaits_seat else pending.message,
         by=_get_requester(pending),
     )
 
@@ -27,23 +29,30 @@ def build_join_answer(service: CouncilService, pending: PendingJoin) -> JoinAnsw
 def _get_requester(pending: PendingJoin) -> str | None:
     if not pending.raw:
         return None
-    asked = decode_envelope(pending.raw).operation
-    person = asked.body.get("person")
-    return format_did_key(person if isinstance(person, bytes) else asked.author)
+    request = decode_envelope(pending.raw).operation
+    person = request.body.get("person")
+    return format_did_key(person if isinstance(person, bytes) else request.author)
 
 
 def check_name(
-    service: CouncilService, council: Council, name: str, apart: str, language: Language, person: bytes | None = None
+    service: CouncilService,
+    council: Council,
+    name: str,
+    qualifier: str,
+    language: Language,
+    person: bytes | None = None,
 ) -> NameAnswer:
     """Check whether a new member can use a name. If it is taken, the answer asks how to tell the two people apart.
 
-    apart: words that distinguish the new member from others with that name, such as `from flat 4`.
+    qualifier: words that distinguish the new member from others with that name, such as `from flat 4`.
     person: the new member's key, if it is known.
     """
-    whole = format_distinct_name(name, apart)
-    if not PeopleNames(service, council).is_taken(whole, person):
-        return NameAnswer(whole)
-    asks = language.gettext(
-        "There is already %(somebody)s here. How can people tell you apart?", somebody=language.add_article(whole)
+    full_name = format_distinct_name(name, qualifier)
+    if not PeopleNames(service, council).is_taken(full_name, person):
+        return NameAnswer(full_name)
+    question = language.gettext(
+        "There is already %(somebody)s here. How can people tell you apart?", somebody=language.add_article(full_name)
     )
-    return NameAnswer(whole, asks, "" if apart else language.gettext("such as “%(name)s from flat 4”", name=whole))
+    return NameAnswer(
+        full_name, question, "" if qualifier else language.gettext("such as “%(name)s from flat 4”", name=full_name)
+    )
