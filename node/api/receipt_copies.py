@@ -28,15 +28,15 @@ def copy_receipts(config: Config, service: CouncilService, council: Council, ent
 
     This runs on the computer of the member who confirmed the entry.
     """
-    written = council.book.entry(entry)
-    if written is None:
+    signed = council.book.entry(entry)
+    if signed is None:
         raise Refused("unknown-entry", "There is no such entry in the accounts.")
     private_files.create_folder(_get_folder(config, council))
     for operation, index in council.book.receipts(entry):
-        found = service.open_attachment(council.id, operation, index)
-        if found is not None:
-            data = b"".join(found.read_chunks())
-            save_receipt(_get_folder(config, council), written.body.day, format_operation_id(operation), index, data)
+        attachment = service.open_attachment(council.id, operation, index)
+        if attachment is not None:
+            data = b"".join(attachment.read_chunks())
+            save_receipt(_get_folder(config, council), signed.body.day, format_operation_id(operation), index, data)
 
 
 def pack_yearly_receipts(config: Config, council: Council, year: str) -> bytes:
@@ -44,10 +44,10 @@ def pack_yearly_receipts(config: Config, council: Council, year: str) -> bytes:
 
     Raises `Refused` if there are none.
     """
-    found = list_saved_receipts(_get_folder(config, council), year)
-    if not found:
+    receipts = list_saved_receipts(_get_folder(config, council), year)
+    if not receipts:
         raise Refused("no-receipts", f"This computer has no receipts for {year}.")
-    return zip_receipts(found.values())
+    return zip_receipts(receipts.values())
 
 
 def has_receipts(config: Config, council: Council, year: str) -> bool:
@@ -73,18 +73,16 @@ class ReceiptCopier(OperationObserver):
         This only happens in councils whose receipts this computer copies. Importing a line of a bank statement on this
         node starts the copying for that council.
         """
-        for one in arrivals:
-            if one.source is None and self._is_bank_line(one):
-                private_files.create_folder(_get_folder(self._config, self._service.councils[one.council]))
-        keeps = set(filter(self._is_copying, {one.council for one in arrivals}))
-        for one in arrivals:
-            if one.council in keeps:
-                self._copy_if_confirmed(one.council, one.id)
+        for arrival in arrivals:
+            if arrival.source is None and self._is_bank_line(arrival):
+                private_files.create_folder(_get_folder(self._config, self._service.councils[arrival.council]))
+        copying = set(filter(self._is_copying, {arrival.council for arrival in arrivals}))
+        for arrival in arrivals:
+            if arrival.council in copying:
+                self._copy_if_confirmed(arrival.council, arrival.id)
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Copy a receipt that has just arrived, if its accounting entry is confirmed and this computer copies the
-        council's receipts.
-        """
+        """Copy a receipt that has just arrived, if its entry is confirmed and this node copies the council's receipts."""
         if self._is_copying(council):
             self._copy_if_confirmed(council, operation)
 
@@ -96,9 +94,9 @@ class ReceiptCopier(OperationObserver):
         """Do nothing when the node reports on a request to join a council, since its log is not here yet."""
         return
 
-    def _is_copying(self, council: bytes) -> bool:
-        found = self._service.councils.get(council)
-        return found is not None and _get_folder(self._config, found).is_dir()
+    def _is_copying(self, council_id: bytes) -> bool:
+        council = self._service.councils.get(council_id)
+        return council is not None and _get_folder(self._config, council).is_dir()
 
     def _is_bank_line(self, operation: StoredOperation) -> bool:
         """Return whether an operation is a treasurer's import of a bank statement line.
@@ -107,24 +105,24 @@ class ReceiptCopier(OperationObserver):
         """
         council = self._service.councils[operation.council]
         return any(
-            word.author in council.book.keepers()
+            signed.author in council.book.keepers()
             and (
-                isinstance(word.body, Mark)
+                isinstance(signed.body, Mark)
                 or (
-                    isinstance(word.body, Entry)
-                    and word.body.mark is not None
-                    and any(line[0] == PLACE_ACCOUNT for line in word.body.lines)
+                    isinstance(signed.body, Entry)
+                    and signed.body.mark is not None
+                    and any(line[0] == PLACE_ACCOUNT for line in signed.body.lines)
                 )
             )
-            for word in council.fold.intake.among([operation.id])
+            for signed in council.fold.intake.among([operation.id])
         )
 
-    def _copy_if_confirmed(self, of: bytes, operation: bytes) -> None:
-        council = self._service.councils[of]
+    def _copy_if_confirmed(self, council_id: bytes, operation: bytes) -> None:
+        council = self._service.councils[council_id]
         try:
             body = council.book.word(operation).body
         except KeyError:
-            return  # an operation about something else
+            return  # The operation is not about the accounts.
         match body:
             case Entry():
                 entries = [operation]
@@ -136,6 +134,6 @@ class ReceiptCopier(OperationObserver):
                 entries = []
         for entry in entries:
             if council.book.entry(entry) is None or not council.book.receipts(entry):
-                continue  # checked first, because finding out what counts takes longer
+                continue  # These checks come first, because `counts` is slower.
             if council.book.counts(entry):
                 copy_receipts(self._config, self._service, council, entry)

@@ -13,21 +13,20 @@ _CHUNK_SIZE: Final = 1 << 16
 
 async def stream_in_chunks(pieces: Iterable[bytes]) -> AsyncIterator[bytes]:
     """Yield the pieces in chunks of a useful size, and let the node do other work in between."""
-    lump = bytearray()
+    buffer = bytearray()
     for piece in pieces:
-        lump += piece
-        if len(lump) >= _CHUNK_SIZE:
-            yield bytes(lump)
-            lump.clear()
+        buffer += piece
+        if len(buffer) >= _CHUNK_SIZE:
+            yield bytes(buffer)
+            buffer.clear()
             await trio.lowlevel.checkpoint()
-    yield bytes(lump)
+    yield bytes(buffer)
 
 
-def stream_attachment(file: AttachmentReader, sort: str, headers: Mapping[str, str]) -> Stream:
-    """Build a response that sends an attachment.
-
-    sort: its media type.
-    """
+def stream_attachment(file: AttachmentReader, media_type: str, headers: Mapping[str, str]) -> Stream:
+    """Build a response that streams an attachment with the given media type and extra headers."""
     return Stream(
-        stream_in_chunks(file.read_chunks()), media_type=sort, headers={**headers, "content-length": str(file.size)}
+        stream_in_chunks(file.read_chunks()),
+        media_type=media_type,
+        headers={**headers, "content-length": str(file.size)},
     )

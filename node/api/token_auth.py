@@ -23,19 +23,19 @@ Scope = MutableMapping[str, Any]
 Receive = Callable[[], Awaitable[Any]]
 Send = Callable[[Any], Awaitable[None]]
 Application = Callable[[Scope, Receive, Send], Awaitable[None]]
-"""An ASGI application. Defined here because the command reads the token, and must start fast."""
+"""An ASGI application. It is defined here, not imported, so that the CLI can read the token and still start fast."""
 
 _TOKEN_BYTES = 32
-_TOKEN = re.compile("[!-~]+")  # what a header can carry
+_TOKEN = re.compile("[!-~]+")  # Printable ASCII, which is safe in an HTTP header.
 
 
-class _NoToken(Refused):
+class _EmptyTokenFile(Refused):
     """Raised if the API's token file exists but contains no token, for example after a disk failure."""
 
 
 def ensure_token(path: Path) -> str:
     """Return the API's token from `path`. If there is none, create one there that only the owner can read."""
-    with contextlib.suppress(FileNotFoundError, _NoToken):
+    with contextlib.suppress(FileNotFoundError, _EmptyTokenFile):
         return read_token(path)
     private_files.write(path, secrets.token_urlsafe(_TOKEN_BYTES).encode() + b"\n")
     return read_token(path)
@@ -48,11 +48,11 @@ def read_token(path: Path) -> str:
     """
     token = private_files.read(path).decode("latin-1").strip()
     if not _TOKEN.fullmatch(token):
-        raise _NoToken("token", f"{path} contains no token. Restart the node, which creates a new one.")
+        raise _EmptyTokenFile("token", f"{path} contains no token. Restart the node, which creates a new one.")
     return token
 
 
-def _hostname(host: str) -> str:
+def _parse_hostname(host: str) -> str:
     """Return the host name in a `Host` header, without the port."""
     if host.startswith("["):
         return host.partition("]")[0] + "]"
@@ -84,12 +84,12 @@ class TokenGuard:
 
     def _check(self, path: str, headers: Iterable[tuple[bytes, bytes]]) -> Refusal | None:
         hosts = [value for name, value in headers if name == b"host"]
-        if len(hosts) != 1 or _hostname(hosts[0].decode("latin-1").lower()) not in self.HOSTS:
+        if len(hosts) != 1 or _parse_hostname(hosts[0].decode("latin-1").lower()) not in self.HOSTS:
             return Refusal("host", "This API answers only to the names of this machine: use http://127.0.0.1.")
         if any(path == prefix or path.startswith(prefix + "/") for prefix in self._open):
             return None
-        given = [value for name, value in headers if name == b"authorization"]
-        if len(given) == 1 and given[0][:7].lower() == b"bearer " and hmac.compare_digest(given[0][7:], self._token):
+        values = [value for name, value in headers if name == b"authorization"]
+        if len(values) == 1 and values[0][:7].lower() == b"bearer " and hmac.compare_digest(values[0][7:], self._token):
             return None
         return Refusal(
             "token",

@@ -14,14 +14,14 @@ from protocol.errors import Malformed
 from .entry import ArchivedPost, ArchiveEntry, shorten_title
 from .total_rows import is_total_row
 
-_TITLES: Final = (
+_TITLE_HEADINGS: Final = (
     *("title", "titel", "titre", "título", "titolo", "tytuł"),
     *("decision", "decisions", "beschluss", "beschlüsse", "décision", "decisión", "decisione", "decyzja", "resolution"),
     *("motion", "proposal", "antrag", "proposition", "propuesta", "proposta", "wniosek"),
     *("subject", "betreff", "thema", "sujet", "objet", "asunto", "oggetto", "temat", "topic", "tema", "what", "was"),
 )
 """The headings, in several languages, of the column that says what was decided, the most likely first."""
-_DATES: Final = parse_phrases("date | day | when | datum | tag | wann | fecha | data | jour | التاريخ")
+_DATE_HEADINGS: Final = parse_phrases("date | day | when | datum | tag | wann | fecha | data | jour | التاريخ")
 """The headings of a column in which numbers are days, as spreadsheets store them."""
 _DAY_ZERO: Final = date(1899, 12, 30)
 _DAY_NUMBERS: Final = range(20_000, 73_000)
@@ -53,26 +53,26 @@ def read_decisions(name: str, rows: Sequence[Row]) -> list[ArchiveEntry]:
         [_read_day(dates, cell, number) or _read_day_number(name, cell) for name, cell in zip(names, row, strict=True)]
         for number, row in body
     ]
-    when = _find_date_column(body, days)
-    what = _find_title_column(body, names, when)
-    known = [row[when] for row in days] if when is not None else [None] * len(body)
-    found, seen = list[ArchiveEntry](), Counter[str]()
-    for (_, row), day in zip(body, _repeat_days(known), strict=True):
-        title = row[what] or next((cell for place, cell in enumerate(row) if cell and place != when), "")
-        if not any(map(str.isalnum, title)):  # an empty row, or one with units
+    date_column = _find_date_column(body, days)
+    title_column = _find_title_column(body, names, date_column)
+    row_days = [row[date_column] for row in days] if date_column is not None else [None] * len(body)
+    entries, seen = list[ArchiveEntry](), Counter[str]()
+    for (_, row), day in zip(body, _repeat_days(row_days), strict=True):
+        title = row[title_column] or next((cell for i, cell in enumerate(row) if cell and i != date_column), "")
+        if not any(map(str.isalnum, title)):  # The row is empty, or only has units.
             continue
         others = [
-            f"{names[place]}: {cell}" if names[place] else cell
-            for place, cell in enumerate(row)
-            if cell and place != what and (place != when or day is None) and cell != title
+            f"{names[i]}: {cell}" if names[i] else cell
+            for i, cell in enumerate(row)
+            if cell and i != title_column and (i != date_column or day is None) and cell != title
         ]
-        short = shorten_title(title)
-        text = "\n".join([title, *others] if short != title else others)
+        short_title = shorten_title(title)
+        text = "\n".join([title, *others] if short_title != title else others)
         source = f"{name}: {normalized_name(title)[:200]} {day or ''}"
         seen[source] += 1
         source = source if seen[source] == 1 else f"{source} {seen[source]}"
-        found.append(ArchiveEntry(short, source, [ArchivedPost(text, time=day.isoformat() if day else "")]))
-    return found
+        entries.append(ArchiveEntry(short_title, source, [ArchivedPost(text, time=day.isoformat() if day else "")]))
+    return entries
 
 
 def _find_headings(rows: Sequence[Row], dates: DateReader) -> Row | None:
@@ -81,18 +81,18 @@ def _find_headings(rows: Sequence[Row], dates: DateReader) -> Row | None:
     The header is the first row with several filled cells, unless that row looks like data (it has a date or a number).
     If that row only has group titles above the real headings, the next row is returned.
     """
-    number, row = next((one for one in rows if sum(map(bool, one[1])) > 1), rows[0])
-    below = next((one for one in rows if one[0] > number), None)
+    number, row = next((item for item in rows if sum(map(bool, item[1])) > 1), rows[0])
+    below = next((item for item in rows if item[0] > number), None)
     if below is not None and sum(map(bool, below[1])) > sum(map(bool, row)) and _has_only_headings(below[1]):
         return below
-    if any(normalized_name(cell) in _TITLES for cell in row):
+    if any(normalized_name(cell) in _TITLE_HEADINGS for cell in row):
         return number, row
     is_data = any(_read_day(dates, cell, number) or cell.replace(".", "").isdigit() for cell in row)
     return None if is_data or len(rows) == 1 or sum(map(bool, row)) == 1 else (number, row)
 
 
 def _has_only_headings(row: Sequence[str]) -> bool:
-    return any(normalized_name(cell) in _TITLES for cell in row) and not any(map(str.isdigit, "".join(row)))
+    return any(normalized_name(cell) in _TITLE_HEADINGS for cell in row) and not any(map(str.isdigit, "".join(row)))
 
 
 def _read_day_number(heading: str, cell: str) -> date | None:
@@ -102,14 +102,14 @@ def _read_day_number(heading: str, cell: str) -> date | None:
     """
     if not (len(cell) == 5 and cell.isdecimal() and int(cell) in _DAY_NUMBERS):
         return None
-    return None if _DATES.isdisjoint(normalize_words(heading).split()) else _DAY_ZERO + timedelta(int(cell))
+    return None if _DATE_HEADINGS.isdisjoint(normalize_words(heading).split()) else _DAY_ZERO + timedelta(int(cell))
 
 
 def _read_day(dates: DateReader, cell: str, number: int) -> date | None:
     try:
         return dates.read(cell, number) if cell else None
     except Malformed:
-        return None  # 3/4/2026 can be two days; the cell stays in the text
+        return None  # A date such as 3/4/2026 is ambiguous, so the cell stays in the text.
 
 
 def _find_date_column(body: Sequence[Row], days: Sequence[Sequence[date | None]]) -> int | None:
@@ -125,20 +125,21 @@ def _find_date_column(body: Sequence[Row], days: Sequence[Sequence[date | None]]
     return None
 
 
-def _find_title_column(body: Sequence[Row], names: Sequence[str], when: int | None) -> int:
-    """Return the index of the column that says what was decided: by its heading, or else the first one that has mostly
-    words.
+def _find_title_column(body: Sequence[Row], names: Sequence[str], date_column: int | None) -> int:
+    """Return the index of the column that says what was decided.
+
+    The column is recognized by its heading. Otherwise it is the first one that mostly contains words.
 
     body: the rows below the headings.
     names: the headings.
-    when: the index of the column with the dates, or None.
+    date_column: the index of the column with the dates, or None.
     """
-    called = [normalized_name(name) for name in names]
-    for wanted in _TITLES:
-        for column, name in enumerate(called):
-            if column != when and wanted in name.replace("/", " ").split():
+    normalized = [normalized_name(name) for name in names]
+    for wanted in _TITLE_HEADINGS:
+        for column, name in enumerate(normalized):
+            if column != date_column and wanted in name.replace("/", " ").split():
                 return column
-    others = [column for column in range(len(names)) if column != when] or [0]
+    others = [column for column in range(len(names)) if column != date_column] or [0]
 
     def count_words(column: int) -> int:
         return sum(" " in row[column] and any(map(str.isalpha, row[column])) for _, row in body)
@@ -155,8 +156,8 @@ def _repeat_days(days: Sequence[date | None]) -> list[date | None]:
     known = [day for day in days if day is not None]
     if known != sorted(known) and known != sorted(known, reverse=True):
         return list(days)
-    found, last = list[date | None](), None
+    filled, last = list[date | None](), None
     for day in days:
         last = day or last
-        found.append(last)
-    return found
+        filled.append(last)
+    return filled

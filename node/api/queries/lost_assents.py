@@ -1,6 +1,4 @@
-"""Motions to which a member agreed with a phone that was lost since. That agreement no longer counts until the member
-agrees again.
-"""
+"""Motions to which a member has to agree again, because they agreed with a phone that has since been lost."""
 
 from typing import NamedTuple
 
@@ -31,14 +29,14 @@ def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> l
     member = council.head.members.get(Membership(me))
     if member is None or member.seat is not None:
         return []
-    found, names = [], PeopleNames(service, council)
+    lost, names = [], PeopleNames(service, council)
     for motion in council.pending().motions.values():
-        mine = [
+        my_devices = [
             device
             for assent, (membership, device) in motion.assents.items()
             if membership == me and assent not in motion.withdrawn
         ]
-        if not mine or not member.devices.isdisjoint(mine):
+        if not my_devices or not member.devices.isdisjoint(my_devices):
             continue
         effect = motion.effect
         proposal = council.talk.proposals.get(effect.proposal) if isinstance(effect, Adopt) else None
@@ -48,14 +46,17 @@ def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> l
             and not _is_version_open(council, proposal, effect.version)
         ):
             continue
-        called = None if proposal is None else proposal_title(service, council, proposal)
-        found.append(LostAssent(motion.id, called, describe_motion(service, council, names, effect)))
-    return found
+        title = None if proposal is None else proposal_title(service, council, proposal)
+        lost.append(LostAssent(motion.id, title, describe_motion(service, council, names, effect)))
+    return lost
 
 
 def _is_version_open(council: Council, proposal: Proposal, version: bytes) -> bool:
     """Return whether members can still agree to a version of a proposal: it was not replaced, adopted or withdrawn."""
-    latest, adopted = {one.id for one in list_latest_versions(council, proposal)}, council.head.adopted.get(proposal.id)
+    latest, adopted = (
+        {item.id for item in list_latest_versions(council, proposal)},
+        council.head.adopted.get(proposal.id),
+    )
     return (
         version in latest and not council.withdrawn(proposal.id) and (adopted is None or adopted.version not in latest)
     )

@@ -37,9 +37,9 @@ def _build_mandate(service: CouncilService, council: Council, names: PeopleNames
     if mandate is not None:
         state = "running" if service.clock() <= mandate.until else "over"
     delegates = () if mandate is None else mandate.delegates
-    void = mandate is not None and _is_mandate_void(service, council, parent, mandate)
-    # Otherwise a delegate who stands again would use the key that no longer works there.
-    usable = set() if void else {device for _, device in delegates[is_delegate_key_lost(council, parent) :]}
+    is_void = mandate is not None and _is_mandate_void(service, council, parent, mandate)
+    # Void and lost keys count as spent, so that a delegate who stands again does not reuse one.
+    usable = set() if is_void else {device for _, device in delegates[is_delegate_key_lost(council, parent) :]}
     return MandateAnswer(
         council=format_operation_id(council.id),
         council_name=names.council(council.id),
@@ -58,7 +58,7 @@ def _build_mandate(service: CouncilService, council: Council, names: PeopleNames
         ],
         since=None if mandate is None else mandate.since,
         until=None if mandate is None else mandate.until,
-        void=void,
+        void=is_void,
         heard=_is_known_to_parent(service, council, parent, mandate),
         limits=None if limits is None else msgspec.to_builtins(limits),
         resting=[
@@ -73,21 +73,21 @@ def _build_mandate(service: CouncilService, council: Council, names: PeopleNames
 def _is_known_to_parent(
     service: CouncilService, council: Council, parent: bytes, mandate: Mandate | None
 ) -> bool | None:
-    above = service.councils.get(parent)
-    if above is None:
+    parent_council = service.councils.get(parent)
+    if parent_council is None:
         return None
-    links = [link for link in above.head.seats.values() if link.council == council.id]
-    if not links and has_had_seat(above, council.id):
-        return None  # no one carries it there any more
+    links = [link for link in parent_council.head.seats.values() if link.council == council.id]
+    if not links and has_had_seat(parent_council, council.id):
+        return None  # The council has left that parent, so its mandates are no longer relayed.
     return bool(links) and links[0].mandates.get(parent) == mandate
 
 
 def _is_mandate_void(service: CouncilService, council: Council, parent: bytes, mandate: Mandate) -> bool:
-    above = service.councils.get(parent)
-    return above is not None and any(
+    parent_council = service.councils.get(parent)
+    return parent_council is not None and any(
         link.mandates.get(parent) == mandate
-        and _get_delegate_state(service, above, seat, mandate, mandate.delegates[0][1]) == "void"
-        for seat, link in above.head.seats.items()
+        and _get_delegate_state(service, parent_council, seat, mandate, mandate.delegates[0][1]) == "void"
+        for seat, link in parent_council.head.seats.items()
         if link.council == council.id
     )
 
@@ -111,20 +111,20 @@ def _list_lost_delegate_keys(council: Council) -> frozenset[bytes]:
 
 def _has_lost_key(council: Council, parent: bytes, mandate: Mandate) -> bool:
     head = council.head
-    me = head.persons().get(mandate.delegates[0][0])
-    if me is None:
+    membership = head.persons().get(mandate.delegates[0][0])
+    if membership is None:
         return False
-    given, had = False, set[bytes]()
+    is_elected, past_devices = False, set[bytes]()
     for link in council.branch.links:
-        given = given or any(
-            one["device"] == mandate.delegates[0][1]
+        is_elected = is_elected or any(
+            delegate["device"] == mandate.delegates[0][1]
             for effect in link.effects
             if effect["kind"] == "mandate" and effect["parent"] == parent
-            for one in effect["delegates"]
+            for delegate in effect["delegates"]
         )
-        if given and me in link.members:
-            had |= link.members[me].devices
-    return not had <= head.members[me].devices
+        if is_elected and membership in link.members:
+            past_devices |= link.members[membership].devices
+    return not past_devices <= head.members[membership].devices
 
 
 def has_had_seat(parent: Council, child: bytes) -> bool:
@@ -138,7 +138,7 @@ def list_delegates(council: Council, parent: bytes) -> list[Delegate]:
     Each `Delegate` includes the person's signed consent.
     """
     mandate = council.head.mandates.get(parent)
-    last: list[dict[str, bytes]] = next(
+    latest: list[dict[str, bytes]] = next(
         (
             effect["delegates"]
             for link in reversed(council.branch.links)
@@ -147,8 +147,8 @@ def list_delegates(council: Council, parent: bytes) -> list[Delegate]:
         ),
         [],
     )
-    signed = {one["person"]: Delegate(**one) for one in last}
-    return [] if mandate is None else [signed[person] for person, _ in mandate.delegates]
+    by_person = {fields["person"]: Delegate(**fields) for fields in latest}
+    return [] if mandate is None else [by_person[person] for person, _ in mandate.delegates]
 
 
 def list_substitutes(council: Council, parent: bytes) -> list[Delegate]:
@@ -175,12 +175,12 @@ def list_seat_delegates(parent: Council, seat: bytes) -> dict[bytes, tuple[bytes
     parent: the council in which they vote.
     seat: the member council's membership there.
     """
-    out: dict[bytes, tuple[bytes, Mandate]] = {}
+    delegates: dict[bytes, tuple[bytes, Mandate]] = {}
     for link in parent.branch.links:
         mandate = link.seats[seat].mandates.get(parent.id) if seat in link.seats else None
         if mandate is not None:
-            out |= {device: (person, mandate) for person, device in mandate.delegates}
-    return out
+            delegates |= {device: (person, mandate) for person, device in mandate.delegates}
+    return delegates
 
 
 def get_delegate_name(service: CouncilService, parent: Council, child: bytes, person: bytes) -> str:
@@ -189,23 +189,23 @@ def get_delegate_name(service: CouncilService, parent: Council, child: bytes, pe
     If this node has the log of `child`, the name comes from there. If `child` itself consists of councils, it comes
     from the one that sent the delegate.
     """
-    own = service.councils.get(child)
-    if own is None:
+    child_council = service.councils.get(child)
+    if child_council is None:
         return PeopleNames(service, parent).key_holder(person, child)
-    for link in own.head.seats.values():
-        mandate = link.mandates.get(own.id)
+    for link in child_council.head.seats.values():
+        mandate = link.mandates.get(child_council.id)
         if mandate is not None and person in dict(mandate.delegates) and link.council != parent.id:
-            return get_delegate_name(service, own, link.council, person)
-    return PeopleNames(service, own).key_holder(person)
+            return get_delegate_name(service, child_council, link.council, person)
+    return PeopleNames(service, child_council).key_holder(person)
 
 
 def list_child_delegates(service: CouncilService, parent: Council) -> list[VoiceAnswer]:
     """List the current, substitute and former delegates of the member councils of `parent`, the current ones first."""
-    names, out = PeopleNames(service, parent), []
+    names, answers = PeopleNames(service, parent), []
     for seat, link in parent.head.seats.items():
-        now = link.mandates.get(parent.id)
+        current = link.mandates.get(parent.id)
         for device, (person, mandate) in list_seat_delegates(parent, seat).items():
-            out.append(
+            answers.append(
                 VoiceAnswer(
                     seat=format_operation_id(seat),
                     council=format_operation_id(link.council),
@@ -214,24 +214,24 @@ def list_child_delegates(service: CouncilService, parent: Council) -> list[Voice
                     name=get_delegate_name(service, parent, link.council, person),
                     device=format_did_key(device),
                     until=mandate.until,
-                    state=_get_delegate_state(service, parent, seat, now, device),
+                    state=_get_delegate_state(service, parent, seat, current, device),
                 )
             )
     order = ("speaks", "over", "void", "steps in", "ended")
-    return sorted(out, key=lambda one: (order.index(one.state), one.council_name.casefold(), one.seat, one.name))
+    return sorted(answers, key=lambda row: (order.index(row.state), row.council_name.casefold(), row.seat, row.name))
 
 
 def _get_delegate_state(
-    service: CouncilService, parent: Council, seat: bytes, now: Mandate | None, device: bytes
+    service: CouncilService, parent: Council, seat: bytes, mandate: Mandate | None, device: bytes
 ) -> Literal["speaks", "steps in", "over", "ended", "void"]:
-    named = [] if now is None else [one for _, one in now.delegates]
-    if now is None or device not in named:
+    keys = [] if mandate is None else [key for _, key in mandate.delegates]
+    if mandate is None or device not in keys:
         return "ended"
-    if device != named[0]:
+    if device != keys[0]:
         return "steps in"
     if device not in parent.head.members[Membership(seat)].devices:
         return "void"
-    return "speaks" if service.clock() <= now.until else "over"
+    return "speaks" if service.clock() <= mandate.until else "over"
 
 
 def list_delegate_seats(
@@ -243,8 +243,8 @@ def list_delegate_seats(
 
     me: the member's membership; None yields nothing.
     """
-    own = None if me is None else council.head.members.get(Membership(me))
-    for id in sorted(council.head.parents & service.councils.keys()) if own is not None else []:
+    my_record = None if me is None else council.head.members.get(Membership(me))
+    for id in sorted(council.head.parents & service.councils.keys()) if my_record is not None else []:
         parent = service.councils[id]
         for seat, link in parent.head.seats.items():
             mandate = link.mandates.get(id) if link.council == council.id else None
@@ -252,5 +252,5 @@ def list_delegate_seats(
                 continue
             person, device = mandate.delegates[0]
             member = parent.head.members.get(Membership(seat))
-            if own is not None and person == own.person and member is not None and device in member.devices:
+            if my_record is not None and person == my_record.person and member is not None and device in member.devices:
                 yield parent, Membership(seat)

@@ -36,17 +36,17 @@ def list_matter_motions(council: Council, parent: bytes) -> list[Motion]:
     change, only the first is listed.
     """
     motions = [
-        one
-        for one in council.pending().motions.values()
-        if isinstance(one.effect, HandUp)
-        and one.effect.parent == parent
-        and council.count(one).yes
-        and find_superseded_reason(council, one) is None
+        motion
+        for motion in council.pending().motions.values()
+        if isinstance(motion.effect, HandUp)
+        and motion.effect.parent == parent
+        and council.count(motion).yes
+        and find_superseded_reason(council, motion) is None
     ]
-    first: dict[tuple[str, bool], Motion] = {}
-    for one in sorted(motions, key=lambda one: (-len(council.count(one).yes), one.time, one.id)):
-        first.setdefault((one.effect.matter, one.effect.handed), one)
-    return list(first.values())
+    by_change: dict[tuple[str, bool], Motion] = {}
+    for motion in sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.time, motion.id)):
+        by_change.setdefault((motion.effect.matter, motion.effect.handed), motion)
+    return list(by_change.values())
 
 
 def draft_matter_motion(
@@ -61,20 +61,22 @@ def draft_matter_motion(
     """
     if parent not in council.head.parents:
         raise Refused("matter-parent", "Your council does not belong to that one.")
-    own = sorted(matter for to, matter in council.head.matters if to == parent)
-    motions = [one for one in list_matter_motions(council, parent) if one.effect.handed == handed]
+    handed_up = sorted(matter for target, matter in council.head.matters if target == parent)
+    motions = [motion for motion in list_matter_motions(council, parent) if motion.effect.handed == handed]
     others = [] if above is None else [*group_seats_by_matter(above), *group_texts_by_matter(above)]
-    known, name = [*own, *others, *(one.effect.matter for one in motions)], normalized_name(typed)
+    known, name = [*handed_up, *others, *(motion.effect.matter for motion in motions)], normalized_name(typed)
     matter = (
-        typed if typed in own else next((one for one in known if normalized_name(one) == name), " ".join(typed.split()))
+        typed
+        if typed in handed_up
+        else next((other for other in known if normalized_name(other) == name), " ".join(typed.split()))
     )
-    if matter not in own and not (name and len(matter) <= MAX_MATTER_LENGTH):
+    if matter not in handed_up and not (name and len(matter) <= MAX_MATTER_LENGTH):
         raise Refused("matter", f"The name of the matter has to have 1 to {MAX_MATTER_LENGTH} characters.")
-    if handed and matter in own:
+    if handed and matter in handed_up:
         raise Refused("matter-up", f"Your council has already handed up {matter!r}.")
-    if not handed and matter not in own:
+    if not handed and matter not in handed_up:
         raise Refused("matter-kept", f"Your council has not handed up {matter!r}.")
-    if handed and len(own) >= MAX_MATTERS:
+    if handed and len(handed_up) >= MAX_MATTERS:
         raise Refused("matter-many", f"A council can hand up at most {MAX_MATTERS} matters.")
-    same = next((one for one in motions if one.effect.matter == matter), None)
-    return MatterDraft(matter, None if same is None else format_operation_id(same.id))
+    existing = next((motion for motion in motions if motion.effect.matter == matter), None)
+    return MatterDraft(matter, None if existing is None else format_operation_id(existing.id))

@@ -32,18 +32,18 @@ def list_matter_periods(council: Council) -> list[MatterPeriod]:
     Leaving a parent council ends all periods with that parent.
     """
     periods: list[MatterPeriod] = []
-    lasting: dict[tuple[bytes, str], int] = {}  # (parent, matter) -> index in `periods`
+    ongoing: dict[tuple[bytes, str], int] = {}  # (parent, matter) -> index in `periods`
     for link in council.branch.links:
         for effect in link.effects:
             if effect["kind"] not in ("hand-up", "part"):
                 continue
             parent, time = effect["parent"], council.time_of(link.operation)
             if effect["kind"] == "hand-up" and effect["handed"]:
-                lasting[parent, effect["matter"]] = len(periods)
+                ongoing[parent, effect["matter"]] = len(periods)
                 periods.append(MatterPeriod(parent, effect["matter"], time))
                 continue
-            for key in [key for key in lasting if key == (parent, effect.get("matter", key[1]))]:
-                index = lasting.pop(key)
+            for key in [key for key in ongoing if key == (parent, effect.get("matter", key[1]))]:
+                index = ongoing.pop(key)
                 periods[index] = periods[index]._replace(until=time)
     return periods
 
@@ -54,12 +54,12 @@ def group_seats_by_matter(council: Council) -> Mapping[str, list[bytes]]:
 
     The subjects are in alphabetical order.
     """
-    found: dict[str, list[bytes]] = {}
+    groups: dict[str, list[bytes]] = {}
     for link in council.head.seats.values():
         for parent, matter in link.matters:
             if parent == council.id:
-                found.setdefault(matter, []).append(link.council)
-    return {matter: found[matter] for matter in sorted(found, key=lambda matter: (matter.casefold(), matter))}
+                groups.setdefault(matter, []).append(link.council)
+    return {matter: groups[matter] for matter in sorted(groups, key=lambda matter: (matter.casefold(), matter))}
 
 
 @cached_by_epochs
@@ -69,10 +69,10 @@ def group_texts_by_matter(council: Council) -> Mapping[str, list[bytes]]:
     Each text is given as the id of its adopted version, the latest first.
     """
     texts = [text for text in map(council.head.in_force, council.head.adopted) if text is not None and text.matter]
-    found: dict[str, list[bytes]] = {}
+    groups: dict[str, list[bytes]] = {}
     for text in sorted(texts, key=lambda text: (-text.epoch, text.version)):
-        found.setdefault(text.matter, []).append(text.version)
-    return found
+        groups.setdefault(text.matter, []).append(text.version)
+    return groups
 
 
 def build_matters(service: CouncilService, council: Council) -> MattersAnswer:
@@ -92,7 +92,7 @@ def build_matters(service: CouncilService, council: Council) -> MattersAnswer:
                 )
                 for parent, matter in head.matters
             ],
-            key=lambda one: (one.parent_name.casefold(), one.parent, one.matter.casefold(), one.matter),
+            key=lambda row: (row.parent_name.casefold(), row.parent, row.matter.casefold(), row.matter),
         ),
         here=[
             MatterAnswer(matter=matter, councils=list_bound_councils(council, names, matter))
@@ -122,10 +122,10 @@ def is_bound_by(council: Council, parent: bytes, matter: str) -> bool:
 def is_known_to_parent(service: CouncilService, council: Council, parent: bytes, matter: str) -> bool | None:
     """Return whether a parent council's log shows that this council lets it decide on a subject (`matter`).
 
-    None if that log is not here.
+    None if this node does not have that log, or this council has no seat in it.
     """
-    above = service.councils.get(parent)
-    seat = None if above is None else find_seat(above, council.id)
-    if above is None or seat is None:
+    parent_council = service.councils.get(parent)
+    seat = None if parent_council is None else find_seat(parent_council, council.id)
+    if parent_council is None or seat is None:
         return None
-    return (parent, matter) in above.head.seats[seat].matters
+    return (parent, matter) in parent_council.head.seats[seat].matters

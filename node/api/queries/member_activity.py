@@ -32,48 +32,43 @@ class Contribution(NamedTuple):
     """The text of a comment."""
 
 
-def list_contributions(service: CouncilService, council: Council, membership: bytes, most: int) -> list[Contribution]:
-    """List up to `most` of a member's proposals, questions and comments, the latest first by their timestamps.
+def list_contributions(service: CouncilService, council: Council, membership: bytes, limit: int) -> list[Contribution]:
+    """List up to `limit` of a member's proposals, questions and comments, the latest first by their timestamps.
 
     Withdrawn, erased and hidden ones are left out.
     """
-    return list(islice(_iterate_contributions(service, council, membership), most))
+    return list(islice(_iterate_contributions(service, council, membership), limit))
 
 
-def _iterate_contributions(service: CouncilService, council: Council, who: bytes) -> Iterator[Contribution]:
-    """Yield the proposals, ballots and comments of the member `who`, the latest first.
+def _iterate_contributions(service: CouncilService, council: Council, membership: bytes) -> Iterator[Contribution]:
+    """Yield the proposals, ballots and comments of the member `membership`, the latest first.
 
     They are built one by one, because most members have written more than is shown.
     """
     talk, ballots = council.talk, council.box.ballots
-    mine = {one.id: one.versions[one.id].time for one in talk.proposals.values() if one.author == who and one.id in one.versions and not one.withdrawn}  # fmt: skip
-    mine |= {
-        one.id: signed_at(service, council, one.id)
-        for one in ballots.values()
-        if one.opener == who and not one.withdrawn() and not one.refused()
+    times = {item.id: item.versions[item.id].time for item in talk.proposals.values() if item.author == membership and item.id in item.versions and not item.withdrawn}  # fmt: skip
+    times |= {
+        ballot.id: signed_at(service, council, ballot.id)
+        for ballot in ballots.values()
+        if ballot.opener == membership and not ballot.withdrawn() and not ballot.refused()
     }
-    asked = sorted(((time, id) for id, time in mine.items()), reverse=True)
-    remarks = ((talk.remarks[id].time, id) for id in reversed(talk.since(0)) if talk.remarks[id].author == who)
-    for time, id in merge(asked, remarks, reverse=True):
+    started = sorted(((time, id) for id, time in times.items()), reverse=True)
+    remarks = ((talk.remarks[id].time, id) for id in reversed(talk.since(0)) if talk.remarks[id].author == membership)
+    for time, id in merge(started, remarks, reverse=True):
         if id in talk.proposals:
             yield Contribution("proposed", id, time, find_title(service, council, id))
         elif id in ballots:
             yield Contribution("asked", id, time, find_title(service, council, id))
-        elif not is_withdrawn_question(council, about := get_comment_subject(council, id)) and (
-            said := _get_comment_text(service, council, id)
+        elif not is_withdrawn_question(council, subject := get_comment_subject(council, id)) and (
+            text := _get_comment_text(service, council, id)
         ):
-            yield Contribution("said", id, time, find_title(service, council, about), said)
+            yield Contribution("said", id, time, find_title(service, council, subject), text)
 
 
 def _get_comment_text(service: CouncilService, council: Council, id: bytes) -> str | None:
     """Return the text of a comment on one line. None if it was erased, is hidden, or is no ordinary comment."""
-    written = comment_text(service, council, id)
-    if (
-        written is None
-        or parse_contact_details(written) is not None
-        or is_paper_vote_comment(written)
-        or is_hidden(council, id)
-    ):
+    text = comment_text(service, council, id)
+    if text is None or parse_contact_details(text) is not None or is_paper_vote_comment(text) or is_hidden(council, id):
         return None
-    no = parse_objection(written)
-    return " ".join((written if no is None else no).split()) or None
+    objection = parse_objection(text)
+    return " ".join((text if objection is None else objection).split()) or None

@@ -38,49 +38,51 @@ def build_motion_answer(
     pending = council.pending().motions.get(fact.id)
     settled = council.settled.get(fact.id)
     kind = str(effect.data()["kind"])
-    whole = waits_for_a_yes = False
+    counts_all = is_idle = False
     if pending is not None:
         count = council.count(pending)
-        whole, waits_for_a_yes = count.whole, count.idle
-        counted, yes, of, needed, met = set(count.assents), len(count.yes), count.of, count.needed, count.met
-        everyone = list(pending.assents)
+        counts_all, is_idle = count.whole, count.idle
+        counted, yes, total, needed, met = set(count.assents), len(count.yes), count.of, count.needed, count.met
+        assent_ids = list(pending.assents)
     else:
-        done = () if settled is None else settled[1].get("assents", ())
-        everyone = list(done)
-        counted, yes, of, needed, met = set(done), len(done), len(done), len(done), bool(done)
+        recorded = () if settled is None else settled[1].get("assents", ())
+        assent_ids = list(recorded)
+        counted, yes, total, needed, met = set(recorded), len(recorded), len(recorded), len(recorded), bool(recorded)
     lapsed = settled is not None and settled[1]["kind"] == "lapse"
-    idle = None
+    obsolete_reason = None
     if settled is None and pending is not None:
-        idle = find_superseded_reason(council, pending, service.clock()) or _find_late_instruction_reason(
+        obsolete_reason = find_superseded_reason(council, pending, service.clock()) or _find_late_instruction_reason(
             service, effect
         )
-    before = None if settled is None or lapsed else settled[0] - 1
-    charter = council.charter if before is None else council.charters[before]
+    prior_epoch = None if settled is None or lapsed else settled[0] - 1
+    charter = council.charter if prior_epoch is None else council.charters[prior_epoch]
     threshold = charter.thresholds[get_matter(effect)]
-    asked = threshold.words()
-    if whole:
-        asked = f"{asked if needed == threshold.needed(of) else 'more than 1/2'} of all members, including those who are away"
+    threshold_text = threshold.words()
+    if counts_all:
+        threshold_text = f"{threshold_text if needed == threshold.needed(total) else 'more than 1/2'} of all members, including those who are away"
     return MotionAnswer(
         motion=format_operation_id(fact.id),
         council=format_operation_id(council.id),
         kind=kind,
-        words=describe_motion(service, council, names, effect, None if before is None else council.charters[before]),
+        words=describe_motion(
+            service, council, names, effect, None if prior_epoch is None else council.charters[prior_epoch]
+        ),
         effect=effect_data(effect.data()),
         mover=names.person(fact.membership),
         time=fact.time,
         reason=attachment_text(service, council, fact.id, body.reason),
-        threshold=asked,
+        threshold=threshold_text,
         yes=yes,
-        of=of,
+        of=total,
         needed=needed,
         met=met,
         waits=_describe_delay(council, effect) if met and settled is None else None,
         forming=settled is None and _describe_delay(council, effect) is not None,
-        state="lapsed" if lapsed or idle is not None else "open" if settled is None else "effective",
+        state="lapsed" if lapsed or obsolete_reason is not None else "open" if settled is None else "effective",
         epoch=None if settled is None else settled[0],
-        why=str(settled[1]["why"]) if settled is not None and lapsed else idle,
-        idle=waits_for_a_yes,
-        assents=[_build_assent(service, council, names, pending, id, id in counted) for id in everyone],
+        why=str(settled[1]["why"]) if settled is not None and lapsed else obsolete_reason,
+        idle=is_idle,
+        assents=[_build_assent(service, council, names, pending, id, id in counted) for id in assent_ids],
         endorses=None if settled is None else find_unendorsed_subject(council, settled[1]),
         ended=None if settled is None or lapsed else describe_not_in_force(council, names, *settled),
         comments=list_comments(service, council, names, fact.id),
@@ -97,8 +99,8 @@ def _find_late_instruction_reason(service: CouncilService, effect: Effect) -> st
     """
     if not isinstance(effect, Instruct) or (parent := service.councils.get(effect.parent)) is None:
         return None
-    asked = parent.box.ballots.get(effect.ballot)
-    return None if asked is None or not asked.certified else "the council above has counted already"
+    ballot = parent.box.ballots.get(effect.ballot)
+    return None if ballot is None or not ballot.certified else "the council above has counted already"
 
 
 def _describe_delay(council: Council, effect: Effect) -> str | None:

@@ -44,14 +44,14 @@ def list_news(service: CouncilService, council: Council, me: bytes | None, since
         parts.append(lambda: _list_unopened_votes(service, council, me, since))
     parts.append(
         lambda: (
-            NewsAnswer(kind="decided", time=one.time, people=[], decided=one)
-            for one in list_decisions(service, council, since, above=True)
+            NewsAnswer(kind="decided", time=decision.time, people=[], decided=decision)
+            for decision in list_decisions(service, council, since, above=True)
         )
     )
     if me is not None:
         parts += [
             lambda: _list_hide_requests(service, council, names, me, since),
-            lambda: sorted(_list_replies(service, council, names, me, since), key=lambda one: -one.time),
+            lambda: sorted(_list_replies(service, council, names, me, since), key=lambda item: -item.time),
         ]
     parts += [
         lambda: _list_departed_members(service, council, names, me, since),
@@ -59,11 +59,11 @@ def list_news(service: CouncilService, council: Council, me: bytes | None, since
         lambda: _list_departed_councils(service, council, names, me, since),
         lambda: collect_from_features(service.faults, "queries", "list_news", service, council, since),
     ]
-    found = list[NewsAnswer]()
+    news = list[NewsAnswer]()
     for number, part in enumerate(parts):
         with service.faults.isolate("features", f"part {number} of the news"):
-            found.extend(part())
-    return found
+            news.extend(part())
+    return news
 
 
 def _list_unopened_votes(service: CouncilService, council: Council, me: bytes, since: int) -> Iterator[NewsAnswer]:
@@ -87,7 +87,7 @@ def _list_hide_requests(
 
     The item says who asked and why, so that no one's comments are hidden without their knowledge.
     """
-    found = defaultdict[bytes, list[Annotation]](list)
+    by_target = defaultdict[bytes, list[Annotation]](list)
     for annotation in council.beside.hides.values():
         if (
             isinstance(annotation.body, Hide)
@@ -95,16 +95,16 @@ def _list_hide_requests(
             and annotation.time > since
             and annotation.author != me
         ):
-            found[annotation.body.on].append(annotation)
-    for words, wishes in found.items():
-        if _find_author(council, words) == me:
-            latest = max(wishes, key=lambda one: (one.time, one.id))
+            by_target[annotation.body.on].append(annotation)
+    for target, requests in by_target.items():
+        if _find_author(council, target) == me:
+            latest = max(requests, key=lambda request: (request.time, request.id))
             yield NewsAnswer(
                 kind="folded",
                 time=latest.time,
-                people=[names.person(author) for author in dict.fromkeys(one.author for one in wishes)],
-                on=format_operation_id(words),
-                title=find_title(service, council, get_comment_subject(council, words)),
+                people=[names.person(author) for author in dict.fromkeys(request.author for request in requests)],
+                on=format_operation_id(target),
+                title=find_title(service, council, get_comment_subject(council, target)),
                 text=attachment_text(service, council, latest.id, getattr(latest.body, "reason", None)),
             )
 
@@ -113,26 +113,26 @@ def _list_replies(
     service: CouncilService, council: Council, names: PeopleNames, me: bytes, since: int
 ) -> Iterator[NewsAnswer]:
     """Yield a news item for each discussion in which others replied to the member `me` after `since` (ms)."""
-    found = defaultdict[bytes, list[tuple[int, bytes, CommentRecord]]](list)
+    by_subject = defaultdict[bytes, list[tuple[int, bytes, CommentRecord]]](list)
     for id in council.talk.since(since):
         remark = council.talk.remarks[id]
         if remark.author == me or _find_author(council, remark.on) != me:
             continue
         # Members who vote on paper were present when it was typed in.
         if not is_paper_vote_comment(attachment_text(service, council, id, remark.text)):
-            found[get_comment_subject(council, remark.on)].append((remark.time, id, remark))
-    for about, said in found.items():
-        if is_withdrawn_question(council, about):
+            by_subject[get_comment_subject(council, remark.on)].append((remark.time, id, remark))
+    for subject, replies in by_subject.items():
+        if is_withdrawn_question(council, subject):
             continue
-        said.sort(key=lambda one: (one[0], one[1]), reverse=True)
-        time, id, _ = said[0]
-        people = [names.person(author) for author in dict.fromkeys(remark.author for *_, remark in said)]
+        replies.sort(key=lambda reply: (reply[0], reply[1]), reverse=True)
+        time, id, _ = replies[0]
+        people = [names.person(author) for author in dict.fromkeys(remark.author for *_, remark in replies)]
         yield NewsAnswer(
             kind="answered",
             time=time,
             people=people,
-            on=format_operation_id(about),
-            title=find_title(service, council, about),
+            on=format_operation_id(subject),
+            title=find_title(service, council, subject),
             text=None if is_hidden(council, id) else comment_text(service, council, id),
         )
 
@@ -155,7 +155,7 @@ def _list_new_members(
         admitted = [
             effect[_ADMISSION_FIELDS[effect["kind"]]] for effect in link.effects if effect["kind"] in _ADMISSION_FIELDS
         ]
-        people += [names.person(one) for one in admitted if one in council.head.members and one != me]
+        people += [names.person(member) for member in admitted if member in council.head.members and member != me]
         latest = max(latest, time) if admitted else latest
     if people:
         yield NewsAnswer(kind="joined", time=latest, people=people)
@@ -164,11 +164,14 @@ def _list_new_members(
 def _list_departed_members(
     service: CouncilService, council: Council, names: PeopleNames, me: bytes | None, since: int
 ) -> Iterator[NewsAnswer]:
-    """Yield who left, with their parting words if there are any. Removals are listed as decisions."""
+    """Yield a news item for each member who left after `since` (ms), with their goodbye message, if any.
+
+    Removals are listed as decisions instead.
+    """
     for time, link in _iterate_epochs(service, council, me, since):
-        for who in (effect["membership"] for effect in link.effects if effect["kind"] == "leave"):
-            words = find_goodbye(service, council, who)
-            yield NewsAnswer(kind="gone", time=time, people=[names.person(who)], text=words)
+        for member in (effect["membership"] for effect in link.effects if effect["kind"] == "leave"):
+            goodbye = find_goodbye(service, council, member)
+            yield NewsAnswer(kind="gone", time=time, people=[names.person(member)], text=goodbye)
 
 
 def _list_departed_councils(
@@ -178,10 +181,10 @@ def _list_departed_councils(
 
     A member council needs no consent to leave, so there was no decision from which members would know of it.
     """
-    sitting = {link.council for link in council.head.seats.values()}
+    current = {link.council for link in council.head.seats.values()}
     for time, link in _iterate_epochs(service, council, me, since):
         for effect in link.effects:
-            if effect["kind"] == "carried" and effect["left"] and effect["child"] not in sitting:
+            if effect["kind"] == "carried" and effect["left"] and effect["child"] not in current:
                 yield NewsAnswer(kind="left", time=time, people=[names.person(effect["seat"])])
 
 

@@ -61,7 +61,7 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
     now: the time in ms, to check whether the motion has expired; 0 to skip that check.
     """
     if council.passed(motion.id):
-        return None  # it is decided, and waits for its epoch
+        return None  # The motion has passed, and takes effect with the next epoch.
     for reason, (epoch, effect) in reversed(council.settled.items()):
         if epoch <= motion.moved:
             break
@@ -77,7 +77,7 @@ def _find_unreachable_reason(council: Council, motion: Motion) -> str | None:
     """
     effect = motion.effect
     if council.head.forming or not isinstance(effect, Remove | Rekey | Suspend | Believe):
-        return None  # future members will have a say in it
+        return None  # While the council is forming, future members may still supply the missing support.
     concerned = effect.membership if isinstance(effect, Remove | Rekey) else effect.seat
     others = filter_voters(council.head.members, None).keys() - {concerned}
     return "all others together are too few" if council.count(motion).needed > len(others) else None
@@ -91,8 +91,8 @@ def predict_lapse_reason(council: Council, effect: object, *, by_vote: bool) -> 
     """
     state = _get_coming_state(council)
     if by_vote and council.charter.in_turn:
-        given = {id: replace(one, withdrawn=False) for id, one in state.invitations.items()}
-        state = replace(state, withdrawn=frozenset(), own_erased=frozenset(), invitations=given)
+        invitations = {id: replace(invitation, withdrawn=False) for id, invitation in state.invitations.items()}
+        state = replace(state, withdrawn=frozenset(), own_erased=frozenset(), invitations=invitations)
     return predict_lapse(state, effect)
 
 
@@ -114,8 +114,8 @@ def find_obsolete_reason(council: Council, effect: object, now: int = 0, *, by_v
         changed = effect.replaces != council.coming().charter.digest()
         return "the charter was changed meanwhile" if changed else None
     if isinstance(effect, Admit):
-        why = predict_lapse_reason(council, effect, by_vote=by_vote)
-        return None if why in _TEMPORARY_REASONS else why
+        reason = predict_lapse_reason(council, effect, by_vote=by_vote)
+        return None if reason in _TEMPORARY_REASONS else reason
     return predict_lapse_reason(council, effect, by_vote=by_vote) if isinstance(effect, _PREDICTABLE_EFFECTS) else None
 
 
@@ -141,8 +141,8 @@ def _find_obsolete_parent_reason(
         return predict_lapse(state, effect)
     if effect.parent not in state.parents:
         return "the council does not belong to that one"
-    named = {one.person for one in effect.candidates if one is not None}
-    return "nobody of them is a member any more" if named.isdisjoint(list_eligible_delegates(state)) else None
+    candidates = {candidate.person for candidate in effect.candidates if candidate is not None}
+    return "nobody of them is a member any more" if candidates.isdisjoint(list_eligible_delegates(state)) else None
 
 
 def _list_proposed_effects(council: Council) -> Iterator[object]:
@@ -163,21 +163,24 @@ def _is_already_done(council: Council, reason: bytes, done: dict[str, object], e
         assert isinstance(members, list)
         return done["office"] == effect.office and set(members) == set(effect.members)
     if isinstance(effect, Mandated) and done["kind"] == "mandate" and done["parent"] == effect.parent:
-        speak = done["delegates"]
-        assert isinstance(speak, list)
+        elected = done["delegates"]
+        assert isinstance(elected, list)
         # A difference in substitutes alone is no reason to choose the same delegates for the same period again.
-        wanted, span = [one.person for one in effect.delegates], int(str(done["until"])) - int(str(done["since"]))
-        same = wanted == [one["person"] for one in speak][: len(wanted)]
-        return same and span == effect.until - effect.since
+        wanted, term_ms = (
+            [delegate.person for delegate in effect.delegates],
+            int(str(done["until"])) - int(str(done["since"])),
+        )
+        is_same = wanted == [delegate["person"] for delegate in elected][: len(wanted)]
+        return is_same and term_ms == effect.until - effect.since
     fact = council.motions.get(reason)
     if fact is not None:
         return isinstance(fact.body, Move) and _are_equal_effects(fact.body.effect, effect)
-    ballot = next((one for one in council.box.ballots.values() if reason in one.certificates), None)
+    ballot = next((other for other in council.box.ballots.values() if reason in other.certificates), None)
     decided = None if ballot is None else read_effect(ballot.body.effect)
     return decided is not None and _are_equal_effects(decided, effect)
 
 
-def _are_equal_effects(one: Body, other: Body) -> bool:
-    return type(one) is type(other) and (
-        one == other or is_same_effect(effect_data(one.data()), effect_data(other.data()))
+def _are_equal_effects(left: Body, right: Body) -> bool:
+    return type(left) is type(right) and (
+        left == right or is_same_effect(effect_data(left.data()), effect_data(right.data()))
     )

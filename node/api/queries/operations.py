@@ -40,16 +40,16 @@ def build_operation_answer(service: CouncilService, council: Council, id: bytes)
     op = envelope.operation
     contents = []
     for index, reference in enumerate(op.contents):
-        attached = reference.sort == ATTACHMENT
-        short = attached and reference.size <= _MAX_SHOWN_TEXT
+        is_attachment = reference.sort == ATTACHMENT
+        is_short = is_attachment and reference.size <= _MAX_SHOWN_TEXT
         contents.append(
             ContentAnswer(
                 index=index,
-                sort="attachment" if attached else "part",
+                sort="attachment" if is_attachment else "part",
                 hash=reference.hash.hex(),
                 size=reference.size,
-                state=content_state(service, council, id, index) if attached else "here",
-                text=_drop_binary(attachment_text(service, council, id, index)) if short else None,
+                state=content_state(service, council, id, index) if is_attachment else "here",
+                text=_drop_binary(attachment_text(service, council, id, index)) if is_short else None,
             )
         )
     return OperationAnswer(
@@ -79,30 +79,30 @@ def list_operation_ids(
     kind: only operations of this kind; None for all.
     after: start after this operation; None to start at the beginning.
     """
-    dag, items, begin = council.dag, council.items.snapshot(), 0
+    dag, items, start = council.dag, council.items.snapshot(), 0
     if after is not None:
         row = dag.rows.get(after)
         if row is None or not dag.is_kept(row):
-            words = f"There is no operation {format_operation_id(after)} in this council's log on this computer."
-            raise Refused("unknown-operation", words)
-        begin = items.lower_bound(encode_item_key(dag.depth[row], after)) + 1
-    for at in range(begin, len(items), _BATCH_SIZE):
-        ids = items.ids(at, min(at + _BATCH_SIZE, len(items)))
+            message = f"There is no operation {format_operation_id(after)} in this council's log on this computer."
+            raise Refused("unknown-operation", message)
+        start = items.lower_bound(encode_item_key(dag.depth[row], after)) + 1
+    for offset in range(start, len(items), _BATCH_SIZE):
+        ids = items.ids(offset, min(offset + _BATCH_SIZE, len(items)))
         if kind is not None:
-            said = restore_operations(list(zip(ids, service.load_envelopes(council.id, ids), strict=True)))
-            ids = [one.id for one in said if one is not None and one.kind == kind]
+            operations = restore_operations(list(zip(ids, service.load_envelopes(council.id, ids), strict=True)))
+            ids = [op.id for op in operations if op is not None and op.kind == kind]
         yield ids
 
 
-def _drop_binary(found: str | None) -> str | None:
+def _drop_binary(text: str | None) -> str | None:
     """Return a text, or None if it is a picture or other binary data."""
-    return None if found is None or "\ufffd" in found or "\0" in found else found
+    return None if text is None or "\ufffd" in text or "\0" in text else text
 
 
 def resolve_operation(
-    service: CouncilService, council: Council, what: str, kind: str | None = None, kinds: Collection[str] = ()
+    service: CouncilService, council: Council, query: str, kind: str | None = None, kinds: Collection[str] = ()
 ) -> list[Resolved]:
-    """Return the operations that match `what`, an id or a title that a user typed.
+    """Return the operations that match `query`, an id or a title that a user typed.
 
     A copied id is looked up as an id. Any other text is compared with the titles of proposals and ballots, first as in
     `find_by_name`, then as a substring. Items that were not withdrawn take precedence, and "last" means the latest
@@ -111,12 +111,12 @@ def resolve_operation(
     kind: `ballot` or `proposal`, to match only their titles.
     kinds: the kinds of operations that "last" can mean.
     """
-    found = [] if is_copied_id(what) else _find_by_title(service, council, what, kind, kinds)
-    found, names, out = found or _find_by_id(council, what.strip()), PeopleNames(service, council), []
-    for id in found[:MAX_MATCHES]:
+    matches = [] if is_copied_id(query) else _find_by_title(service, council, query, kind, kinds)
+    matches, names, results = matches or _find_by_id(council, query.strip()), PeopleNames(service, council), []
+    for id in matches[:MAX_MATCHES]:
         envelope = service.find_envelope(council.id, id)
         if envelope is not None:
-            out.append(
+            results.append(
                 Resolved(
                     id=format_operation_id(id),
                     council=format_operation_id(council.id),
@@ -127,7 +127,7 @@ def resolve_operation(
                     open=_is_open(council, id),
                 )
             )
-    return out
+    return results
 
 
 def _is_open(council: Council, id: bytes) -> bool:
@@ -138,20 +138,20 @@ def _is_open(council: Council, id: bytes) -> bool:
     return proposal is not None and not council.withdrawn(proposal.id) and proposal.id not in council.head.adopted
 
 
-def _find_by_id(council: Council, what: str) -> list[bytes]:
-    for begin in (what, _ID_PREFIX + what):
+def _find_by_id(council: Council, query: str) -> list[bytes]:
+    for prefix in (query, _ID_PREFIX + query):
         if (
-            len(begin) > len(_ID_PREFIX)
-            and len(begin) <= 59
-            and begin[0] == "b"
-            and not set(begin[1:]) - set(_BASE32_LETTERS)
+            len(prefix) > len(_ID_PREFIX)
+            and len(prefix) <= 59
+            and prefix[0] == "b"
+            and not set(prefix[1:]) - set(_BASE32_LETTERS)
         ):
-            lowest, highest = _get_id_bound(begin[1:], "a"), _get_id_bound(begin[1:], "7")
-            found = [
-                id for id in council.dag.rows if lowest <= id <= highest and format_operation_id(id).startswith(begin)
+            lowest, highest = _get_id_bound(prefix[1:], "a"), _get_id_bound(prefix[1:], "7")
+            matches = [
+                id for id in council.dag.rows if lowest <= id <= highest and format_operation_id(id).startswith(prefix)
             ]
-            if found:
-                return sorted(found)
+            if matches:
+                return sorted(matches)
     return []
 
 
@@ -160,40 +160,41 @@ def _get_id_bound(letters: str, filler: str) -> bytes:
 
     filler: the base32 digit that pads the prefix, `a` for the lowest id and `7` for the highest.
     """
-    full = letters + filler * (64 - len(letters))
-    return base64.b32decode(full.upper())[4:36]
+    padded = letters + filler * (64 - len(letters))
+    return base64.b32decode(padded.upper())[4:36]
 
 
 def _find_by_title(
-    service: CouncilService, council: Council, what: str, kind: str | None, kinds: Collection[str]
+    service: CouncilService, council: Council, query: str, kind: str | None, kinds: Collection[str]
 ) -> list[bytes]:
-    every = _TITLE_CACHE.setdefault(council, CachedValue()).of(
+    all_titles = _TITLE_CACHE.setdefault(council, CachedValue()).of(
         (service.changed, len(council)), lambda: list(_list_titles(service, council))
     )
-    titles = [one for one in every if kind is None or (one[0] in council.box.ballots) == (kind == "ballot")]
-    wanted = normalized_name(what)
-    near = [one for one in titles if wanted in normalized_name(one[1])]
-    # If a title, or a word in one, begins like this, only such titles can be meant. Otherwise allow other spellings.
-    begins = any(f" {wanted}" in f" {normalized_name(called)}" for _, called in near)
-    found = {id for id, _ in find_by_name(near if begins else titles, what, lambda titled: [titled[1]])}
-    if not found and len(wanted) >= _MIN_TITLE_PART:
-        found = {id for id, _ in near}
-    if not found and wanted in LATEST_WORDS:
+    titles = [pair for pair in all_titles if kind is None or (pair[0] in council.box.ballots) == (kind == "ballot")]
+    wanted = normalized_name(query)
+    containing = [pair for pair in titles if wanted in normalized_name(pair[1])]
+    # If a word in a title starts with the query, only titles that contain it are searched. Otherwise all titles are,
+    # to allow for other spellings.
+    is_prefix = any(f" {wanted}" in f" {normalized_name(title)}" for _, title in containing)
+    matches = {id for id, _ in find_by_name(containing if is_prefix else titles, query, lambda pair: [pair[1]])}
+    if not matches and len(wanted) >= _MIN_TITLE_PART:
+        matches = {id for id, _ in containing}
+    if not matches and wanted in LATEST_WORDS:
         pending = council.pending()
-        others = {
+        untitled = {
             "motion.move": pending.motions,
             "council.request": pending.requests,
             "council.invite": pending.invitations,
         }
-        among = [id for id, _ in titles if not kinds or _get_titled_kind(council, id) in kinds]
-        among += [id for sort in kinds if sort in others for id in others[sort]]
-        found = {max(among, key=lambda id: _get_signing_time(service, council, id))} if among else set()
-    withdrawn = {id for id in found if id in council.talk.proposals and council.withdrawn(id)}
-    return sorted(found - withdrawn or found)
+        candidates = [id for id, _ in titles if not kinds or _get_titled_kind(council, id) in kinds]
+        candidates += [id for name in kinds if name in untitled for id in untitled[name]]
+        matches = {max(candidates, key=lambda id: _get_signing_time(service, council, id))} if candidates else set()
+    withdrawn = {id for id in matches if id in council.talk.proposals and council.withdrawn(id)}
+    return sorted(matches - withdrawn or matches)
 
 
-def _get_titled_kind(council: Council, titled: bytes) -> str:
-    return "ballot.open" if titled in council.box.ballots else "proposal.open"
+def _get_titled_kind(council: Council, id: bytes) -> str:
+    return "ballot.open" if id in council.box.ballots else "proposal.open"
 
 
 def _get_signing_time(service: CouncilService, council: Council, id: bytes) -> int:

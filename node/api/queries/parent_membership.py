@@ -10,8 +10,8 @@ from protocol.ids import format_operation_id
 
 def list_join_motions(council: Council, parent: bytes) -> list[Motion]:
     """List the open motions for `council` to join the parent council `parent`, the best supported first."""
-    found = [one for one in council.pending().motions.values() if one.effect == Join(parent)]
-    return sorted(found, key=lambda one: (-len(council.count(one).yes), one.id))
+    motions = [motion for motion in council.pending().motions.values() if motion.effect == Join(parent)]
+    return sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.id))
 
 
 def get_shared_page(service: CouncilService, council: Council, effect: object) -> str:
@@ -26,9 +26,9 @@ def get_shared_page(service: CouncilService, council: Council, effect: object) -
     parent = service.councils.get(effect.parent)
     # Until the council has its seat there, the choice of a delegate is part of the same question, even after the
     # decision to join.
-    is_in = parent is not None and find_seat(parent, council.id) is not None
-    one = isinstance(effect, Join) or not is_in or bool(list_join_motions(council, effect.parent))
-    return f"together/{format_operation_id(effect.parent)}" if one else ""
+    has_seat = parent is not None and find_seat(parent, council.id) is not None
+    is_shared = isinstance(effect, Join) or not has_seat or bool(list_join_motions(council, effect.parent))
+    return f"together/{format_operation_id(effect.parent)}" if is_shared else ""
 
 
 def find_prior_join_motion(council: Council, motion: Motion) -> Motion | None:
@@ -37,9 +37,9 @@ def find_prior_join_motion(council: Council, motion: Motion) -> Motion | None:
     Choosing a delegate has no effect before the council has decided to join, so the member whose signature would pass
     `motion` has to sign both. Return None unless exactly one more signature would pass `motion`.
     """
-    effect, found = motion.effect, council.count(motion)
+    effect, count = motion.effect, council.count(motion)
     if not isinstance(effect, Mandated) or effect.parent in council.coming().parents:
         return None
-    if found.met or len(found.yes) + 1 < found.needed:
+    if count.met or len(count.yes) + 1 < count.needed:
         return None
     return next(iter(list_join_motions(council, effect.parent)), None)

@@ -25,38 +25,38 @@ def list_hours_ballots(council: Council) -> list[tuple[Ballot, PledgeQuestion, t
     Each comes with its question, and with the first and last day of the period. Secret ballots are left out, because no
     one knows who gives how much.
     """
-    found = []
+    rows = []
     for ballot in council.box.ballots.values():
         if ballot not in _QUESTION_CACHE:
             _QUESTION_CACHE[ballot] = (
                 None if ballot.secret else read_pledge_question(get_ballot_question(ballot.body, ballot.charter))
             )
-        asked = _QUESTION_CACHE[ballot]
-        if asked is not None and asked.days is not None and len(asked.needs) == 1:
-            found.append((ballot, asked, asked.days))
-    return sorted(found, key=lambda one: (one[0].body.deadline, one[0].id))
+        question = _QUESTION_CACHE[ballot]
+        if question is not None and question.days is not None and len(question.needs) == 1:
+            rows.append((ballot, question, question.days))
+    return sorted(rows, key=lambda row: (row[0].body.deadline, row[0].id))
 
 
 def count_pledged_hours(
-    council: Council, ballot: Ballot, asked: PledgeQuestion, long: Mapping[str, int] | None = None
+    council: Council, ballot: Ballot, question: PledgeQuestion, task_minutes: Mapping[str, int] | None = None
 ) -> PromisedWork | None:
     """Return how much each current member has pledged to work in a period, or None until the ballot is counted.
 
     In the ballot, each member pledges a low, a medium and a high amount. The lowest level whose total covers the need
     applies to everyone, or the highest level if none does.
 
-    long: task -> how many minutes it takes, for callers that make or check a list of shifts.
+    task_minutes: task -> how many minutes it takes, for callers that make or check a list of shifts.
     """
-    given = list_pledge_totals(ballot)
-    if not given:
+    totals = list_pledge_totals(ballot)
+    if not totals:
         return None
-    place = 2 if given[0].enough is None else given[0].enough
+    level = 2 if totals[0].enough is None else totals[0].enough
     parts = {
-        Membership(cast.voter): asked.to_amounts(choice)[0][place]
+        Membership(cast.voter): question.to_amounts(choice)[0][level]
         for cast in (find_counted_votes(ballot) or {}).values()
         if cast.voter in council.head.members and isinstance(choice := ballot.opened.get(cast.id, cast.choice), list)
     }
-    return _add_unpledged_hours(council, asked.days, PromisedWork(parts, given[0].short), long or {})
+    return _add_unpledged_hours(council, question.days, PromisedWork(parts, totals[0].short), task_minutes or {})
 
 
 def _add_unpledged_hours(
@@ -71,9 +71,9 @@ def _add_unpledged_hours(
     """
     if days is None:
         return pledged._replace(long=task_minutes)
-    first, many = days[0], (days[1] - days[0]).days + 1
+    first, day_count = days[0], (days[1] - days[0]).days + 1
     minutes = sum(
-        task.people * len(list(list_task_days(task, first, many))) * task_minutes.get(name, DEFAULT_TASK_MINUTES)
+        task.people * len(list(list_task_days(task, first, day_count))) * task_minutes.get(name, DEFAULT_TASK_MINUTES)
         for name, task in council.rota.tasks().items()
     )
     return pledged._replace(short=max(0, -(-minutes // _HOUR) - sum(pledged.parts.values())), long=task_minutes)
@@ -84,14 +84,14 @@ def find_pledged_hours(service: CouncilService, council: Council, first: date, l
 
     They come from the latest counted ballot that asked for them. None if there is no such ballot.
     """
-    found = (
-        count_pledged_hours(council, ballot, asked)
-        for ballot, asked, days in reversed(list_hours_ballots(council))
+    counts = (
+        count_pledged_hours(council, ballot, question)
+        for ballot, question, days in reversed(list_hours_ballots(council))
         if days == (first, last)
     )
-    last_said = next((one for one in found if one is not None), None)
+    latest = next((count for count in counts if count is not None), None)
     return (
         None
-        if last_said is None
-        else _add_unpledged_hours(council, (first, last), last_said, get_usual_minutes(service, council))
+        if latest is None
+        else _add_unpledged_hours(council, (first, last), latest, get_usual_minutes(service, council))
     )

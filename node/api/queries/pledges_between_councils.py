@@ -23,14 +23,14 @@ def find_matching_ballot(service: CouncilService, source: Council, ballot: Ballo
     wanted, title = find_pledge_question(ballot), find_ballot_title(service, source, ballot)
     if wanted is None or title is None:
         return None
-    found = [
-        one
-        for one in target.box.ballots.values()
-        if (own := find_pledge_question(one)) is not None
-        and [need.name for need in own.needs] == [need.name for need in wanted.needs]
-        and (find_ballot_title(service, target, one) or "").casefold() == title.casefold()
+    matches = [
+        other
+        for other in target.box.ballots.values()
+        if (question := find_pledge_question(other)) is not None
+        and [need.name for need in question.needs] == [need.name for need in wanted.needs]
+        and (find_ballot_title(service, target, other) or "").casefold() == title.casefold()
     ]
-    return max(found, key=lambda one: (one.body.deadline, one.id), default=None)
+    return max(matches, key=lambda other: (other.body.deadline, other.id), default=None)
 
 
 def sum_own_pledges(service: CouncilService, council: Council, own: Ballot, wanted: PledgeQuestion) -> list[int] | None:
@@ -42,11 +42,11 @@ def sum_own_pledges(service: CouncilService, council: Council, own: Ballot, want
     own: the ballot in which the members pledged.
     wanted: what the parent council needs.
     """
-    came = build_result_line(council, PeopleNames(service, council), own)
-    if came is None or not came.given:
+    result = build_result_line(council, PeopleNames(service, council), own)
+    if result is None or not result.given:
         return None
     return [
         min(amount, need.most) // need.worth * need.worth
-        for need, one in zip(wanted.needs, list_current_pledges(came), strict=True)
-        for amount in one.sums
+        for need, pledge in zip(wanted.needs, list_current_pledges(result), strict=True)
+        for amount in pledge.sums
     ]

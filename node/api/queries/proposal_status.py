@@ -38,11 +38,11 @@ class ProposalTally(NamedTuple):
 
 def group_adoption_motions(council: Council) -> Mapping[bytes, list[GoverningOperation]]:
     """Map proposals to the motions to adopt one of their versions, in the order of the authors' clocks."""
-    found = defaultdict[bytes, list[GoverningOperation]](list)
+    groups = defaultdict[bytes, list[GoverningOperation]](list)
     for fact in sorted(council.motions.values(), key=lambda fact: (fact.time, fact.id)):
         if isinstance(fact.body, Move) and isinstance(fact.body.effect, Adopt):
-            found[fact.body.effect.proposal].append(fact)
-    return found
+            groups[fact.body.effect.proposal].append(fact)
+    return groups
 
 
 def get_adoption(fact: GoverningOperation) -> Adopt:
@@ -72,14 +72,16 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
     """
     versions, adopted = proposal.versions, council.adopted(proposal.id)
     motions = [
-        one
-        for one in council.pending().motions.values()
-        if isinstance(one.effect, Adopt) and one.effect.proposal == proposal.id and one.effect.version in versions
+        motion
+        for motion in council.pending().motions.values()
+        if isinstance(motion.effect, Adopt)
+        and motion.effect.proposal == proposal.id
+        and motion.effect.version in versions
     ]
     by_version, by_depth = dict[bytes, str](), dict[int, str]()
-    for one in sorted(motions, key=lambda one: (one.time, one.id)):  # the first motion counts
-        by_version.setdefault(one.effect.version, one.effect.matter)
-        by_depth.setdefault(versions[one.effect.version].depth, one.effect.matter)
+    for motion in sorted(motions, key=lambda motion: (motion.time, motion.id)):  # the first motion counts
+        by_version.setdefault(motion.effect.version, motion.effect.matter)
+        by_depth.setdefault(versions[motion.effect.version].depth, motion.effect.matter)
     if adopted is not None:
         return dict.fromkeys(versions, adopted.matter) | by_version | {adopted.version: adopted.matter}
     depths = sorted(by_depth)
@@ -89,12 +91,12 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
 
 def list_comment_ids(council: Council, roots: Iterable[bytes]) -> list[bytes]:
     """Return the comments on these operations, with all replies to them."""
-    found, left = list[bytes](), list(roots)
-    while left:
-        under = council.talk.thread.get(left.pop(), ())
-        found += under
-        left += under
-    return found
+    ids, stack = list[bytes](), list(roots)
+    while stack:
+        replies = council.talk.thread.get(stack.pop(), ())
+        ids += replies
+        stack += replies
+    return ids
 
 
 class ProposalStatuses:
@@ -109,13 +111,13 @@ class ProposalStatuses:
         self.names = names
         self.adoptions = group_adoption_motions(council)
         self._ballots = _map_open_ballots(council, service.earliest_clock())
-        self._texts: dict[bytes, str] = {one: format_operation_id(one) for one in council.head.members}
+        self._texts: dict[bytes, str] = {id: format_operation_id(id) for id in council.head.members}
 
     def tally(self, proposal: Proposal) -> ProposalTally:
         """Return who has signed in favour of adopting a proposal, how many have to, and any open ballot about it."""
-        moved = self.adoptions.get(proposal.id, [])
-        texts = {version.id for version in list_latest_versions(self._council, proposal)}
-        best, earlier = self._count_support(proposal, moved, texts)
+        motions = self.adoptions.get(proposal.id, [])
+        latest_ids = {version.id for version in list_latest_versions(self._council, proposal)}
+        best, earlier = self._count_support(proposal, motions, latest_ids)
         needed = self.needed if best is None else best.needed
         return ProposalTally(best, earlier, needed, self._ballots.get(proposal.id))
 
@@ -127,17 +129,17 @@ class ProposalStatuses:
     def build_standing(self, proposal: Proposal) -> StandingAnswer:
         """Build the API's answer about how close a proposal is to adoption: who agrees, and how many have to."""
         council, head = self._council, self._council.head
-        moved = self.adoptions.get(proposal.id, [])
+        motions = self.adoptions.get(proposal.id, [])
         latest = list_latest_versions(council, proposal)
-        texts = {version.id for version in latest}
+        latest_ids = {version.id for version in latest}
         best, earlier, needed, ballot = self.tally(proposal)
-        agree = frozenset[Membership]() if best is None else best.yes
+        supporters = frozenset[Membership]() if best is None else best.yes
         adopted = head.adopted.get(proposal.id)
         open_motions = council.pending().motions
-        about_latest = [fact.id for fact in moved if get_adoption(fact).version in texts]
+        latest_motions = [fact.id for fact in motions if get_adoption(fact).version in latest_ids]
         return StandingAnswer(
-            agree=sorted(map(self._texts.__getitem__, agree)),
-            agreed=sorted(map(self._texts.__getitem__, earlier - agree)),
+            agree=sorted(map(self._texts.__getitem__, supporters)),
+            agreed=sorted(map(self._texts.__getitem__, earlier - supporters)),
             needed=needed,
             idle=best is not None and best.idle,
             voted=self._find_rejecting_vote(latest),
@@ -145,13 +147,13 @@ class ProposalStatuses:
             smallest=council.charter.size.min,
             forming=head.forming,
             met=best is not None and best.met,
-            lapsed=bool(about_latest) and not any(id in open_motions for id in about_latest),
+            lapsed=bool(latest_motions) and not any(id in open_motions for id in latest_motions),
             texts=[self.names.person(version.author) for version in latest],
-            comments=len(list_comment_ids(council, [*proposal.versions, *(fact.id for fact in moved)])),
+            comments=len(list_comment_ids(council, [*proposal.versions, *(fact.id for fact in motions)])),
             ballot=None if ballot is None else format_operation_id(ballot.id),
             until=None if ballot is None else ballot.get_end(ballot.current, self._service.earliest_clock()),
             settled=self._get_settled_time(proposal),
-            decided=None if adopted is None else self._count_adopters(moved, adopted.version),
+            decided=None if adopted is None else self._count_adopters(motions, adopted.version),
             final=council.adopted(proposal.id) != adopted,
         )
 
@@ -163,22 +165,22 @@ class ProposalStatuses:
         motions: all motions to adopt a version of the proposal.
         """
         adopted = self._council.head.adopted.get(proposal.id)
-        here = None if adopted is None else adopted.version
+        adopted_version = None if adopted is None else adopted.version
         best: MotionCount | None = None
         earlier = frozenset[Membership]()
-        last = max(proposal.versions[one].depth for one in latest_versions)
+        max_depth = max(proposal.versions[id].depth for id in latest_versions)
         for fact in motions:
             motion = self._council.pending().motions.get(fact.id)
-            if motion is None or motion.effect.replaces != here:
-                continue  # decided, or a change to a text that is no longer in force
-            written = proposal.versions.get(motion.effect.version)
-            if written is not None and written.depth > last:
-                continue  # a later version that was withdrawn
-            counted = self._council.count(motion)
+            if motion is None or motion.effect.replaces != adopted_version:
+                continue  # The motion is settled, or changes a text that is no longer in force.
+            version = proposal.versions.get(motion.effect.version)
+            if version is not None and version.depth > max_depth:
+                continue  # The motion is for a later version, which was withdrawn.
+            count = self._council.count(motion)
             if motion.effect.version not in latest_versions:
-                earlier |= counted.yes
-            elif best is None or len(counted.yes) > len(best.yes):
-                best = counted
+                earlier |= count.yes
+            elif best is None or len(count.yes) > len(best.yes):
+                best = count
         return best, earlier
 
     @cached_property
@@ -194,8 +196,8 @@ class ProposalStatuses:
     def _find_rejecting_vote(self, latest: Iterable[Version]) -> str | None:
         """Return the id of a vote that rejected one of the latest versions. None if there is none."""
         box = self._council.box
-        found = [id for text in latest for id in box.adopting.get(text.id, ()) if is_voted_down(box.ballots[id])]
-        return format_operation_id(found[-1]) if found else None
+        ids = [id for version in latest for id in box.adopting.get(version.id, ()) if is_voted_down(box.ballots[id])]
+        return format_operation_id(ids[-1]) if ids else None
 
     def _get_settled_time(self, proposal: Proposal) -> int | None:
         adopted = self._council.head.adopted.get(proposal.id)
@@ -209,21 +211,21 @@ class ProposalStatuses:
         motions: all motions to adopt a version of the proposal.
         """
         for fact in reversed(motions):
-            done = self._council.settled.get(fact.id)
-            if done is not None and done[1]["kind"] == "adopt" and get_adoption(fact).version == version:
-                return len(done[1].get("assents", ()))
+            settled = self._council.settled.get(fact.id)
+            if settled is not None and settled[1]["kind"] == "adopt" and get_adoption(fact).version == version:
+                return len(settled[1].get("assents", ()))
         return None
 
 
 def _map_open_ballots(council: Council, now: int) -> dict[bytes, Ballot]:
     """Map proposals to open ballots about them."""
-    found = {}
+    ballots = {}
     for ballot in council.box.running.values():
         if ballot.refused() or now >= ballot.current.deadline:
             continue
         effect = read_effect(ballot.body.effect)
-        named = [ballot.body.proposal, effect.proposal if isinstance(effect, Adopt) else None, *ballot.body.pins]
-        for id in named:
+        referenced = [ballot.body.proposal, effect.proposal if isinstance(effect, Adopt) else None, *ballot.body.pins]
+        for id in referenced:
             if id is not None:
-                found[council.talk.proposal_of.get(id, id)] = ballot
-    return found
+                ballots[council.talk.proposal_of.get(id, id)] = ballot
+    return ballots

@@ -40,36 +40,38 @@ def list_proposals(
     since: only those with a version signed after this time (ms).
     most: the largest number to return.
     """
-    standings, every = (
+    statuses, proposals = (
         ProposalStatuses(service, council, PeopleNames(service, council)),
         council.talk.proposals.values(),
     )
-    found = [one for one in every if since <= 0 or any(text.time > since for text in one.versions.values())]
-    if most is not None:  # avoid sorting the proposals of many years to return a few
-        first = nsmallest(max(0, most), (_get_sort_key(one)[0] for one in found))
-        found = [one for one in found if first and _get_sort_key(one)[0] <= first[-1]]
-    found.sort(key=lambda one: (_get_sort_key(one)[0], format_operation_id(one.id)))
+    selected = [
+        item for item in proposals if since <= 0 or any(version.time > since for version in item.versions.values())
+    ]
+    if most is not None:  # Preselecting avoids sorting years of proposals to return a few.
+        top_keys = nsmallest(max(0, most), (_get_sort_key(item)[0] for item in selected))
+        selected = [item for item in selected if top_keys and _get_sort_key(item)[0] <= top_keys[-1]]
+    selected.sort(key=lambda item: (_get_sort_key(item)[0], format_operation_id(item.id)))
     return service.faults.build_each(
         "features",
         "a proposal in a list",
-        found[: None if most is None else max(0, most)],
-        partial(build_proposal_line, service, council, standings),
+        selected[: None if most is None else max(0, most)],
+        partial(build_proposal_line, service, council, statuses),
     )
 
 
 def build_proposal_line(
-    service: CouncilService, council: Council, standings: ProposalStatuses, proposal: Proposal
+    service: CouncilService, council: Council, statuses: ProposalStatuses, proposal: Proposal
 ) -> ProposalLine:
     """Build the API's short answer about a proposal, for lists."""
     return ProposalLine(
         proposal=format_operation_id(proposal.id),
         title=proposal_title(service, council, proposal),
-        author=standings.names.person(proposal.author),
+        author=statuses.names.person(proposal.author),
         time=proposal.ordered()[0].time,
         state=_get_state(council, proposal),
         versions=len(proposal.versions),
         stands=_describe_state(service, council, proposal),
-        standing=standings.build_standing(proposal),
+        standing=statuses.build_standing(proposal),
     )
 
 
@@ -77,17 +79,17 @@ def is_erased(council: Council, proposal: Proposal) -> bool:
     """Return whether the latest versions of a proposal were all erased, so that no one can agree to it any more."""
     if not council.talk.erasures and not council.head.erased:
         return False
-    return all(council.erased(one.id) for one in list_latest_versions(council, proposal))
+    return all(council.erased(version.id) for version in list_latest_versions(council, proposal))
 
 
 def list_open_proposals(council: Council) -> list[Proposal]:
     """List the proposals that are neither adopted, withdrawn nor erased, the latest first by their authors' clocks."""
     untouched, others = _list_unadopted(council)
-    found = list(untouched)
-    for one in others:
-        if _get_state(council, one) == "open" and not is_erased(council, one):
-            insort(found, one, key=_get_sort_key)
-    return found
+    proposals = list(untouched)
+    for proposal in others:
+        if _get_state(council, proposal) == "open" and not is_erased(council, proposal):
+            insort(proposals, proposal, key=_get_sort_key)
+    return proposals
 
 
 @cached_by_texts
@@ -98,12 +100,12 @@ def _list_unadopted(council: Council) -> tuple[list[Proposal], list[Proposal]]:
     others: the rest, some of which may still be open.
     """
     erased = council.talk.erasures.keys() | {operation for operation, _ in council.head.erased}
-    every = sorted(
-        (one for id, one in council.talk.proposals.items() if id not in council.head.adopted), key=_get_sort_key
+    unadopted = sorted(
+        (item for id, item in council.talk.proposals.items() if id not in council.head.adopted), key=_get_sort_key
     )
-    others = [one for one in every if one.withdrawn or not erased.isdisjoint(one.versions)]
-    known = {one.id for one in others}
-    return [one for one in every if one.id not in known], others
+    others = [item for item in unadopted if item.withdrawn or not erased.isdisjoint(item.versions)]
+    other_ids = {item.id for item in others}
+    return [item for item in unadopted if item.id not in other_ids], others
 
 
 def _get_sort_key(proposal: Proposal) -> tuple[int, bytes]:
@@ -121,8 +123,8 @@ def _describe_state(service: CouncilService, council: Council, proposal: Proposa
     state = _get_state(council, proposal)
     if proposal.id not in council.head.referred:
         return state
-    waits = find_proposal_endorsement(service, council, proposal.id)
-    return state if waits is None else f"{state}; it {waits.words}"
+    endorsement = find_proposal_endorsement(service, council, proposal.id)
+    return state if endorsement is None else f"{state}; it {endorsement.words}"
 
 
 def build_proposal_answer(
@@ -134,19 +136,18 @@ def build_proposal_answer(
     """
     names = PeopleNames(service, council)
     adopted = council.head.adopted.get(proposal.id)
-    standings = ProposalStatuses(service, council, names)
-    about = standings.adoptions.get(proposal.id, [])
+    statuses = ProposalStatuses(service, council, names)
+    adoptions = statuses.adoptions.get(proposal.id, [])
     latest = {version.id for version in list_latest_versions(council, proposal)}
     versions = proposal.ordered()
-    roots = [version.id for version in versions] + [fact.id for fact in about]
-    spoken = council.beside.about(*proposal.versions)
-    roots += [
-        annotation.id for annotation in spoken if not isinstance(annotation.body, SayInApp)
-    ]  # people reply to those who are strongly affected
+    roots = [version.id for version in versions] + [fact.id for fact in adoptions]
+    annotations = council.beside.about(*proposal.versions)
+    # Members can also reply to annotations, such as a statement by someone who is strongly affected.
+    roots += [annotation.id for annotation in annotations if not isinstance(annotation.body, SayInApp)]
     shown = None if newest is None else _select_newest_comments(council, roots, newest)
     matters = map_proposed_matters(council, proposal) if council.head.seats else {}
     motions: dict[bytes, list[str]] = {}
-    for fact in about:
+    for fact in adoptions:
         motions.setdefault(get_adoption(fact).version, []).append(format_operation_id(fact.id))
     return ProposalAnswer(
         proposal=format_operation_id(proposal.id),
@@ -169,19 +170,19 @@ def build_proposal_answer(
             _build_version(service, council, names, version, number, version.id in latest, motions, matters)
             for number, version in enumerate(versions, start=1)
         ],
-        motions=[build_motion_answer(service, council, names, fact) for fact in about],
+        motions=[build_motion_answer(service, council, names, fact) for fact in adoptions],
         comments=[comment for root in roots for comment in list_comments(service, council, names, root, shown)],
-        standing=standings.build_standing(proposal),
+        standing=statuses.build_standing(proposal),
         touched=list_affected_by_proposal(service, council, names, proposal),
         deed=None if adopted is None else build_assignment_answer(service, council, names, adopted.version),
         summaries=[
             SummaryAnswer(
-                format_operation_id(one.id),
-                names.person(one.author),
-                one.time,
-                attachment_text(service, council, one.id, getattr(one.body, "text", None)),
+                format_operation_id(summary.id),
+                names.person(summary.author),
+                summary.time,
+                attachment_text(service, council, summary.id, getattr(summary.body, "text", None)),
             )
-            for one in council.beside.summaries(proposal.id)
+            for summary in council.beside.summaries(proposal.id)
         ],
         rule=is_rule(council, proposal.id),
         closes=_is_closing_report(council, proposal, None if adopted is None else adopted.version),
@@ -200,7 +201,7 @@ def _is_closing_report(council: Council, proposal: Proposal, adopted: bytes | No
     if not closes:
         return None
     if adopted is not None:
-        return any(one.version == adopted for one in council.book.periods())
+        return any(period.version == adopted for period in council.book.periods())
     return any(council.book.would_close(entry.id) is not None for entry in closes)
 
 
@@ -238,15 +239,15 @@ def _build_version(
     )
 
 
-def _select_newest_comments(council: Council, roots: list[bytes], number: int) -> set[bytes]:
-    """Return the ids of the `number` latest comments on a proposal, plus those of the comments that they reply to.
+def _select_newest_comments(council: Council, roots: list[bytes], limit: int) -> set[bytes]:
+    """Return the ids of the `limit` latest comments on a proposal, plus those of the comments that they reply to.
 
     "Latest" refers to the order of the log.
 
     roots: the ids of what members can comment on, such as the proposal's versions and the motions to adopt them.
     """
     remarks = council.talk.remarks
-    latest = nlargest(number, ((remarks[id].depth, id) for id in list_comment_ids(council, roots)))
+    latest = nlargest(limit, ((remarks[id].depth, id) for id in list_comment_ids(council, roots)))
     shown = set[bytes]()
     for _, id in latest:
         while id in remarks and id not in shown:

@@ -22,8 +22,10 @@ def find_given_proxy(council: Council, assembly: Assembly, member: Membership) -
     if member not in roll:
         return None
     memberships, devices = persons.all(member), roll[member].devices
-    given = [one for one in assembly.proxies.kept.values() if one.voter in memberships and one.device in devices]
-    return max(given, key=lambda one: (memberships.index(Membership(one.voter)), one.revision, one.time), default=None)
+    grants = [cast for cast in assembly.proxies.kept.values() if cast.voter in memberships and cast.device in devices]
+    return max(
+        grants, key=lambda cast: (memberships.index(Membership(cast.voter)), cast.revision, cast.time), default=None
+    )
 
 
 def find_replaced_proxy(assembly: Assembly, member: Membership) -> CastVote | None:
@@ -31,20 +33,20 @@ def find_replaced_proxy(assembly: Assembly, member: Membership) -> CastVote | No
 
     The member's next choice has to name this operation as the one that it replaces, even if a revoked phone signed it.
     """
-    given = [one for one in assembly.proxies.kept.values() if one.voter == member]
-    return max(given, key=lambda one: (one.revision, one.time), default=None)
+    grants = [cast for cast in assembly.proxies.kept.values() if cast.voter == member]
+    return max(grants, key=lambda cast: (cast.revision, cast.time), default=None)
 
 
 def find_proxy(council: Council, assembly: Assembly, member: Membership) -> Membership | None:
     """Return who votes for a member at an assembly. None if no one does, or if that person has left."""
-    given = find_given_proxy(council, assembly, member)
-    return find_present_member(council, given.choice) if given is not None and isinstance(given.choice, bytes) else None
+    grant = find_given_proxy(council, assembly, member)
+    return find_present_member(council, grant.choice) if grant is not None and isinstance(grant.choice, bytes) else None
 
 
 def find_present_member(council: Council, member: bytes) -> Membership | None:
     """Return the present membership of a person, given one of their memberships. None if they have left."""
-    every = council.branch.persons.all(Membership(member))
-    return next((one for one in reversed(every) if one in council.head.members), None)
+    memberships = council.branch.persons.all(Membership(member))
+    return next((id for id in reversed(memberships) if id in council.head.members), None)
 
 
 def list_owners(council: Council, assembly: Assembly, proxy: Membership) -> list[Membership]:
@@ -54,7 +56,7 @@ def list_owners(council: Council, assembly: Assembly, proxy: Membership) -> list
 
 def list_proxies(council: Council, assembly: Assembly) -> Iterator[tuple[Membership, Membership]]:
     """Yield each member who lets someone vote for them at an assembly, with that person."""
-    owners = {find_present_member(council, one.voter) for one in assembly.proxies.kept.values()}
+    owners = {find_present_member(council, grant.voter) for grant in assembly.proxies.kept.values()}
     for owner in owners:
         proxy = None if owner is None else find_proxy(council, assembly, owner)
         if owner is not None and proxy is not None:
@@ -63,9 +65,9 @@ def list_proxies(council: Council, assembly: Assembly) -> Iterator[tuple[Members
 
 def find_proxy_vote(council: Council, ballot: ItemBallot, owner: Membership, proxy: Membership) -> ProxyVote | None:
     """Return the latest vote that a member cast for another, or None. Votes from revoked phones are left out."""
-    theirs, devices = council.branch.persons.all(owner), council.head.members[proxy].devices
-    votes = [one for one in ballot.proxy_votes.values() if one.device in devices and one.owner in theirs]
-    return max(votes, key=lambda one: (theirs.index(one.owner), one.revision, one.time), default=None)
+    owner_ids, devices = council.branch.persons.all(owner), council.head.members[proxy].devices
+    votes = [vote for vote in ballot.proxy_votes.values() if vote.device in devices and vote.owner in owner_ids]
+    return max(votes, key=lambda vote: (owner_ids.index(vote.owner), vote.revision, vote.time), default=None)
 
 
 def find_replaced_proxy_vote(ballot: ItemBallot, owner: Membership, proxy: Membership) -> ProxyVote | None:
@@ -73,21 +75,21 @@ def find_replaced_proxy_vote(ballot: ItemBallot, owner: Membership, proxy: Membe
 
     The next such vote has to name this one as the vote that it replaces, even if a revoked phone signed it.
     """
-    votes = [one for one in ballot.proxy_votes.values() if (one.voter, one.owner) == (proxy, owner)]
-    return max(votes, key=lambda one: (one.revision, one.time), default=None)
+    votes = [vote for vote in ballot.proxy_votes.values() if (vote.voter, vote.owner) == (proxy, owner)]
+    return max(votes, key=lambda vote: (vote.revision, vote.time), default=None)
 
 
 def list_own_votes(council: Council, ballot: ItemBallot, member: Membership) -> list[CastVote]:
     """List the votes that a member cast personally on an assembly's agenda item, except from revoked devices."""
-    return [one for one in ballot.own(member) if one.device in council.head.members[member].devices]
+    return [vote for vote in ballot.own(member) if vote.device in council.head.members[member].devices]
 
 
 def list_current_votes(council: Council, ballot: ItemBallot) -> dict[Membership, CastVote]:
     """Map each current member to the vote that would count if the ballot on an assembly's agenda item ended now."""
     devices = {device for member in council.head.members.values() for device in member.devices}
-    signed = {id for id in (*ballot.list_votes(), *ballot.proxies.kept) if ballot.cast(id).device in devices}
-    asked = {ballot.place(who): member for who, member in ballot.roll.items()}
-    votes = {find_present_member(council, vote.voter): vote for vote in ballot.choose(signed, asked, None)}
+    valid_ids = {id for id in (*ballot.list_votes(), *ballot.proxies.kept) if ballot.cast(id).device in devices}
+    voters = {ballot.place(who): member for who, member in ballot.roll.items()}
+    votes = {find_present_member(council, vote.voter): vote for vote in ballot.choose(valid_ids, voters, None)}
     return {member: vote for member, vote in votes.items() if member is not None}
 
 

@@ -38,13 +38,13 @@ def list_absent_members(council: Council) -> frozenset[bytes]:
 
     This includes operations that are not part of the council's latest signed state yet.
     """
-    gone = {who for who, member in council.head.members.items() if member.absent}
+    absent = {id for id, member in council.head.members.items() if member.absent}
     for fact in council.pending().acts:
         if fact.membership is not None and isinstance(fact.body, Absent):
-            gone.add(fact.membership)
+            absent.add(fact.membership)
         elif fact.membership is not None and isinstance(fact.body, Return):
-            gone.discard(fact.membership)
-    return frozenset(gone)
+            absent.discard(fact.membership)
+    return frozenset(absent)
 
 
 def find_redundant_reason(council: Council, operation: bytes) -> str | None:
@@ -82,8 +82,8 @@ def predict_redundant_reason(council: Council, operation: Operation) -> str | No
         council.coming(),
         GoverningOperation(operation.id, 0, operation.time, operation.author, standing.membership, body),
     )
-    for before in pending.acts:
-        state, _ = apply_own_act(state, before)
+    for earlier in pending.acts:
+        state, _ = apply_own_act(state, earlier)
     return _get_redundant_reason(council, body) if apply_own_act(state, fact)[1] is None else None
 
 
@@ -92,8 +92,12 @@ def find_no_change_reason(council: Council, operation: Operation) -> str | None:
 
     Usually the same change had just been made. None if the operation had an effect, or has not been processed yet.
     """
-    taken = council.dag.absorbed[council.dag.rows[operation.id]] != NOT_ABSORBED
-    if not taken or operation.id in council.settled or any(fact.id == operation.id for fact in council.head.acts):
+    is_processed = council.dag.absorbed[council.dag.rows[operation.id]] != NOT_ABSORBED
+    if (
+        not is_processed
+        or operation.id in council.settled
+        or any(fact.id == operation.id for fact in council.head.acts)
+    ):
         return None
     return _get_redundant_reason(council, parse_body(operation))
 
@@ -106,21 +110,21 @@ def _get_redundant_reason(council: Council, act: object) -> str | None:
     act: the operation's body. The result is None unless it says that a member is away, is back or leaves, or adds or
         removes a device, a program or a node.
     """
-    why = (
+    reason = (
         _describe_device_problem(council, act)
         if isinstance(act, EnrolDevice | EnrolProgram)
         else _REDUNDANT_REASONS.get(type(act).__name__)
     )
-    return None if why is None else f"{why}."
+    return None if reason is None else f"{reason}."
 
 
-def _describe_device_problem(council: Council, asked: EnrolDevice | EnrolProgram) -> str:
+def _describe_device_problem(council: Council, request: EnrolDevice | EnrolProgram) -> str:
     """Return why the key of a device or a program is not added. Both count towards the same limit."""
     head = council.head
-    if asked.device in head.programs or any(asked.device in member.devices for member in head.members.values()):
+    if request.device in head.programs or any(request.device in member.devices for member in head.members.values()):
         return "this device has already been added"
-    if asked.device in head.devices_ever or (asked.membership, asked.device) in head.barred:
-        if isinstance(asked, EnrolProgram):
+    if request.device in head.devices_ever or (request.membership, request.device) in head.barred:
+        if isinstance(request, EnrolProgram):
             return "this key was removed, and cannot be added again. Make a new one: moot device program"
         return (
             "this device was removed, and cannot be added again. Import the key there under another name, "

@@ -26,34 +26,39 @@ def list_related_items(
     wanted: the change, as plain data.
     by_vote: whether a ballot is to decide on it, and not a motion.
     """
-    about, language, found = find_decision_subject(wanted), names.language, list[str]()
-    if about is None or wanted is None:
+    subject, language, warnings = find_decision_subject(wanted), names.language, list[str]()
+    if subject is None or wanted is None:
         return []
     for ballot in council.box.running.values():
-        same = ballot.body.effect is not None and find_decision_subject(effect_data(ballot.body.effect)) == about
-        if same and is_open(service, council, ballot):
+        is_related = (
+            ballot.body.effect is not None and find_decision_subject(effect_data(ballot.body.effect)) == subject
+        )
+        if is_related and is_open(service, council, ballot):
             end = ballot.get_end(ballot.current, service.earliest_clock())
             until = language.until(end, service.clock())
             title = capitalize(describe_ballot(service, council, ballot), language)
-            found.append(
+            warnings.append(
                 language.gettext("%(title)s is about the same thing. It is open %(until)s.", title=title, until=until)
             )
     for motion in council.pending().motions.values():
         data = effect_data(motion.effect.data())
-        if find_decision_subject(data) != about or find_superseded_reason(council, motion, service.clock()) is not None:
+        if (
+            find_decision_subject(data) != subject
+            or find_superseded_reason(council, motion, service.clock()) is not None
+        ):
             continue
         # Members often agree to one version after another, which needs no warning.
-        if by_vote or not (is_same_effect(data, wanted) or about[0] == "adopt"):
-            who = names.person(council.membership_of(motion.id)).name
-            what = describe_motion(service, council, names, motion.effect)
-            words = language.gettext(
+        if by_vote or not (is_same_effect(data, wanted) or subject[0] == "adopt"):
+            mover = names.person(council.membership_of(motion.id)).name
+            description = describe_motion(service, council, names, motion.effect)
+            text = language.gettext(
                 "%(name)s has already asked for something like this: %(what)s. That may be decided first.",
-                name=who,
-                what=what,
+                name=mover,
+                what=description,
             )
             if council.passed(motion.id):
-                words = language.gettext(
-                    "We have just decided this: %(what)s. Your request would replace it.", what=what
+                text = language.gettext(
+                    "We have just decided this: %(what)s. Your request would replace it.", what=description
                 )
-            found.append(words)
-    return [ConsequenceAnswer(kind="beside", words=words) for words in found]
+            warnings.append(text)
+    return [ConsequenceAnswer(kind="beside", words=text) for text in warnings]

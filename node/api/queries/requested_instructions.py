@@ -35,18 +35,18 @@ def list_requested_instructions(
 
     me: the membership whose own answers are included.
     """
-    found = [*_list_from_motions(service, council, ballot, me), *_list_from_ballots(service, council, ballot, me)]
-    return sorted(found, key=lambda one: (not one.decided, -one.yes, one.id))
+    answers = [*_list_from_motions(service, council, ballot, me), *_list_from_ballots(service, council, ballot, me)]
+    return sorted(answers, key=lambda answer: (not answer.decided, -answer.yes, answer.id))
 
 
 def _describe_effect(service: CouncilService, effect: Instruct) -> str:
     parent = service.councils.get(effect.parent)
-    asked = None if parent is None else parent.box.ballots.get(effect.ballot)
-    told = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
+    ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+    instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
     return (
         "something"
-        if asked is None or told is None
-        else describe_instruction(get_ballot_question(asked.body, asked.charter), told)
+        if ballot is None or instruction is None
+        else describe_instruction(get_ballot_question(ballot.body, ballot.charter), instruction)
     )
 
 
@@ -56,16 +56,16 @@ def _list_from_motions(
     for fact in council.motions.values():
         effect = fact.body.effect if isinstance(fact.body, Move) else None
         if isinstance(effect, Instruct) and effect.ballot == ballot:
-            people, needed, decided = _count_support(council, fact)
-            if people:
+            supporters, needed, decided = _count_support(council, fact)
+            if supporters:
                 yield WordAnswer(
                     sort="motion",
                     id=format_operation_id(fact.id),
                     words=_describe_effect(service, effect),
-                    yes=len(people),
+                    yes=len(supporters),
                     needed=needed,
                     decided=decided,
-                    own="yes" if me in people else None,
+                    own="yes" if me in supporters else None,
                 )
 
 
@@ -78,32 +78,32 @@ def _count_support(council: Council, fact: GoverningOperation) -> tuple[set[Memb
     if motion is None:
         return set(), 0, False
     # Include assents that ended because the council decided something else.
-    stood: set[Membership | None] = {
+    supporters: set[Membership | None] = {
         member for id, (member, _) in motion.assents.items() if id not in motion.withdrawn or council.ended(motion, id)
     }
     count = council.count(motion)
-    return stood, count.needed, False
+    return supporters, count.needed, False
 
 
 def _list_from_ballots(
     service: CouncilService, council: Council, ballot: bytes, me: bytes | None
 ) -> Iterator[WordAnswer]:
-    for own in council.box.ballots.values():
-        effect = read_effect(own.body.effect)
-        if not isinstance(effect, Instruct) or effect.ballot != ballot or own.endorsing:
+    for own_ballot in council.box.ballots.values():
+        effect = read_effect(own_ballot.body.effect)
+        if not isinstance(effect, Instruct) or effect.ballot != ballot or own_ballot.endorsing:
             continue
-        certified = find_certificate(own)
+        certified = find_certificate(own_ballot)
         record = None if certified is None else read_decision(certified.record)
         rounds = ((record or {}).get("result") or {}).get("rounds") or [{}]
         answers: dict[str, Any] = dict(rounds[0].get("answers", ()))
         yield WordAnswer(
             sort="ballot",
-            id=format_operation_id(own.id),
+            id=format_operation_id(own_ballot.id),
             words=_describe_effect(service, effect),
             yes=int(answers.get("yes") or answers.get("agree") or 0),
-            needed=own.charter.ballots.quorum.needed(len(own.roll)),
+            needed=own_ballot.charter.ballots.quorum.needed(len(own_ballot.roll)),
             decided=record is not None and is_decision_adopted(record),
-            own=_get_own_answer(own, me),
+            own=_get_own_answer(own_ballot, me),
         )
 
 

@@ -10,6 +10,6 @@ from protocol.ids import Membership
 @cached_by_epochs
 def list_returned_members(council: Council) -> Mapping[bytes, Membership]:
     """Map the former membership ids of people who left and rejoined to their current ids. Do not change the result."""
-    here, members = council.head.persons(), council.head.members
-    left = [(who, member) for who, member in council.branch.people.items() if who not in members]
-    return {who: here[member.person] for who, member in left if member.person in here}
+    by_person, members = council.head.persons(), council.head.members
+    former = [(id, member) for id, member in council.branch.people.items() if id not in members]
+    return {id: by_person[member.person] for id, member in former if member.person in by_person}

@@ -42,15 +42,15 @@ def list_reviews(service: CouncilService, council: Council) -> list[ReviewAnswer
 
     Reviews of this council's texts come first, then its own reviews of its parents' texts, each with the latest first.
     """
-    places = [council, *(service.councils[id] for id in sorted(council.head.parents) if id in service.councils)]
-    out = []
-    for place in places:
-        one = _load_reviewed_council(service, place)
-        if one is None or (place is not council and one.reviewer != council.id):
+    councils = [council, *(service.councils[id] for id in sorted(council.head.parents) if id in service.councils)]
+    reviews = []
+    for author in councils:
+        reviewed = _load_reviewed_council(service, author)
+        if reviewed is None or (author is not council and reviewed.reviewer != council.id):
             continue
-        names = PeopleNames(service, place)
-        out += [_build_review(service, names, one, subject) for subject in _list_subjects(one)]
-    return out
+        names = PeopleNames(service, author)
+        reviews += [_build_review(service, names, reviewed, subject) for subject in _list_subjects(reviewed)]
+    return reviews
 
 
 def find_review(service: CouncilService, council: Council, subject: bytes) -> ReviewAnswer | None:
@@ -60,32 +60,32 @@ def find_review(service: CouncilService, council: Council, subject: bytes) -> Re
 
     subject: the id of the text.
     """
-    one = _load_reviewed_council(service, council)
-    return None if one is None else _build_review(service, PeopleNames(service, council), one, subject)
+    reviewed = _load_reviewed_council(service, council)
+    return None if reviewed is None else _build_review(service, PeopleNames(service, council), reviewed, subject)
 
 
 def _load_reviewed_council(service: CouncilService, council: Council) -> _ReviewedCouncil | None:
-    ruled = council.charter.check
-    if ruled is None:
+    rule = council.charter.check
+    if rule is None:
         return None
-    links = [link for link in council.head.seats.values() if link.council == ruled.id]
-    heard = {
-        subject: said for link in links for (parent, subject), said in link.scrutiny.items() if parent == council.id
+    links = [link for link in council.head.seats.values() if link.council == rule.id]
+    received = {
+        subject: logged for link in links for (parent, subject), logged in link.scrutiny.items() if parent == council.id
     }
-    below = service.councils.get(ruled.id)
+    reviewer = service.councils.get(rule.id)
     decided: dict[tuple[bytes, bytes], TextReview] = {}
-    for epoch in () if below is None else below.branch.links:
+    for epoch in () if reviewer is None else reviewer.branch.links:
         for effect in epoch.effects:
             if effect["kind"] in ("ask", "stay"):
                 decided = dict(apply_review(decided, effect))
-    said = {subject: one for (parent, subject), one in decided.items() if parent == council.id}
+    review = {subject: review for (parent, subject), review in decided.items() if parent == council.id}
     answers = {
         effect["question"]: (effect["text"], epoch.number)
         for epoch in council.branch.links
         for effect in epoch.effects
         if effect["kind"] == "answer"
     }
-    return _ReviewedCouncil(council, ruled.id, heard, said, answers)
+    return _ReviewedCouncil(council, rule.id, received, review, answers)
 
 
 def _list_subjects(reviewed: _ReviewedCouncil) -> list[bytes]:
@@ -96,31 +96,33 @@ def _list_subjects(reviewed: _ReviewedCouncil) -> list[bytes]:
     """
     head = reviewed.council.head
     adopted = sorted(head.adopted.values(), key=lambda text: (-text.epoch, text.version))
-    changed = [] if head.amendment is None else [head.amendment.charter.digest()]
-    known = {*changed, head.charter.digest(), *reviewed.council.talk.proposal_of}
-    named = [subject for subject in (*reviewed.heard, *reviewed.said) if subject in known]
-    return list(dict.fromkeys([*changed, *(text.version for text in adopted), *named]))
+    amendment = [] if head.amendment is None else [head.amendment.charter.digest()]
+    known = {*amendment, head.charter.digest(), *reviewed.council.talk.proposal_of}
+    questioned = [subject for subject in (*reviewed.heard, *reviewed.said) if subject in known]
+    return list(dict.fromkeys([*amendment, *(text.version for text in adopted), *questioned]))
 
 
-def _build_review(service: CouncilService, names: PeopleNames, one: _ReviewedCouncil, subject: bytes) -> ReviewAnswer:
-    council = one.council
-    ruled = council.charter.check
-    assert ruled is not None
+def _build_review(
+    service: CouncilService, names: PeopleNames, reviewed: _ReviewedCouncil, subject: bytes
+) -> ReviewAnswer:
+    council = reviewed.council
+    rule = council.charter.check
+    assert rule is not None
     proposal = council.talk.proposal_of.get(subject)
     state = _get_state(council, subject)
     return ReviewAnswer(
         council=format_operation_id(council.id),
         council_name=names.council(council.id),
-        reviewer=ruled.council,
-        reviewer_name=names.council(one.reviewer),
+        reviewer=rule.council,
+        reviewer_name=names.council(reviewed.reviewer),
         subject=subject.hex() if proposal is None else format_operation_id(subject),
         proposal=None if proposal is None else format_operation_id(proposal),
         words=_name_subject(service, council, subject, state),
         state=state,
-        questions=list(_build_questions(one, subject, 0 if state == "in force" else ruled.questions)),
-        most=ruled.questions,
-        time=ruled.stay,
-        again=_find_second_reading(one, subject, state),
+        questions=list(_build_questions(reviewed, subject, 0 if state == "in force" else rule.questions)),
+        most=rule.questions,
+        time=rule.stay,
+        again=_find_second_reading(reviewed, subject, state),
     )
 
 
@@ -134,35 +136,39 @@ def _name_subject(service: CouncilService, council: Council, subject: bytes, sta
 def _get_state(council: Council, subject: bytes) -> State:
     head = council.head
     if subject not in head.waiting():
-        held = [head.in_force(proposal) for proposal in head.adopted]
-        texts = {text.version for text in held if text is not None}
+        in_force = [head.in_force(proposal) for proposal in head.adopted]
+        texts = {text.version for text in in_force if text is not None}
         return "in force" if subject in texts | {head.charter.digest()} else "proposed"
     proposal = council.talk.proposal_of.get(subject, b"")
-    waits = head.referred.get(proposal, head.amendment)
-    assert waits is not None
-    return "endorsed" if waits.endorsed else "returned" if waits.returned else "waiting"
+    referral = head.referred.get(proposal, head.amendment)
+    assert referral is not None
+    return "endorsed" if referral.endorsed else "returned" if referral.returned else "waiting"
 
 
-def _build_questions(reviewed: _ReviewedCouncil, subject: bytes, most: int) -> Iterator[ReviewQuestion]:
+def _build_questions(reviewed: _ReviewedCouncil, subject: bytes, limit: int) -> Iterator[ReviewQuestion]:
     """Yield the questions that the reviewing council asked about another council's text, with states and answers.
 
     subject: the id of the text.
-    most: how many questions the charter allows; further ones are void.
+    limit: how many questions the charter allows; further ones are void.
     """
-    heard = reviewed.heard.get(subject, TextReview()).questions
-    coming = [text for text in reviewed.said.get(subject, TextReview()).questions if text not in heard]
-    for place, text in enumerate([*heard, *coming]):
-        name = compute_question_id(subject, text)
-        answer, epoch = reviewed.answers.get(name, (None, None))
+    received = reviewed.heard.get(subject, TextReview()).questions
+    in_transit = [text for text in reviewed.said.get(subject, TextReview()).questions if text not in received]
+    for index, text in enumerate([*received, *in_transit]):
+        question_id = compute_question_id(subject, text)
+        answer, epoch = reviewed.answers.get(question_id, (None, None))
         state: Literal["coming", "open", "answered", "void"] = "open"
         if answer is not None:
             state = "answered"
-        elif place >= most:
+        elif index >= limit:
             state = "void"
-        elif text not in heard:
+        elif text not in received:
             state = "coming"
         yield ReviewQuestion(
-            name.hex(), format_statement(text), state, None if answer is None else format_statement(answer), epoch
+            question_id.hex(),
+            format_statement(text),
+            state,
+            None if answer is None else format_statement(answer),
+            epoch,
         )
 
 
@@ -174,19 +180,19 @@ def _find_second_reading(reviewed: _ReviewedCouncil, subject: bytes, state: Stat
     subject: the id of the text.
     """
     council = reviewed.council
-    why = reviewed.heard.get(subject, TextReview()).stay or reviewed.said.get(subject, TextReview()).stay
+    reason = reviewed.heard.get(subject, TextReview()).stay or reviewed.said.get(subject, TextReview()).stay
     epoch = council.head.stayed.get(subject)
-    if epoch is None and (not why or state == "in force"):
+    if epoch is None and (not reason or state == "in force"):
         return None
-    asked = [
+    ballots = [
         ballot
         for ballot in council.box.ballots.values()
         if epoch is not None and ballot.body.endorses == subject and ballot.epoch >= epoch and not ballot.refused()
     ]
-    last = max(asked, key=lambda ballot: (ballot.current.deadline, ballot.id), default=None)
+    latest = max(ballots, key=lambda ballot: (ballot.current.deadline, ballot.id), default=None)
     return SecondReading(
-        why=format_statement(why) if why else None,
+        why=format_statement(reason) if reason else None,
         epoch=epoch,
-        ballot=None if last is None else format_operation_id(last.id),
-        until=None if last is None else last.current.deadline,
+        ballot=None if latest is None else format_operation_id(latest.id),
+        until=None if latest is None else latest.current.deadline,
     )

@@ -31,8 +31,8 @@ def is_rule(council: Council, subject: bytes) -> bool | None:
     """
     if not council.beside.classified[subject]:
         return None
-    found = council.beside.classification(subject, get_author(council, subject))
-    return None if found is None else found[1]
+    classification = council.beside.classification(subject, get_author(council, subject))
+    return None if classification is None else classification[1]
 
 
 def get_author(council: Council, subject: bytes) -> Membership | None:
@@ -46,7 +46,7 @@ def get_author(council: Council, subject: bytes) -> Membership | None:
 
 def list_rules(council: Council) -> list[bytes]:
     """List the decisions in force that are rules, by the id of the adopted version or of the ballot."""
-    return [one for one in _list_classified_decisions(council) if is_rule(council, find_subject(council, one))]
+    return [id for id in _list_classified_decisions(council) if is_rule(council, find_subject(council, id))]
 
 
 def list_open_tasks(council: Council) -> list[bytes]:
@@ -56,20 +56,20 @@ def list_open_tasks(council: Council) -> list[bytes]:
     a lasting rule is included if it is assigned to a current member, or has a deadline.
     """
     classified = list(_list_classified_decisions(council))
-    found = [one for one in classified if is_rule(council, find_subject(council, one)) is False]
-    for one in list_assigned_decisions(council):
-        if is_rule(council, find_subject(council, one)) is None:
-            assignment = get_assignment(council, one)
-            word = None if assignment.word is None else assignment.word.body
-            has_deadline = isinstance(word, Undertake) and word.by is not None
+    tasks = [id for id in classified if is_rule(council, find_subject(council, id)) is False]
+    for id in list_assigned_decisions(council):
+        if is_rule(council, find_subject(council, id)) is None:
+            assignment = get_assignment(council, id)
+            statement = None if assignment.word is None else assignment.word.body
+            has_deadline = isinstance(statement, Undertake) and statement.by is not None
             if has_deadline or not council.head.members.keys().isdisjoint(assignment.people):
-                found.append(one)
-    return [one for one in found if not _is_done(council, one)]
+                tasks.append(id)
+    return [id for id in tasks if not _is_done(council, id)]
 
 
 def _is_done(council: Council, decision: bytes) -> bool:
-    word = get_assignment(council, decision).word
-    return word is not None and isinstance(word.body, Undertake) and word.body.stands == "done"
+    statement = get_assignment(council, decision).word
+    return statement is not None and isinstance(statement.body, Undertake) and statement.body.stands == "done"
 
 
 def _list_classified_decisions(council: Council) -> Iterator[bytes]:

@@ -21,9 +21,9 @@ def list_seat_standings(service: CouncilService, council: Council) -> list[Stand
 
 
 def _iterate_standings(service: CouncilService, council: Council, seen: set[bytes]) -> Iterator[StandAnswer]:
-    above = [service.councils[id] for id in council.head.parents - seen if id in service.councils]
-    for parent in sorted(above, key=lambda one: (one.charter.name.casefold(), one.id)):
-        if parent.id in seen:  # councils could have seats in each other, in a circle
+    parents = [service.councils[id] for id in council.head.parents - seen if id in service.councils]
+    for parent in sorted(parents, key=lambda other: (other.charter.name.casefold(), other.id)):
+        if parent.id in seen:  # Councils could have seats in each other, which forms a cycle.
             continue
         seen.add(parent.id)
         names = PeopleNames(service, parent)
@@ -41,6 +41,8 @@ def _iterate_standings(service: CouncilService, council: Council, seen: set[byte
             for membership, member in ballot.roll.items()
             if member.seat is not None and member.person == council.id and not ballot.drawn
         ]
-        over = ("certified", "declined")
-        yield from sorted(answers, key=lambda one: (one.ballot.state in over, -one.ballot.deadline, one.ballot.ballot))
+        final_states = ("certified", "declined")
+        yield from sorted(
+            answers, key=lambda row: (row.ballot.state in final_states, -row.ballot.deadline, row.ballot.ballot)
+        )
         yield from _iterate_standings(service, parent, seen)

@@ -33,69 +33,75 @@ def build_seat_vote(service: CouncilService, parent: Council, ballot: Ballot, se
     """
     child = ballot.roll[seat].person
     casts = ballot.own(seat)
-    obeys = ballot.obedience().get(seat)
-    heard = None if obeys is None else obeys.point.instruction
+    compliance = ballot.obedience().get(seat)
+    received = None if compliance is None else compliance.point.instruction
     later = latest_instruction(service, parent, child, ballot.id)
-    if later is not None and heard is not None and later.number <= heard.number:
+    if later is not None and received is not None and later.number <= received.number:
         later = None
     device = find_delegate_key(parent, ballot, seat)
-    own = choose_casts(cast for cast in casts if cast.device == device)
-    spoke = list_seat_delegates(parent, seat)
-    question, over = get_ballot_question(ballot.body, ballot.charter), bool(ballot.certified or ballot.current.closes)
-    holds = heard if later is None or over else later
+    own_votes = choose_casts(cast for cast in casts if cast.device == device)
+    delegates = list_seat_delegates(parent, seat)
+    question, is_over = (
+        get_ballot_question(ballot.body, ballot.charter),
+        bool(ballot.certified or ballot.current.closes),
+    )
+    effective = received if later is None or is_over else later
     if ballot.body.hidden:
-        holds = None  # instructions are impossible in votes that stay hidden
+        effective = None  # A council cannot instruct its delegate in a ballot with hidden votes.
 
-    def named(key: bytes) -> str:
-        return get_delegate_name(service, parent, child, spoke[key][0]) if key in spoke else "somebody"
+    def get_name(key: bytes) -> str:
+        return get_delegate_name(service, parent, child, delegates[key][0]) if key in delegates else "somebody"
 
-    others = _list_former_votes(obeys, casts, device, over=over)
+    former_votes = _list_former_votes(compliance, casts, device, over=is_over)
     answer = SeatVote(
-        told=None if heard is None else describe_instruction(question, heard),
-        discretion=heard is not None and bool(heard.allowed),
+        told=None if received is None else describe_instruction(question, received),
+        discretion=received is not None and bool(received.allowed),
         later=None if later is None else describe_instruction(question, later),
-        late=later is not None and over,
-        delegate=None if device is None else named(device),
-        said=_describe_choice(ballot, own[0]) if own else None,
-        verdict=("free" if own else "silent") if obeys is None else obeys.verdict,
-        lapsed=[f"{named(cast.device)} voted {_describe_choice(ballot, cast)}" for cast in others],
-        vote=_describe_counted_vote(ballot, seat, obeys, casts, device),
+        late=later is not None and is_over,
+        delegate=None if device is None else get_name(device),
+        said=_describe_choice(ballot, own_votes[0]) if own_votes else None,
+        verdict=("free" if own_votes else "silent") if compliance is None else compliance.verdict,
+        lapsed=[f"{get_name(cast.device)} voted {_describe_choice(ballot, cast)}" for cast in former_votes],
+        vote=_describe_counted_vote(ballot, seat, compliance, casts, device),
         words=[],
-        says=describe_instruction(question, holds) if holds is not None and holds.split else None,
-        may=describe_instruction(question, holds) if holds is not None and holds.allowed else None,
-        asked=not over and not ballot.endorsing and device is not None and _needs_delegate_vote(own, holds),
-        before=list(dict.fromkeys(named(cast.device) for cast in others)),
-        **({} if over or ballot.body.hidden else _build_wishes(service, child, ballot)),
+        says=describe_instruction(question, effective) if effective is not None and effective.split else None,
+        may=describe_instruction(question, effective) if effective is not None and effective.allowed else None,
+        asked=not is_over
+        and not ballot.endorsing
+        and device is not None
+        and _needs_delegate_vote(own_votes, effective),
+        before=list(dict.fromkeys(get_name(cast.device) for cast in former_votes)),
+        **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot)),
     )
-    missed = later is not None and _is_left_out(parent, ballot, ballot.standpoints.telling(seat, later.number))
+    is_missed = later is not None and _is_left_out(parent, ballot, ballot.standpoints.telling(seat, later.number))
     return msgspec.structs.replace(
-        answer, words=_describe_vote(answer, over=bool(ballot.certified), endorsing=ballot.endorsing, missed=missed)
+        answer, words=_describe_vote(answer, over=bool(ballot.certified), endorsing=ballot.endorsing, missed=is_missed)
     )
 
 
-def _needs_delegate_vote(own: list[CastVote], told: Instruction | None) -> bool:
+def _needs_delegate_vote(votes: list[CastVote], instruction: Instruction | None) -> bool:
     """Return whether a member council has no valid vote until its delegate votes, or changes their vote.
 
-    own: the delegate's votes so far, starting with the one that counts.
-    told: the council's instruction on how to vote, if it gave one.
+    votes: the delegate's votes so far, starting with the one that counts.
+    instruction: the council's instruction on how to vote, if it gave one.
     """
-    if told is None or not told.allowed:
-        return told is None and not own
-    return not own or own[0].choice not in told.allowed
+    if instruction is None or not instruction.allowed:
+        return instruction is None and not votes
+    return not votes or votes[0].choice not in instruction.allowed
 
 
 def _list_former_votes(
-    obeys: InstructionCompliance | None, casts: list[CastVote], device: bytes | None, *, over: bool
+    compliance: InstructionCompliance | None, casts: list[CastVote], device: bytes | None, *, over: bool
 ) -> list[CastVote]:
     """Return the last vote of each former delegate who voted for a member council in a ballot.
 
-    obeys: the comparison of the delegates' votes with the council's decision.
+    compliance: the comparison of the delegates' votes with the council's decision.
     casts: all votes cast for the council.
     device: the current delegate's key.
     over: whether a teller has closed the ballot, or it has a result.
     """
     if over:
-        return [cast for cast in (() if obeys is None else obeys.against) if cast.device != device]
+        return [cast for cast in (() if compliance is None else compliance.against) if cast.device != device]
     keys = dict.fromkeys(cast.device for cast in casts if cast.device != device)
     return [choose_casts(cast for cast in casts if cast.device == key)[0] for key in keys]
 
@@ -106,29 +112,29 @@ def _build_wishes(service: CouncilService, child: bytes, ballot: Ballot) -> dict
     The result has two fields of `SeatVote`: `wishes`, each proposed vote with its number of supporters, and `people`,
     the council's number of members. Empty if the council's log is not on this node.
     """
-    own = service.councils.get(child)
-    if own is None:
+    child_council = service.councils.get(child)
+    if child_council is None:
         return {}
-    found = []
-    for wish in list_proposed_instructions(own, ballot.id):
+    wishes = []
+    for wish in list_proposed_instructions(child_council, ballot.id):
         split = tuple((Fraction(part, whole), choice) for part, whole, choice in wish.effect.split)
-        words = describe_instruction(
+        text = describe_instruction(
             get_ballot_question(ballot.body, ballot.charter), Instruction(0, split, tuple(wish.effect.allowed))
         )
-        found.append(SeatWish(words, len(wish.yes), wish.needed))
-    return {"people": len(own.head.members), "wishes": found}
+        wishes.append(SeatWish(text, len(wish.yes), wish.needed))
+    return {"people": len(child_council.head.members), "wishes": wishes}
 
 
-def _is_left_out(parent: Council, ballot: Ballot, told: list[bytes]) -> bool:
-    """Return whether a teller had already received one of the operations `told` when it closed the ballot.
+def _is_left_out(parent: Council, ballot: Ballot, relayed: list[bytes]) -> bool:
+    """Return whether a teller had already received one of the operations `relayed` when it closed the ballot.
 
     Callers use this to tell a decision that the teller left out of its list of votes from one that came too late.
 
-    told: the ids of the operations that brought a member council's decision on how to vote into the parent's log.
+    relayed: the ids of the operations that brought a member council's decision on how to vote into the parent's log.
     """
     rows = parent.dag.rows
     closes = [rows[id] for id in ballot.current.closes if id in rows]
-    return any(parent.dag.past_holds([close], [rows[id]]) for close in closes for id in told if id in rows)
+    return any(parent.dag.past_holds([close], [rows[id]]) for close in closes for id in relayed if id in rows)
 
 
 def _describe_choice(ballot: Ballot, cast: CastVote) -> str:
@@ -154,20 +160,20 @@ def find_delegate_key(
     seat: the council's membership.
     obedience: the result of `ballot.obedience()`, if the caller has it.
     """
-    shown = ballot.roll[seat].seat
-    if shown is None or not shown.speaks(ballot.body.deadline):
-        return None  # a delegate chosen after the opening votes in later ballots
-    obeys = (ballot.obedience() if obedience is None else obedience).get(seat)
+    status = ballot.roll[seat].seat
+    if status is None or not status.speaks(ballot.body.deadline):
+        return None  # A delegate who is chosen after this ballot opened can only vote in later ones.
+    compliance = (ballot.obedience() if obedience is None else obedience).get(seat)
     member, link = parent.head.members.get(seat), parent.head.seats.get(seat)
-    running = not ballot.certified and member is not None and member.seat is not None
-    if running and link is not None and (obeys is None or obeys.point.number < link.number):
-        # Its council may have chosen someone else, which will reach the ballot soon.
+    is_running = not ballot.certified and member is not None and member.seat is not None
+    if is_running and link is not None and (compliance is None or compliance.point.number < link.number):
+        # The member council may have chosen another delegate, and that change will reach the ballot soon.
         assert member is not None
         assert member.seat is not None
-        ends = member.seat.until
-        return None if ends is None or ballot.body.deadline > ends else next(iter(member.devices), None)
-    if obeys is not None:
-        return obeys.point.device
+        until = member.seat.until
+        return None if until is None or ballot.body.deadline > until else next(iter(member.devices), None)
+    if compliance is not None:
+        return compliance.point.device
     latest = choose_casts(ballot.own(seat))
     if latest:
         return latest[0].device
@@ -175,20 +181,24 @@ def find_delegate_key(
 
 
 def _describe_counted_vote(
-    ballot: Ballot, seat: Membership, obeys: InstructionCompliance | None, casts: list[CastVote], device: bytes | None
+    ballot: Ballot,
+    seat: Membership,
+    compliance: InstructionCompliance | None,
+    casts: list[CastVote],
+    device: bytes | None,
 ) -> str | None:
     """Return the choice that counts for a member council in a ballot, in words. None if no vote counts.
 
     seat: the member council's membership.
-    obeys: the comparison of its delegates' votes with its own decision.
+    compliance: the comparison of its delegates' votes with its own decision.
     casts: all votes cast for it.
     device: its current delegate's key.
     """
-    counting = find_counted_votes(ballot)
-    if counting is not None:
-        vote = next((cast for cast in counting.values() if cast.voter == seat), None)
-    elif obeys is not None and (obeys.point.device == device or obeys.point.instruction is not None):
-        vote = obeys.point.cast(casts, ballot.body.question)
+    counted = find_counted_votes(ballot)
+    if counted is not None:
+        vote = next((cast for cast in counted.values() if cast.voter == seat), None)
+    elif compliance is not None and (compliance.point.device == device or compliance.point.instruction is not None):
+        vote = compliance.point.cast(casts, ballot.body.question)
     else:
         vote = next(iter(choose_casts(cast for cast in casts if cast.device == device)), None)
     return None if vote is None else _describe_choice(ballot, vote)
@@ -201,26 +211,30 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool)
     endorsing: whether the ballot asks for an endorsement, in which delegates have no say.
     missed: whether the council's latest decision reached the ballot, but its tellers did not list it.
     """
-    who, told, said = vote.delegate, vote.told, vote.said
-    silent = "did not vote" if over else "has not voted"
-    own = "" if said is None else f"{who} voted {said}" + (", which has no effect" if vote.verdict == "differs" else "")
-    if endorsing:  # the delegate has no say in it
-        words = [
-            f"its council answered: {told}"
-            if told is not None
+    delegate, instruction, choice = vote.delegate, vote.told, vote.said
+    no_vote = "did not vote" if over else "has not voted"
+    own_vote = (
+        ""
+        if choice is None
+        else f"{delegate} voted {choice}" + (", which has no effect" if vote.verdict == "differs" else "")
+    )
+    if endorsing:
+        clauses = [
+            f"its council answered: {instruction}"
+            if instruction is not None
             else f"its council {'gave' if over else 'has given'} no answer"
         ]
-    elif told is not None and vote.discretion:
-        words = [f"{who or 'no one'} can choose: {told}", own or silent]
-    elif told is not None and vote.verdict == "as told":
-        words = [f"{who} voted as instructed: {told}"]
-    elif told is not None:
-        words = [f"instructed to vote {told}, which counts as its vote", own]
-    elif who is None:
-        words = [f"no one {'represented' if over else 'represents'} it in this ballot"]
+    elif instruction is not None and vote.discretion:
+        clauses = [f"{delegate or 'no one'} can choose: {instruction}", own_vote or no_vote]
+    elif instruction is not None and vote.verdict == "as told":
+        clauses = [f"{delegate} voted as instructed: {instruction}"]
+    elif instruction is not None:
+        clauses = [f"instructed to vote {instruction}, which counts as its vote", own_vote]
+    elif delegate is None:
+        clauses = [f"no one {'represented' if over else 'represents'} it in this ballot"]
     else:
-        words = [f"{who} was free to choose, and voted {said}" if own else f"{who} {silent}"]
+        clauses = [f"{delegate} was free to choose, and voted {choice}" if own_vote else f"{delegate} {no_vote}"]
     if vote.later is not None:
         late = "which the tellers did not count because it was late" if missed else "but after the vote had ended"
-        words.append(f"instructed to vote {vote.later}, {late if vote.late else 'which has not arrived there yet'}")
-    return [word for word in [*words, *(f"{one}, which no longer counts" for one in vote.lapsed)] if word]
+        clauses.append(f"instructed to vote {vote.later}, {late if vote.late else 'which has not arrived there yet'}")
+    return [clause for clause in [*clauses, *(f"{clause}, which no longer counts" for clause in vote.lapsed)] if clause]

@@ -47,13 +47,13 @@ def build_seats(service: CouncilService, council: Council, network: Network | No
         people=sum(1 for member in head.members.values() if member.seat is None),
         arrived=[
             ArrivedAnswer(
-                council=format_operation_id(one.link.council),
-                name=one.name,
-                people=one.link.people,
-                time=one.time,
-                lacks=None if network is None else list_missing_rules(service, council, one.link, network),
+                council=format_operation_id(application.link.council),
+                name=application.name,
+                people=application.link.people,
+                time=application.time,
+                lacks=None if network is None else list_missing_rules(service, council, application.link, network),
             )
-            for one in service.seat_applications.list_waiting(council)
+            for application in service.seat_applications.list_waiting(council)
         ],
     )
 
@@ -80,7 +80,7 @@ def _build_seat(
         here=child is not None and child.entitled(service.node),
         behind=None if child is None else count_missing_epochs(council, child, seat),
         rivals=[
-            SeatRival(number=links[0].number, digests=[one.digest.hex() for one in links])
+            SeatRival(number=links[0].number, digests=[rival.digest.hex() for rival in links])
             for links in council.fold.seats.rivals(seat)
         ],
         refused=_list_rejected_epoch_copies(service, council, names, seat),
@@ -100,13 +100,13 @@ def _list_unrecognized_epochs(council: Council, seat: bytes) -> list[str]:
     )
 
 
-def _list_replacing_epochs(pool: CarriedEpochPool, believed: bytes | None) -> list[str]:
+def _list_replacing_epochs(pool: CarriedEpochPool, accepted: bytes | None) -> list[str]:
     """Return the hex digests of the epochs (signed states) in which another council's members replaced its tellers.
 
     pool: the epochs of that council that were copied into this council's log and have not been applied yet.
-    believed: the digest of the epoch that this council has already accepted, which is left out.
+    accepted: the digest of the epoch that this council has already accepted, which is left out.
     """
-    return [name.hex() for name in sorted(pool.links) if pool.replaces(name) and name != believed]
+    return [digest.hex() for digest in sorted(pool.links) if pool.replaces(digest) and digest != accepted]
 
 
 def _list_rejected_epoch_copies(
@@ -116,12 +116,12 @@ def _list_rejected_epoch_copies(
 
     seat: that council's membership in this one.
     """
-    out = []
-    for id, named in council.fold.seats.vain.items():
-        envelope = service.find_envelope(council.id, id) if named == seat else None
+    rejections = []
+    for id, target in council.fold.seats.vain.items():
+        envelope = service.find_envelope(council.id, id) if target == seat else None
         refusal = council.without_effect.get(id)
         if envelope is not None and refusal is not None:
-            out.append(
+            rejections.append(
                 CarriageRefused(
                     operation=format_operation_id(id),
                     by=names.person(council.membership_of(id), envelope.operation.author),
@@ -130,7 +130,7 @@ def _list_rejected_epoch_copies(
                     why=refusal.message,
                 )
             )
-    return sorted(out, key=lambda one: (-one.time, one.operation))
+    return sorted(rejections, key=lambda row: (-row.time, row.operation))
 
 
 def _list_delegate_names(service: CouncilService, parent: Council, link: EpochLink) -> list[str]:
@@ -142,9 +142,9 @@ def _list_delegate_names(service: CouncilService, parent: Council, link: EpochLi
     """
     mandate = link.mandates.get(parent.id)
     seat = find_seat(parent, link.council)
-    silent = seat is None or not parent.head.members[Membership(seat)].devices
-    named = () if mandate is None or silent or service.clock() > mandate.until else mandate.delegates
-    return [get_delegate_name(service, parent, link.council, person) for person, _ in named]
+    has_no_key = seat is None or not parent.head.members[Membership(seat)].devices
+    delegates = () if mandate is None or has_no_key or service.clock() > mandate.until else mandate.delegates
+    return [get_delegate_name(service, parent, link.council, person) for person, _ in delegates]
 
 
 def is_common_council(council: Council) -> bool:
@@ -165,8 +165,10 @@ def list_missing_rules(
     nodes = {*link.nodes, *(node for _, node in link.tellers)}
     if service.node in nodes:
         return []
-    met = [set(one.rules) for one in network.list_known_peers() if one.peer in nodes and one.rules is not None]
-    return min((sorted(set(council.charter.rules) - known) for known in met), key=len, default=None)
+    peer_rules = [
+        set(peer.rules) for peer in network.list_known_peers() if peer.peer in nodes and peer.rules is not None
+    ]
+    return min((sorted(set(council.charter.rules) - supported) for supported in peer_rules), key=len, default=None)
 
 
 def list_applications(
@@ -174,20 +176,20 @@ def list_applications(
 ) -> list[ApplicationAnswer]:
     """List the councils that apply to become members and could be admitted, the earliest first."""
     pending = council.pending()
-    sitting = {link.council for link in council.head.seats.values()}
-    moved: dict[bytes, list[str]] = {}
+    seated = {link.council for link in council.head.seats.values()}
+    motion_ids: dict[bytes, list[str]] = {}
     for _, motion in sorted(pending.motions.items()):
         if isinstance(motion.effect, SeatChild):
-            moved.setdefault(motion.effect.application, []).append(format_operation_id(motion.id))
-    out = []
+            motion_ids.setdefault(motion.effect.application, []).append(format_operation_id(motion.id))
+    answers = []
     for id in sorted(pending.carried):
         link = find_applicant(pending, id)
-        if link is None or link.council in sitting:
+        if link is None or link.council in seated:
             continue
         envelope = service.find_envelope(council.id, id)
-        assert envelope is not None  # it is in the log
+        assert envelope is not None  # Pending applications are always in the log.
         body = Apply(**{"letter": None, **envelope.operation.body})
-        out.append(
+        answers.append(
             ApplicationAnswer(
                 application=format_operation_id(id),
                 council=format_operation_id(link.council),
@@ -198,28 +200,28 @@ def list_applications(
                 letter=attachment_text(service, council, id, body.letter),
                 by=names.person(council.membership_of(id)),
                 time=envelope.operation.time,
-                motions=moved.get(id, []),
+                motions=motion_ids.get(id, []),
                 replaced=_list_replacing_epochs(pending.carried[id], pending.believed.get(id)),
                 lacks=None if network is None else list_missing_rules(service, council, link, network),
             )
         )
-    return sorted(out, key=lambda answer: (answer.time, answer.application))
+    return sorted(answers, key=lambda answer: (answer.time, answer.application))
 
 
 def list_parents(service: CouncilService, council: Council, names: PeopleNames) -> list[ParentAnswer]:
     """List the parent councils, in which this council is a member."""
-    ways = list_parent_addresses(service, council) if council.head.parents else {}
-    out = []
+    addresses = list_parent_addresses(service, council) if council.head.parents else {}
+    answers = []
     for id in sorted(council.head.parents):
         parent = service.councils.get(id)
         seat = None if parent is None else find_seat(parent, council.id)
         member = None if parent is None or seat is None else parent.head.members[Membership(seat)]
-        out.append(
+        answers.append(
             ParentAnswer(
                 council=format_operation_id(id),
                 name=names.council(id),
                 here=parent is not None and parent.entitled(service.node),
-                way=id in ways,
+                way=id in addresses,
                 seat=None if seat is None else format_operation_id(seat),
                 behind=None if parent is None or seat is None else count_missing_epochs(parent, council, seat),
                 lost=parent is not None and seat is None and has_had_seat(parent, council.id),
@@ -228,7 +230,7 @@ def list_parents(service: CouncilService, council: Council, names: PeopleNames) 
                 reviews=_is_reviewer(parent, council.id),
             )
         )
-    return out
+    return answers
 
 
 def find_seat(parent: Council, child: bytes) -> bytes | None:
@@ -238,15 +240,15 @@ def find_seat(parent: Council, child: bytes) -> bytes | None:
 
 def list_council_tree(service: CouncilService) -> list[BranchLine]:
     """List all councils that this node knows, as trees of councils and their member councils."""
-    below = {link.council for council in service.councils.values() for link in council.head.seats.values()}
-    tops = [council for id, council in service.councils.items() if id not in below]
-    # Councils could have seats in each other, in a circle. Then none is at the top, and each is shown once.
+    children = {link.council for council in service.councils.values() for link in council.head.seats.values()}
+    roots = [council for id, council in service.councils.items() if id not in children]
+    # Councils with seats in each other form a cycle that has no root. The loop below still shows each of them once.
     shown: set[bytes] = set()
-    out = [_build_branch(service, council, None, None, shown) for council in sorted(tops, key=_get_sort_key)]
+    trees = [_build_branch(service, council, None, None, shown) for council in sorted(roots, key=_get_sort_key)]
     for council in sorted(service.councils.values(), key=_get_sort_key):
         if council.id not in shown:
-            out.append(_build_branch(service, council, None, None, shown))
-    return out
+            trees.append(_build_branch(service, council, None, None, shown))
+    return trees
 
 
 def _get_sort_key(council: Council) -> tuple[str, bytes]:
@@ -261,7 +263,7 @@ def _build_branch(
     link: the council's latest signed state that its parent has.
     shown: the ids of the councils already in the tree, whose member councils are not listed again.
     """
-    first = council.id not in shown
+    is_new = council.id not in shown
     shown.add(council.id)
     members = council.head.members.values()
     return BranchLine(
@@ -274,7 +276,7 @@ def _build_branch(
         reviews=_is_reviewer(parent, council.id),
         delegates=[] if parent is None or link is None else _list_delegate_names(service, parent, link),
         members=sum(1 for member in members if member.seat is None),
-        seats=list(_list_child_branches(service, council, shown)) if first else [],
+        seats=list(_list_child_branches(service, council, shown)) if is_new else [],
     )
 
 

@@ -19,21 +19,21 @@ _ENGLISH: Final = Language()
 def build_secrecy_answer(service: CouncilService, council: Council, language: Language = _ENGLISH) -> SecrecyAnswer:
     """Return whether a secret ballot can be opened now, with which keys, and who could read the votes."""
     link, charter = council.branch.links[-1], council.charter
-    q = charter.profile().q
+    quorum = charter.profile().q
     keys = council.box.keys.to_name([teller.key for teller in link.tellers])
     # Votes are sealed for each possible quorum, so only eight of ten tellers can open them.
-    while comb(len(keys), q) > MAX_QUORUMS:
+    while comb(len(keys), quorum) > MAX_QUORUMS:
         keys.pop()
     tellers = sorted(council.box.keys.all[key][0] for key in keys)
-    ready = charter.secret and len(keys) >= q
-    keepers = list_teller_administrators(PeopleNames(service, council), link, tellers) if ready else []
+    is_ready = charter.secret and len(keys) >= quorum
+    admins = list_teller_administrators(PeopleNames(service, council), link, tellers) if is_ready else []
     return SecrecyAnswer(
         on=charter.secret,
-        ready=ready,
+        ready=is_ready,
         keys=[format_operation_id(key) for key in keys],
-        words=list_secrecy_notes(keepers, q, len(link.members), language) if ready else [],
-        openers=keepers,
-        needed=q,
+        words=list_secrecy_notes(admins, quorum, len(link.members), language) if is_ready else [],
+        openers=admins,
+        needed=quorum,
     )
 
 
@@ -59,11 +59,11 @@ def build_sealing(ballot: Ballot, voter: bytes) -> SealingAnswer | None:
     votes, question = ballot.votes, ballot.body.question
     if votes is None:
         return None
-    sort, answers, options = get_choice_format(question)
+    kind, answers, options = get_choice_format(question)
     return SealingAnswer(
         keys=[key.hex() for key in votes.sums],
         context=(ballot.id + voter).hex(),
-        sort=sort,
+        sort=kind,
         answers=list(answers),
         options=options,
     )

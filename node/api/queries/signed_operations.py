@@ -18,21 +18,28 @@ from protocol.ids import format_did_key, format_operation_id
 
 def build_signed_operations(service: CouncilService, council: Council, me: bytes, most: int = 20) -> OwnAnswer:
     """Return the devices of the membership `me`, each with the `most` latest operations that it signed."""
-    standings = [one for one in council.standings.all if one.role in ("device", "program") and one.membership == me]
-    signed, ids = {one.number: _list_signed_rows(council, one.number) for one in standings}, council.dag.ids
+    standings = [
+        standing
+        for standing in council.standings.all
+        if standing.role in ("device", "program") and standing.membership == me
+    ]
+    signed, ids = (
+        {standing.number: _list_signed_rows(council, standing.number) for standing in standings},
+        council.dag.ids,
+    )
     links, names = council.branch.links, PeopleNames(service, council)
     devices = [
         DeviceAnswer(
-            device=format_did_key(one.key),
-            since=signed_at(service, council, links[one.since].operation),
-            until=None if one.until is None else signed_at(service, council, links[one.until].operation),
-            signed=len(signed[one.number]),
-            deeds=[_build_deed(service, council, names, ids[row]) for row in reversed(signed[one.number][-most:])],
-            kinds=list(one.kinds) if one.role == "program" else None,
+            device=format_did_key(standing.key),
+            since=signed_at(service, council, links[standing.since].operation),
+            until=None if standing.until is None else signed_at(service, council, links[standing.until].operation),
+            signed=len(signed[standing.number]),
+            deeds=[_build_deed(service, council, names, ids[row]) for row in reversed(signed[standing.number][-most:])],
+            kinds=list(standing.kinds) if standing.role == "program" else None,
         )
-        for one in standings
+        for standing in standings
     ]
-    devices.sort(key=lambda one: (one.until is not None, -one.since, one.device))
+    devices.sort(key=lambda row: (row.until is not None, -row.since, row.device))
     return OwnAnswer(membership=format_operation_id(me), devices=devices)
 
 
@@ -62,37 +69,37 @@ def _list_signed_rows(council: Council, standing: int) -> Sequence[int]:
     standing: identifies the device by its `Standing.number`. A standing is the right of one key to sign for one
         membership, and the log stores this number with each operation.
     """
-    dag, known = council.dag, _ROW_CACHE.setdefault(council, {}).setdefault(standing, _DeviceRows())
-    known.rows.extend(known.until + place for place in _find_positions(dag.standing[known.until :], standing))
-    known.until = len(dag.standing)
+    dag, cached = council.dag, _ROW_CACHE.setdefault(council, {}).setdefault(standing, _DeviceRows())
+    cached.rows.extend(cached.until + index for index in _find_positions(dag.standing[cached.until :], standing))
+    cached.until = len(dag.standing)
     if len(dag.rows) == len(dag.ids):
-        return known.rows
-    return [row for row in known.rows if dag.rows.get(dag.ids[row]) == row]
+        return cached.rows
+    return [row for row in cached.rows if dag.rows.get(dag.ids[row]) == row]
 
 
 def _find_positions(values: "array[int]", number: int) -> Iterator[int]:
     """Yield the indexes at which `number` occurs in an array. Searching the raw bytes is much faster than a loop."""
-    data, width, wanted = values.tobytes(), values.itemsize, array(values.typecode, [number]).tobytes()
-    at = data.find(wanted)
-    while at >= 0:
-        if at % width:
-            at = data.find(wanted, at + 1)  # the end of one number and the beginning of the next
+    data, width, needle = values.tobytes(), values.itemsize, array(values.typecode, [number]).tobytes()
+    offset = data.find(needle)
+    while offset >= 0:
+        if offset % width:
+            offset = data.find(needle, offset + 1)  # The match is misaligned: it spans two numbers.
             continue
-        yield at // width
-        at = data.find(wanted, at + width)
+        yield offset // width
+        offset = data.find(needle, offset + width)
 
 
 def _build_deed(service: CouncilService, council: Council, names: PeopleNames, id: bytes) -> DeedAnswer:
     envelope = service.find_envelope(council.id, id)
     assert envelope is not None, "what is in the log is here"
     operation = envelope.operation
-    about, called = _find_subject(service, council, id, operation.body)
+    subject, title = _find_subject(service, council, id, operation.body)
     return DeedAnswer(
         operation=format_operation_id(id),
         kind=operation.kind,
         time=operation.time,
-        about=None if about is None else format_operation_id(about),
-        title=called,
+        about=None if subject is None else format_operation_id(subject),
+        title=title,
         choice=to_json_value(operation.body.get("choice")) if operation.kind == "ballot.cast" else None,
         words=describe_operation(service, council, id, operation.kind, names),
     )
@@ -101,17 +108,18 @@ def _build_deed(service: CouncilService, council: Council, names: PeopleNames, i
 def _find_subject(service: CouncilService, council: Council, id: bytes, body: Any) -> tuple[bytes | None, str | None]:
     """Return the id and the title of the proposal or ballot that an operation is about, or two Nones."""
     talk, effect = council.talk, body.get("effect")
-    ids = {field: value for field, value in body.items() if isinstance(value, bytes)}  # a malformed body has others
-    named = [id, *(ids.get(field) for field in ("ballot", "proposal", "on"))]
+    # In a malformed body, these fields can have other types.
+    ids = {field: value for field, value in body.items() if isinstance(value, bytes)}
+    candidates = [id, *(ids.get(field) for field in ("ballot", "proposal", "on"))]
     if isinstance(effect, dict) and isinstance(adopted := effect.get("proposal"), bytes):
-        named.append(adopted)
-    moved = council.motions.get(ids.get("motion") or ids.get("on") or b"")
-    named += [getattr(getattr(moved.body, "effect", None), "proposal", None)] if moved is not None else []
-    while (remark := talk.remarks.get(named[-1] or b"")) is not None:
-        named.append(remark.on)  # a reply is about the subject of the discussion
-    for one in named:
-        if (ballot := council.box.ballots.get(one or b"")) is not None:
+        candidates.append(adopted)
+    motion = council.motions.get(ids.get("motion") or ids.get("on") or b"")
+    candidates += [getattr(getattr(motion.body, "effect", None), "proposal", None)] if motion is not None else []
+    while (remark := talk.remarks.get(candidates[-1] or b"")) is not None:
+        candidates.append(remark.on)  # A reply has the same subject as the comment that it answers.
+    for candidate in candidates:
+        if (ballot := council.box.ballots.get(candidate or b"")) is not None:
             return ballot.id, find_ballot_title(service, council, ballot)
-        if (proposal := talk.proposals.get(talk.proposal_of.get(one or b"", b""))) is not None:
+        if (proposal := talk.proposals.get(talk.proposal_of.get(candidate or b"", b""))) is not None:
             return proposal.id, proposal_title(service, council, proposal)
     return None, None

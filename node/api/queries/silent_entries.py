@@ -17,5 +17,5 @@ def find_silence(book: Book, id: bytes) -> SilenceAnswer | None:
     if book.counts(id):
         return SilenceAnswer(until=None, away=False) if book.is_unconfirmed(id) else None
     if not book.needs_no_answer(id) or any(account.sort != MEMBER_ACCOUNT for account in book.missing(id)):
-        return None  # a treasurer, or someone else for the whole council, still has to confirm it
+        return None  # It needs an explicit confirmation, for example from a treasurer.
     return SilenceAnswer(until=book.objection_end(id), away=book.silent_times(id) is None)

@@ -19,8 +19,10 @@ def list_affected_by_proposal(
 ) -> list[TouchAnswer]:
     """List the members whom a proposal strongly affects, in the order in which they said so."""
     latest = {version.id for version in list_latest_versions(council, proposal)}
-    found = council.beside.touched(*proposal.versions)
-    return _build_answers(service, council, names, [one for one in found if one.author in council.head.members], latest)
+    annotations = council.beside.touched(*proposal.versions)
+    return _build_answers(
+        service, council, names, [item for item in annotations if item.author in council.head.members], latest
+    )
 
 
 def list_affected_by_ballot(
@@ -55,14 +57,14 @@ def _list_annotations(council: Council, ballot: Ballot) -> list[Annotation]:
     proposals = {council.talk.proposal_of[id] for id in _list_voted_versions(council, ballot)}
     versions = [version for id in sorted(proposals) for version in council.talk.proposals[id].versions]
     # While a vote is open, members who have left do not ask others to reconsider. Afterwards the list stays as it was.
-    asked = ballot.roll if ballot.certified else ballot.roll.keys() & council.head.members.keys()
-    return [annotation for annotation in council.beside.touched(ballot.id, *versions) if annotation.author in asked]
+    voters = ballot.roll if ballot.certified else ballot.roll.keys() & council.head.members.keys()
+    return [annotation for annotation in council.beside.touched(ballot.id, *versions) if annotation.author in voters]
 
 
 def _list_voted_versions(council: Council, ballot: Ballot) -> list[bytes]:
     """Return the ids of the proposed texts that a ballot decides on."""
-    named = ballot.body.pins or ([] if ballot.body.proposal is None else [ballot.body.proposal])
-    return [id for id in named if id in council.talk.proposal_of]
+    ids = ballot.body.pins or ([] if ballot.body.proposal is None else [ballot.body.proposal])
+    return [id for id in ids if id in council.talk.proposal_of]
 
 
 def _build_answers(
@@ -70,11 +72,11 @@ def _build_answers(
     council: Council,
     names: PeopleNames,
     annotations: Iterable[Annotation],
-    asked: Collection[bytes],
+    current: Collection[bytes],
 ) -> list[TouchAnswer]:
     """Convert the annotations in which members say that something strongly affects them into API types.
 
-    asked: the ids of the versions and the ballot that are open now. Annotations on anything else are marked as earlier.
+    current: the ids of the versions and the ballot that are open now. Annotations on anything else are marked as earlier.
     """
     return [
         TouchAnswer(
@@ -83,7 +85,7 @@ def _build_answers(
             member=names.person(annotation.author),
             time=annotation.time,
             text=attachment_text(service, council, annotation.id, getattr(annotation.body, "text", None)),
-            earlier=annotation.body.on not in asked,
+            earlier=annotation.body.on not in current,
             folding=build_hiding_answer(service, council, names, annotation.id),
         )
         for annotation in annotations

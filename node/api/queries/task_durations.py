@@ -21,10 +21,10 @@ _MAX_ENTRIES: Final = 300
 
 @cached_by_entry
 def _find_common_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
-    ours = entry.body.unit == MINUTES and any(
-        sort == COMMON_ACCOUNT and minutes < 0 for sort, _, minutes in entry.body.lines
+    is_common = entry.body.unit == MINUTES and any(
+        kind == COMMON_ACCOUNT and minutes < 0 for kind, _, minutes in entry.body.lines
     )
-    return entry if ours and is_entry_active(book, entry) else None
+    return entry if is_common and is_entry_active(book, entry) else None
 
 
 @cached_sum(_find_common_entry, list_corrected_entries)
@@ -50,9 +50,9 @@ def get_usual_minutes(service: CouncilService, council: Council) -> dict[str, in
 
     Only recent, confirmed accounting entries whose text is the task's name are used. Tasks without any are left out.
     """
-    found, tasks = defaultdict[str, list[int]](list), {normalize_name(task): task for task in council.rota.tasks()}
+    durations, tasks = defaultdict[str, list[int]](list), {normalize_name(task): task for task in council.rota.tasks()}
     for entry in list_common_hours(council)[-_MAX_ENTRIES:] if tasks else ():
         task = tasks.get(normalize_name((attachment_text(service, council, entry.id, entry.body.text) or "").strip()))
         if task is not None and council.book.counts(entry.id):
-            found[task].append(get_worked_minutes(entry))
-    return {task: median_low(some) for task, some in found.items()}
+            durations[task].append(get_worked_minutes(entry))
+    return {task: median_low(minutes) for task, minutes in durations.items()}

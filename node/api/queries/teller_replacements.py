@@ -28,33 +28,36 @@ def build_replacement_record(council: Council, profile: str, tellers: Sequence[T
     try:
         keys = [
             TellerKeys(
-                bytes.fromhex(one.key), bytes.fromhex(one.node), bytes.fromhex(one.possession), one.addresses or None
+                bytes.fromhex(teller.key),
+                bytes.fromhex(teller.node),
+                bytes.fromhex(teller.possession),
+                teller.addresses or None,
             )
-            for one in tellers
+            for teller in tellers
         ]
     except ValueError as error:
         raise Malformed("tellers", "Keys and signatures of tellers are hex digits.") from error
-    made = council.compose_replacement(TellersChange(profile, keys, council.head.tellers_digest()))
-    if isinstance(made, Refusal):
-        raise Refused(made.rule, made.message)
-    return RecordAnswer(record=made.data, number=made.number, digest=made.digest.hex())
+    record = council.compose_replacement(TellersChange(profile, keys, council.head.tellers_digest()))
+    if isinstance(record, Refusal):
+        raise Refused(record.rule, record.message)
+    return RecordAnswer(record=record.data, number=record.number, digest=record.digest.hex())
 
 
 def list_replacements(service: CouncilService, council: Council) -> list[ReplacementAnswer]:
     """List all proposed replacements of tellers, and who has signed them, in the order of the log."""
     offers: list[Envelope] = []
-    signed: dict[bytes, list[Envelope]] = {}
-    dag, said = council.dag, council.fold.replacing
-    for id in sorted(said, key=lambda id: (dag.depth[dag.rows[id]], id)):
+    signatures: dict[bytes, list[Envelope]] = {}
+    dag, operation_ids = council.dag, council.fold.replacing
+    for id in sorted(operation_ids, key=lambda id: (dag.depth[dag.rows[id]], id)):
         envelope = service.find_envelope(council.id, id)
         assert envelope is not None, "what is in the log is here"
         body = _parse_body(envelope)
         if isinstance(body, ReplacementOffer):
             offers.append(envelope)
         elif isinstance(body, ReplacementSign):
-            signed.setdefault(body.offer, []).append(envelope)
+            signatures.setdefault(body.offer, []).append(envelope)
     names = PeopleNames(service, council)
-    answers = [_build_answer(council, names, offer, signed.get(offer.operation.id, ())) for offer in offers]
+    answers = [_build_answer(council, names, offer, signatures.get(offer.operation.id, ())) for offer in offers]
     return [answer for answer in answers if answer is not None]
 
 
@@ -71,20 +74,20 @@ def _build_answer(
     if not isinstance(_parse_body(offer), ReplacementOffer):
         return None
     data = offer.parts()[0]
-    named = digest(data)
-    effective = any(link.digest == named for link in council.branch.links)
-    follows = council.follows(data)
+    record_digest = digest(data)
+    is_effective = any(link.digest == record_digest for link in council.branch.links)
+    successor = council.follows(data)
     tellers, depth = [], 0
-    if follows is not None:
-        tellers = [format_node_key(teller.node) for teller in follows.state.tellers]
-        depth = 1 + max(council.dag.depth[council.dag.rows[dep]] for dep in follows.basis)
+    if successor is not None:
+        tellers = [format_node_key(teller.node) for teller in successor.state.tellers]
+        depth = 1 + max(council.dag.depth[council.dag.rows[dep]] for dep in successor.basis)
     by_device: dict[bytes, SignatureAnswer] = {}
-    owners = {device: m for m, member in council.head.members.items() for device in member.devices}
+    owners = {device: id for id, member in council.head.members.items() for device in member.devices}
     for envelope in signatures:
         body, author = _parse_body(envelope), envelope.operation.author
         if not isinstance(body, ReplacementSign) or author not in owners:
             continue
-        if verify(author, REPLACEMENT_DOMAIN, named, body.signature):
+        if verify(author, REPLACEMENT_DOMAIN, record_digest, body.signature):
             by_device[author] = SignatureAnswer(
                 member=names.person(owners[author]), device=format_did_key(author), signature=body.signature.hex()
             )
@@ -93,11 +96,11 @@ def _build_answer(
         by=names.person(council.membership_of(offer.operation.id)),
         time=offer.operation.time,
         record=data,
-        digest=named.hex(),
+        digest=record_digest.hex(),
         tellers=tellers,
         signatures=[signature for _, signature in sorted(by_device.items())],
         signed=len({owners[device] for device in by_device}),
         needed=-(-2 * len(council.head.members) // 3),
         depth=depth,
-        state="effective" if effective else "lapsed" if follows is None else "open",
+        state="effective" if is_effective else "lapsed" if successor is None else "open",
     )

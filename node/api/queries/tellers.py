@@ -24,16 +24,16 @@ def list_tellers(
     service: CouncilService,
     council: Council,
     names: PeopleNames,
-    some: tuple[Teller, ...],
+    tellers: tuple[Teller, ...],
     connected: Set[bytes],
-    silent: str | None,
-    astray: Mapping[bytes, str | None],
+    silence_reason: str | None,
+    clock_problems: Mapping[bytes, str | None],
 ) -> list[TellerAnswer]:
-    """Build the API's answer about each teller (a node that counts votes) in `some`.
+    """Build the API's answer about each teller (a node that counts votes) in `tellers`.
 
     connected: the nodes that this node is connected to.
-    silent: why this node's teller is not signing; None if it is.
-    astray: a teller's key -> what is wrong with that teller's clock.
+    silence_reason: why this node's teller is not signing; None if it is.
+    clock_problems: a teller's key -> what is wrong with that teller's clock.
     """
     return [
         TellerAnswer(
@@ -42,15 +42,15 @@ def list_tellers(
             name=names.administrator(teller.node),
             here=(teller.key, teller.node) == (service.teller, service.node),
             connected=teller.node == service.node or teller.node in connected,
-            silent=silent if teller.key == service.teller else None,
-            astray=astray.get(teller.key),
+            silent=silence_reason if teller.key == service.teller else None,
+            astray=clock_problems.get(teller.key),
             computer=names.computer(teller.node),
             formerly=None
-            if (left := find_former_administrator(council, teller.node)) is None
-            else names.person(left.whose).name,
+            if (former := find_former_administrator(council, teller.node)) is None
+            else names.person(former.whose).name,
             empty=teller.node in service.peer_branches.list_refusing_peers(council.id),
         )
-        for teller in some
+        for teller in tellers
     ]
 
 

@@ -15,14 +15,14 @@ def list_parent_decisions(service: CouncilService) -> list[AboveLine]:
 
     The latest comes first.
     """
-    out = []
-    for ballot, (_, found) in tracing.list_parent_decisions(service).items():
+    lines = []
+    for ballot, (_, trace) in tracing.list_parent_decisions(service).items():
         try:
-            top, opening = summarize_trace(found).steps[0], found.steps[0].opening
+            top, opening = summarize_trace(trace).steps[0], trace.steps[0].opening
         except Malformed:
-            continue  # its tellers signed something unreadable, but the other decisions can be listed
+            continue  # One malformed result must not keep the other decisions from being listed.
         assert opening is not None
-        out.append(
+        lines.append(
             AboveLine(
                 ballot=format_operation_id(ballot),
                 title=top.title,
@@ -32,7 +32,7 @@ def list_parent_decisions(service: CouncilService) -> list[AboveLine]:
                 deadline=opening.operation.body["deadline"],
             )
         )
-    return sorted(out, key=lambda line: (-line.deadline, line.ballot))
+    return sorted(lines, key=lambda line: (-line.deadline, line.ballot))
 
 
 def get_parent_decision(service: CouncilService, ballot: bytes, person: bytes | None) -> Trace:
@@ -41,7 +41,7 @@ def get_parent_decision(service: CouncilService, ballot: bytes, person: bytes | 
     ballot: the id of the ballot that made the decision.
     person: the voter's key; None to stop before individual votes.
     """
-    given = tracing.list_parent_decisions(service).get(ballot)
-    if given is None:
+    decision = tracing.list_parent_decisions(service).get(ballot)
+    if decision is None:
         raise Refused("unknown-decision", "None of this node's councils has such a decision.")
-    return tracing.extend_trace(service, given[0], person)
+    return tracing.extend_trace(service, decision[0], person)

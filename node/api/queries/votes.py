@@ -39,32 +39,32 @@ def list_votes(
 
     only: a membership, to list just this voter.
     """
-    counting = find_counted_votes(ballot)
-    answer = build_ballot_result(service, council, ballot)
-    place = {} if ballot.drawn else {m: name for name, members in ballot.division.items() for m in members}
-    void = list_revoked_devices(council, ballot)
-    out = []
-    for membership in (one for one in ballot.roll if only in (None, one)):
-        mine = ballot.own(membership)
-        good = [cast for cast in mine if (cast.voter, cast.device) not in void]
+    counted = find_counted_votes(ballot)
+    result = build_ballot_result(service, council, ballot)
+    class_of = {} if ballot.drawn else {id: name for name, members in ballot.division.items() for id in members}
+    revoked = list_revoked_devices(council, ballot)
+    answers = []
+    for membership in (id for id in ballot.roll if only in (None, id)):
+        casts = ballot.own(membership)
+        valid = [cast for cast in casts if (cast.voter, cast.device) not in revoked]
         seat = ballot.roll[membership].seat
-        shown = next((counting[cast.id] for cast in mine if counting is not None and cast.id in counting), None)
+        shown = next((counted[cast.id] for cast in casts if counted is not None and cast.id in counted), None)
         if shown is None:
-            speaks = None if seat is None else find_delegate_key(council, ballot, membership)
+            delegate_key = None if seat is None else find_delegate_key(council, ballot, membership)
             shown = next(
-                iter(choose_casts(cast for cast in good or mine if seat is None or cast.device == speaks)), None
+                iter(choose_casts(cast for cast in valid or casts if seat is None or cast.device == delegate_key)), None
             )
-        recall = ", final" if answer is not None and answer.beyond_recall else ""
-        certified = None if answer is None else f"{answer.certified}{recall}"
-        out.append(
+        suffix = ", final" if result is not None and result.beyond_recall else ""
+        certified = None if result is None else f"{result.certified}{suffix}"
+        answers.append(
             VoterAnswer(
                 voter=names.person(membership),
-                in_class=place.get(ballot.place(membership)),
+                in_class=class_of.get(ballot.place(membership)),
                 weight=str(ballot.weight(ballot.place(membership))),
                 cast=None
                 if shown is None
-                else _build_vote(service, council, names, ballot, shown, state, counting, certified, void),
-                earlier=max(0, len(mine) - 1),
+                else _build_vote(service, council, names, ballot, shown, state, counted, certified, revoked),
+                earlier=max(0, len(casts) - 1),
                 seat=None if seat is None else build_seat_vote(service, council, ballot, membership),
                 unheard=[
                     names.person(annotation.author)
@@ -74,7 +74,7 @@ def list_votes(
                 else [],
             )
         )
-    return sorted(out, key=lambda vote: (vote.voter.name.casefold(), vote.voter.membership or ""))
+    return sorted(answers, key=lambda vote: (vote.voter.name.casefold(), vote.voter.membership or ""))
 
 
 def _build_vote(
@@ -84,15 +84,15 @@ def _build_vote(
     ballot: Ballot,
     cast: CastVote,
     state: State,
-    counting: dict[bytes, CastVote] | None,
+    counted: dict[bytes, CastVote] | None,
     certified: str | None,
-    void: Container[tuple[bytes, bytes]],
+    revoked: Container[tuple[bytes, bytes]],
 ) -> CastAnswer:
-    gone = (cast.voter, cast.device) in void
+    is_revoked = (cast.voter, cast.device) in revoked
     question = get_ballot_question(ballot.body, ballot.charter)
     choice: Any = ballot.opened.get(cast.id) if ballot.body.hidden else cast.choice
     envelope = service.find_envelope(council.id, cast.id)
-    with_help = find_helper(service, council, cast.id, cast.voter)
+    helper = find_helper(service, council, cast.id, cast.voter)
     return CastAnswer(
         cast=format_operation_id(cast.id),
         time=0 if envelope is None else envelope.operation.time,
@@ -101,12 +101,12 @@ def _build_vote(
         words=None if choice is None else format_choice(question, choice),
         reason=None if envelope is None else _get_reason(service, council, envelope),
         seen=len(ballot.seen.get(cast.id, ())),
-        counted=None if counting is None else cast.id in counting,
-        stands=_describe_vote_state(ballot, cast, state, counting, certified, gone=gone),
+        counted=None if counted is None else cast.id in counted,
+        stands=_describe_vote_state(ballot, cast, state, counted, certified, is_revoked=is_revoked),
         device=format_did_key(cast.device),
-        lost=gone and state in ("waiting", "open"),
-        left=gone and cast.voter not in council.head.members,
-        paper=None if with_help is None else names.person(with_help),
+        lost=is_revoked and state in ("waiting", "open"),
+        left=is_revoked and cast.voter not in council.head.members,
+        paper=None if helper is None else names.person(helper),
     )
 
 
@@ -123,26 +123,28 @@ def list_revoked_devices(council: Council, ballot: Ballot) -> set[tuple[bytes, b
 
     A pair is included if, before the deadline, the device was revoked, or the voter got new keys or left the council.
     """
-    casting = {(cast.voter, cast.device) for cast in ballot.casts.values()}
-    # Members who returned with their own recovery words keep the vote that they gave before.
-    away = {who for who, _ in casting if ballot.now(Membership(who)) not in council.head.members}
-    absent = away if ballot.charter.in_turn else set()
-    left = {who: by for who, by in council.gone().items() if who in absent} if absent else {}
-    out = {one for one in casting if any(_is_before_deadline(council, ballot, by) for by in left.get(one[0], ()))}
-    renewed = council.box.rekeyed if ballot.charter.in_turn else {}
-    if not council.box.revocations and not renewed:
-        return out
-    for epoch, members in renewed.items():
-        places = casting & {(member, device) for member, devices in members for device in devices}
-        if places and _is_before_deadline(council, ballot, epoch):
-            out |= places
+    pairs = {(cast.voter, cast.device) for cast in ballot.casts.values()}
+    # Members who returned with their own recovery words keep their earlier vote.
+    departed = {voter for voter, _ in pairs if ballot.now(Membership(voter)) not in council.head.members}
+    absent = departed if ballot.charter.in_turn else set()
+    departures = {voter: ids for voter, ids in council.gone().items() if voter in absent} if absent else {}
+    revoked = {
+        pair for pair in pairs if any(_is_before_deadline(council, ballot, id) for id in departures.get(pair[0], ()))
+    }
+    rekeyed = council.box.rekeyed if ballot.charter.in_turn else {}
+    if not council.box.revocations and not rekeyed:
+        return revoked
+    for epoch, members in rekeyed.items():
+        replaced = pairs & {(member, device) for member, devices in members for device in devices}
+        if replaced and _is_before_deadline(council, ballot, epoch):
+            revoked |= replaced
     for id, body in council.box.revocations.items():
-        place = (Membership(body.membership), body.device)
-        if place not in casting or not _is_before_deadline(council, ballot, id):
+        key = (Membership(body.membership), body.device)
+        if key not in pairs or not _is_before_deadline(council, ballot, id):
             continue
-        if is_revocation_signed(council.id, ballot.person(place[0]) or b"", body):
-            out.add(place)
-    return out
+        if is_revocation_signed(council.id, ballot.person(key[0]) or b"", body):
+            revoked.add(key)
+    return revoked
 
 
 def _is_before_deadline(council: Council, ballot: Ballot, operation: bytes) -> bool:
@@ -152,42 +154,44 @@ def _is_before_deadline(council: Council, ballot: Ballot, operation: bytes) -> b
 
 def count_voters(council: Council, ballot: Ballot) -> int:
     """Return how many of those who are asked have voted. Member councils that have decided how to vote count too."""
-    obeys, void = ballot.obedience(), list_revoked_devices(council, ballot)
-    casts = (cast for cast in ballot.casts.values() if (cast.voter, cast.device) not in void)
-    voters = {ballot.now(Membership(cast.voter)) for cast in casts} & ballot.roll.keys() - obeys.keys()
+    compliance, revoked = ballot.obedience(), list_revoked_devices(council, ballot)
+    casts = (cast for cast in ballot.casts.values() if (cast.voter, cast.device) not in revoked)
+    voters = {ballot.now(Membership(cast.voter)) for cast in casts} & ballot.roll.keys() - compliance.keys()
     if isinstance(ballot, ItemBallot):
-        voters |= {ballot.now(one) for one in list_represented_voters(council, ballot)} & ballot.roll.keys()
-    return len(voters) + sum(1 for one in obeys.values() if one.point.cast(one.said, ballot.body.question) is not None)
+        voters |= {ballot.now(id) for id in list_represented_voters(council, ballot)} & ballot.roll.keys()
+    return len(voters) + sum(
+        1 for seat in compliance.values() if seat.point.cast(seat.said, ballot.body.question) is not None
+    )
 
 
 def _describe_vote_state(
     ballot: Ballot,
     cast: CastVote,
     state: State,
-    counting: dict[bytes, CastVote] | None,
+    counted: dict[bytes, CastVote] | None,
     certified: str | None,
     *,
-    gone: bool,
+    is_revoked: bool,
 ) -> str:
     """Describe the state of a vote for its voter, such as `received by 3 of 4 tellers on time`.
 
     state: the state of the ballot.
-    counting: the counted votes by id; None until enough tellers have signed the result.
+    counted: the counted votes by id; None until enough tellers have signed the result.
     certified: the text that describes the tellers' signatures; None until then too.
-    gone: whether the vote is from a device that was removed.
+    is_revoked: whether the vote is from a device that was removed.
     """
     n = ballot.profile.n
-    if counting is not None and certified is not None:
-        if cast.id in counting:
+    if counted is not None and certified is not None:
+        if cast.id in counted:
             return certified
         if certified.startswith(("certified lapsed", "certified withdrawn")):
             return certified
-        return f"not counted: {'its device was removed before the deadline' if gone else 'too few tellers received it on time'}"
+        return f"not counted: {'its device was removed before the deadline' if is_revoked else 'too few tellers received it on time'}"
     seen = len(ballot.seen.get(cast.id, ()))
     receipt = f"received by {seen} of {n} tellers on time" if seen else "cast"
     if state == "declined":
         return "without effect: the tellers did not accept the ballot"
-    if gone:
+    if is_revoked:
         return f"from a device that was removed: {'it does not count' if state == 'closed' else 'vote again'}"
     if state != "closed":
         return receipt
@@ -210,10 +214,10 @@ def list_teller_equivocations(
     agreement on the result), and the operations that prove it.
     """
     for instance in ballot.instances:
-        said: dict[bytes, list[bytes]] = {}
+        by_teller: dict[bytes, list[bytes]] = {}
         for id, close in sorted(instance.closes.items()):
-            said.setdefault(close.teller, []).append(id)
-        for teller, ids in sorted(said.items()):
+            by_teller.setdefault(close.teller, []).append(id)
+        for teller, ids in sorted(by_teller.items()):
             if len(ids) > 1:
                 yield teller, "close", tuple(ids)
         for teller, proof in sorted(instance.agreement.equivocators().items()):
@@ -223,24 +227,24 @@ def list_teller_equivocations(
 def list_equivocations(names: PeopleNames, ballot: Ballot) -> Iterator[EquivocationAnswer]:
     """Describe the voters and tellers who signed two contradictory things about a ballot, such as two votes at once."""
     for (device, revision), casts in ballot.equivocations().items():
-        who = names.person(ballot.casts[casts[0]].voter).name
+        name = names.person(ballot.casts[casts[0]].voter).name
         yield EquivocationAnswer(
-            who=who,
+            who=name,
             key=format_did_key(device),
             what="cast",
-            words=f"{who} sent {len(casts)} different votes with the number {revision} from one device; the latest counts",
+            words=f"{name} sent {len(casts)} different votes with the number {revision} from one device; the latest counts",
             operations=[format_operation_id(cast) for cast in casts],
         )
-    what = {
+    descriptions = {
         "close": "signed two different lists of votes",
         "agreement": "contradicted itself in one round of the count",
     }
-    for teller, where, ids in list_teller_equivocations(ballot):
-        who = f"teller {short_key(format_did_key(teller))}"
+    for teller, step, ids in list_teller_equivocations(ballot):
+        name = f"teller {short_key(format_did_key(teller))}"
         yield EquivocationAnswer(
-            who=who,
+            who=name,
             key=format_did_key(teller),
-            what=where,
-            words=f"{who} {what[where]}; it still counts once",
+            what=step,
+            words=f"{name} {descriptions[step]}; it still counts once",
             operations=[format_operation_id(id) for id in ids],
         )

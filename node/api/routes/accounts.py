@@ -25,11 +25,11 @@ async def saved(
     file: `hours` or `money`, with the extension `.xlsx`, `.csv`, `.journal` (hledger) or `.beancount`.
     reads: the language of the column headings.
     """
-    found = local.get_council(council)
-    data, kind = await export_accounts(
-        local.service, found, PeopleNames(local.service, found), file, load_language(parse_accept_language(reads))
+    target = local.get_council(council)
+    data, media_type = await export_accounts(
+        local.service, target, PeopleNames(local.service, target), file, load_language(parse_accept_language(reads))
     )
-    return Response(data, media_type=kind, headers={"content-disposition": "attachment"})
+    return Response(data, media_type=media_type, headers={"content-disposition": "attachment"})
 
 
 @get("/v1/councils/{council:str}/book", sync_to_thread=False)

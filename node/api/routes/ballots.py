@@ -27,8 +27,8 @@ def list_ballots(local: NodeDependency, council: FromPath[str], since: FromQuery
 @get(f"{_BASE}/ballots/{{ballot:str}}", sync_to_thread=False)
 def one_ballot(local: NodeDependency, council: FromPath[str], ballot: FromPath[str]) -> BallotAnswer:
     """Return one ballot: its question and rules, the state of each vote, which tellers agreed to count, the result."""
-    found = local.get_council(council)
-    return ballots.build_ballot_answer(local.service, found, ballots.get_ballot(found, parse_operation_id(ballot)))
+    target = local.get_council(council)
+    return ballots.build_ballot_answer(local.service, target, ballots.get_ballot(target, parse_operation_id(ballot)))
 
 
 @post(f"{_BASE}/ballots/{{ballot:str}}/draft", status_code=200, sync_to_thread=False)
@@ -39,9 +39,11 @@ def draft_cast(
 
     Refused if the vote could not count.
     """
-    found = local.get_council(council)
-    about = ballots.get_ballot(found, parse_operation_id(ballot))
-    return ballots.build_vote_draft(local.service, found, about, parse_operation_id(data.membership), data.choice)
+    target = local.get_council(council)
+    target_ballot = ballots.get_ballot(target, parse_operation_id(ballot))
+    return ballots.build_vote_draft(
+        local.service, target, target_ballot, parse_operation_id(data.membership), data.choice
+    )
 
 
 @get(f"{_BASE}/ballots/{{ballot:str}}/certificate", sync_to_thread=False, media_type=_CBOR)
@@ -49,9 +51,9 @@ def certificate(
     local: NodeDependency, council: FromPath[str], ballot: FromPath[str], casts: FromQuery[bool] = False
 ) -> Response[bytes]:
     """Return the proof of the result as one file, or with `casts=true` everything that is needed to count again."""
-    found = local.get_council(council)
-    about = ballots.get_ballot(found, parse_operation_id(ballot))
-    return Response(ballots.encode_certificate(local.service, found, about, casts=casts), media_type=_CBOR)
+    target = local.get_council(council)
+    target_ballot = ballots.get_ballot(target, parse_operation_id(ballot))
+    return Response(ballots.encode_certificate(local.service, target, target_ballot, casts=casts), media_type=_CBOR)
 
 
 @get(f"{_BASE}/secrecy", sync_to_thread=False)
@@ -74,9 +76,9 @@ def is_settled(local: NodeDependency, council: FromPath[str], committee: FromQue
 @get(f"{_BASE}/proposals/{{proposal:str}}/supports", sync_to_thread=False)
 def supports(local: NodeDependency, council: FromPath[str], proposal: FromPath[str]) -> list[SupportAnswer]:
     """List the members who want a ballot on a proposal."""
-    found = local.get_council(council)
+    target = local.get_council(council)
     id = parse_operation_id(proposal)
-    return ballots.list_supporters(local.service, found, found.talk.proposal_of.get(id, id))
+    return ballots.list_supporters(local.service, target, target.talk.proposal_of.get(id, id))
 
 
 ROUTES = [certificate, draft_cast, is_settled, list_ballots, one_ballot, secrecy, supports]

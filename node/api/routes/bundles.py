@@ -25,7 +25,7 @@ from protocol.errors import Malformed
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE
 
-_SEQUENCE: Final = "application/cbor-seq"
+_CBOR_SEQUENCE: Final = "application/cbor-seq"
 _MAX_REPORTED: Final = 20
 _MAX_IDS: Final = 64
 
@@ -36,16 +36,16 @@ def heads(local: NodeDependency, council: FromPath[str]) -> HeadsAnswer:
 
     A bundle for this node can leave them out, and all operations on which they build.
     """
-    here = local.get_council(council)
+    target = local.get_council(council)
     return HeadsAnswer(
         council=council,
-        operations=len(here),
-        heads=[format_operation_id(id) for id in here.heads()],
-        have=bundles.HeldHeads.from_council(here).text(),
+        operations=len(target),
+        heads=[format_operation_id(id) for id in target.heads()],
+        have=bundles.HeldHeads.from_council(target).text(),
     )
 
 
-@get("/v1/councils/{council:str}/bundle", media_type=_SEQUENCE)
+@get("/v1/councils/{council:str}/bundle", media_type=_CBOR_SEQUENCE)
 async def bundle(local: NodeDependency, council: FromPath[str], have: FromQuery[str | None] = None) -> Stream:
     """Return a council's log as a bundle: a file that people can carry to a node without a connection.
 
@@ -54,19 +54,19 @@ async def bundle(local: NodeDependency, council: FromPath[str], have: FromQuery[
     have: the ids of operations that the receiving node has, separated by commas. These and all operations on which they
         build are left out.
     """
-    here = local.get_council(council)
-    await local.carrier.carry_now(here.id)
+    target = local.get_council(council)
+    await local.carrier.carry_now(target.id)
     return Stream(
         stream_in_chunks(
             bundles.pack_bundle(
-                local.service, here, bundles.list_missing(here, [parse_operation_id(id) for id in _split_ids(have)])
+                local.service, target, bundles.list_missing(target, [parse_operation_id(id) for id in _split_ids(have)])
             )
         ),
-        media_type=_SEQUENCE,
+        media_type=_CBOR_SEQUENCE,
     )
 
 
-@get("/v1/councils/{council:str}/slip", media_type=_SEQUENCE, sync_to_thread=False)
+@get("/v1/councils/{council:str}/slip", media_type=_CBOR_SEQUENCE, sync_to_thread=False)
 def slip(
     local: NodeDependency,
     council: FromPath[str],
@@ -80,22 +80,28 @@ def slip(
     of: the ids of the operations, separated by commas.
     room: the maximum size in bytes. Any remaining space is filled with earlier operations that the recipient may lack.
     """
-    named = [parse_operation_id(id) for id in _split_ids(of)]
-    asked = [one.raw for one in local.service.list_pending_joins() if one.raw and one.request in named]
-    if asked:
-        return Stream([bundles.pack_join_requests(parse_operation_id(council), asked)], media_type=_SEQUENCE)
-    here = local.get_council(council)
-    chosen = bundles.add_dependencies(local.service, here, named, min(room, bundles.MAX_SLIP_FILE_BYTES))
-    said = [local.service.find_envelope(here.id, id) for id in named]
-    authors = {envelope.operation.author for envelope in said if envelope is not None}
-    return Stream(stream_in_chunks(bundles.pack_bundle(local.service, here, chosen, authors)), media_type=_SEQUENCE)
+    ids = [parse_operation_id(id) for id in _split_ids(of)]
+    join_requests = [
+        pending.raw for pending in local.service.list_pending_joins() if pending.raw and pending.request in ids
+    ]
+    if join_requests:
+        return Stream(
+            [bundles.pack_join_requests(parse_operation_id(council), join_requests)], media_type=_CBOR_SEQUENCE
+        )
+    target = local.get_council(council)
+    chosen = bundles.add_dependencies(local.service, target, ids, min(room, bundles.MAX_SLIP_FILE_BYTES))
+    envelopes = [local.service.find_envelope(target.id, id) for id in ids]
+    authors = {envelope.operation.author for envelope in envelopes if envelope is not None}
+    return Stream(
+        stream_in_chunks(bundles.pack_bundle(local.service, target, chosen, authors)), media_type=_CBOR_SEQUENCE
+    )
 
 
 def _split_ids(text: str | None) -> list[str]:
-    named = [] if not text else text.split(",")
-    if len(named) > _MAX_IDS:
+    ids = [] if not text else text.split(",")
+    if len(ids) > _MAX_IDS:
         raise Malformed("ids", f"You can name at most {_MAX_IDS} operations at once.")
-    return named
+    return ids
 
 
 @post(
@@ -118,36 +124,38 @@ async def take(
     The council's log must be on this node, or the node must have asked to join or fetch the council.
     """
     value = decode(get_cbor_body(request, body), bundles.MAX_BATCH_BYTES + 2 * MAX_ENVELOPE)
-    if type(value) is not list or any(type(one) is not bytes for one in value):
+    if type(value) is not list or any(type(item) is not bytes for item in value):
         raise Malformed("operations", "The body must be a list of envelopes.")
-    wanted = parse_operation_id(council)
-    if wanted not in local.service.councils and wanted not in local.service.list_councils_to_fetch():
+    council_id = parse_operation_id(council)
+    if council_id not in local.service.councils and council_id not in local.service.list_councils_to_fetch():
         raise Refused(
             "unknown-council",
             "This node does not belong to that council, and has not asked to join it, so it accepts nothing for it. "
             "Take the file to a member's computer. If you want to join here, first ask with an invitation: moot join TICKET",
         )
-    came = await local.service.submit(value)
-    local.arrival_counts.note_submitted(came)
-    refused = [one for one in came if not isinstance(one, Accepted | AlreadyStored | WaitingForDependencies)]
-    if prefers_strict(prefer) and not all(isinstance(one, Accepted | AlreadyStored) for one in came):
-        raise _build_strict_refusal(local.service, came)
+    results = await local.service.submit(value)
+    local.arrival_counts.note_submitted(results)
+    refused = [item for item in results if not isinstance(item, Accepted | AlreadyStored | WaitingForDependencies)]
+    if prefers_strict(prefer) and not all(isinstance(item, Accepted | AlreadyStored) for item in results):
+        raise _build_strict_refusal(local.service, results)
     return BundleTaken(
-        accepted=sum(isinstance(one, Accepted) for one in came),
-        known=sum(isinstance(one, AlreadyStored) for one in came),
-        waiting=sum(isinstance(one, WaitingForDependencies) for one in came),
-        refused=[build_outcome(local.service, one) for one in refused[:_MAX_REPORTED]],
-        in_vain=list(_list_ineffective(local.service, came)),
+        accepted=sum(isinstance(item, Accepted) for item in results),
+        known=sum(isinstance(item, AlreadyStored) for item in results),
+        waiting=sum(isinstance(item, WaitingForDependencies) for item in results),
+        refused=[build_outcome(local.service, item) for item in refused[:_MAX_REPORTED]],
+        in_vain=list(_list_ineffective(local.service, results)),
     )
 
 
 def _build_strict_refusal(service: CouncilService, outcomes: Sequence[Came]) -> Refused:
     """Build the error that says why some operations were not accepted, for clients with `Prefer: handling=strict`."""
-    left = [build_outcome(service, one) for one in outcomes if not isinstance(one, Accepted | AlreadyStored)]
-    first = next((one for one in left if one.state != "waiting"), left[0])
+    failures = [
+        build_outcome(service, outcome) for outcome in outcomes if not isinstance(outcome, Accepted | AlreadyStored)
+    ]
+    first = next((outcome for outcome in failures if outcome.state != "waiting"), failures[0])
     return Refused(
         first.rule or first.state,
-        f"{len(left)} of {len(outcomes)} operations were not accepted, but all others were. The reason for the first: {first.message}",
+        f"{len(failures)} of {len(outcomes)} operations were not accepted, but all others were. The reason for the first: {first.message}",
     )
 
 
@@ -156,11 +164,11 @@ def _list_ineffective(service: CouncilService, outcomes: Sequence[Came]) -> Iter
 
     Only the last few are checked, because those are the ones that the sender is waiting for.
     """
-    for one in outcomes[-_MAX_REPORTED:]:
-        if isinstance(one, Accepted) or (isinstance(one, AlreadyStored) and one is outcomes[-1]):
-            why = reason_without_effect(service, service.get_council(one.council), one.id)
-            if why is not None:
-                yield replace(build_outcome(service, one), without_effect=why)
+    for outcome in outcomes[-_MAX_REPORTED:]:
+        if isinstance(outcome, Accepted) or (isinstance(outcome, AlreadyStored) and outcome is outcomes[-1]):
+            reason = reason_without_effect(service, service.get_council(outcome.council), outcome.id)
+            if reason is not None:
+                yield replace(build_outcome(service, outcome), without_effect=reason)
 
 
 ROUTES = [bundle, heads, slip, take]

@@ -50,9 +50,9 @@ async def allow_move(local: NodeDependency, data: JSONBody[MoveRequest]) -> Host
     host, gate = _get_host(local), local.gate
     if data.done:
         return build_hosted_council(await host.confirm_move(data.name))
-    assert gate is not None  # a host is a gateway
+    assert gate is not None  # Every host is also a gateway.
     label = data.name.strip().lower().removeprefix("https://").partition("/")[0].partition(".")[0]
-    if all(label != urlsplit(one.address).netloc.partition(".")[0] for one in host.list_councils()):
+    if all(label != urlsplit(hosted.address).netloc.partition(".")[0] for hosted in host.list_councils()):
         raise Refused(
             "gate-room", f"This host has no council at {data.name!r}: 'moot gate list' shows those that it has."
         )

@@ -32,15 +32,15 @@ async def join(local: NodeDependency, data: JSONBody[JoinAsked], prefer: PreferH
     refusal = check_join_request(local.service, decode_envelope(data.envelope).operation)
     if refusal is not None:
         raise Refused(refusal.rule, refusal.message)
-    came = await local.service.request_join(data.envelope, _parse_nodes(data.nodes))
-    if isinstance(came, PendingJoin):
-        return _answer_pending(local, came, prefer)
-    said = build_outcome(local.service, came)
-    if said.id is None or said.state in ("refused", "aside"):
-        raise Refused(said.rule or "refused", said.message or "The request was not accepted.")
-    # If a member enrols this node, and it has the council already, there is nothing to wait for.
+    result = await local.service.request_join(data.envelope, _parse_nodes(data.nodes))
+    if isinstance(result, PendingJoin):
+        return _answer_pending(local, result, prefer)
+    outcome = build_outcome(local.service, result)
+    if outcome.id is None or outcome.state in ("refused", "aside"):
+        raise Refused(outcome.rule or "refused", outcome.message or "The request was not accepted.")
+    # If a member enrols a node that already has the council's log, there is nothing to wait for.
     state = "delivered" if decode_envelope(data.envelope).operation.kind == "council.request" else "admitted"
-    return JoinAnswer(request=said.id, council=data.council, state=state, message="")
+    return JoinAnswer(request=outcome.id, council=data.council, state=state, message="")
 
 
 @post("/v1/following", status_code=200)
@@ -97,17 +97,17 @@ def called(
     apart: words that distinguish the person from others with that name, such as `from flat 4`.
     person: the person's key, if it is known.
     """
-    found, key = local.get_council(council), None if person is None else parse_did_key(person)
-    return check_name(local.service, found, name, apart, audience_language(local.service), key)
+    target, key = local.get_council(council), None if person is None else parse_did_key(person)
+    return check_name(local.service, target, name, apart, audience_language(local.service), key)
 
 
 def _parse_nodes(nodes: list[JoinNode]) -> list[tuple[bytes, tuple[str, ...]]]:
-    out: list[tuple[bytes, tuple[str, ...]]] = []
+    parsed: list[tuple[bytes, tuple[str, ...]]] = []
     for node in nodes:
         for address in node.addresses:
             parse_address(address)
-        out.append((parse_node_key(node.peer), tuple(node.addresses)))
-    return out
+        parsed.append((parse_node_key(node.peer), tuple(node.addresses)))
+    return parsed
 
 
 ROUTES = [called, follow, join, joining, returning, take_back]

@@ -50,7 +50,7 @@ __all__ = [
 ]
 
 CBOR = "application/cbor"
-_BYTES = "application/octet-stream"
+_OCTET_STREAM = "application/octet-stream"
 _SEQUENCE = "application/cbor-seq"
 _MAX_CONTENT = MAX_ATTACHMENT + 64
 _MAX_LISTED = 1000
@@ -61,7 +61,9 @@ class CborOperation(Operation):
     """The OpenAPI operation for a route with a CBOR body. Litestar only documents bodies that it parses itself."""
 
     def __post_init__(self) -> None:
-        self.request_body = RequestBody(content={sort: OpenAPIMediaType() for sort in (CBOR, _BYTES)}, required=True)
+        self.request_body = RequestBody(
+            content={kind: OpenAPIMediaType() for kind in (CBOR, _OCTET_STREAM)}, required=True
+        )
 
 
 def get_cbor_body(request: Request[Any, Any, Any], body: bytes) -> bytes:
@@ -69,8 +71,8 @@ def get_cbor_body(request: Request[Any, Any, Any], body: bytes) -> bytes:
 
     Generated clients often only know plain bytes, so these are accepted too.
     """
-    sort, _ = request.content_type
-    if sort not in (CBOR, _BYTES):
+    media_type, _ = request.content_type
+    if media_type not in (CBOR, _OCTET_STREAM):
         raise Malformed("content-type", f"The body must be sent as {CBOR}.")
     return body
 
@@ -90,40 +92,44 @@ async def submit(
     """
     envelope = get_cbor_body(request, body)
     if dry:
-        said = _predict_outcome(local.service, envelope)
+        outcome = _predict_outcome(local.service, envelope)
     else:
-        came = await submit_signed(local.service, envelope)
-        local.arrival_counts.note_submitted([came])
-        said = build_outcome(local.service, came)
-    if prefers_strict(prefer) and said.state not in ("accepted", "known"):
-        raise Refused(said.rule or said.state, said.message or "")
-    return said
+        result = await submit_signed(local.service, envelope)
+        local.arrival_counts.note_submitted([result])
+        outcome = build_outcome(local.service, result)
+    if prefers_strict(prefer) and outcome.state not in ("accepted", "known"):
+        raise Refused(outcome.rule or outcome.state, outcome.message or "")
+    return outcome
 
 
 def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
-    found = service.predict_outcome(envelope)
-    if found is not None and not isinstance(found, Refusal):
-        return build_outcome(service, found)
+    prediction = service.predict_outcome(envelope)
+    if prediction is not None and not isinstance(prediction, Refusal):
+        return build_outcome(service, prediction)
     operation = decode_envelope(envelope).operation
-    why = None if found is None else found.message
-    if found is None and operation.deps:
-        why = predict_redundant_reason(service.get_council(operation.council), operation)
-    return Outcome(id=format_operation_id(operation.id), state="accepted", rule=None, message=None, without_effect=why)
+    reason = None if prediction is None else prediction.message
+    if prediction is None and operation.deps:
+        reason = predict_redundant_reason(service.get_council(operation.council), operation)
+    return Outcome(
+        id=format_operation_id(operation.id), state="accepted", rule=None, message=None, without_effect=reason
+    )
 
 
-def build_outcome(service: CouncilService, came: Came) -> Outcome:
+def build_outcome(service: CouncilService, result: Came) -> Outcome:
     """Build the API's answer to a client that handed in a signed operation.
 
-    came: what the node did with it: accepted it, had it already, lets it wait, refused it, or set it aside because it
+    result: what the node did with it: accepted it, had it already, lets it wait, refused it, or set it aside because it
         belongs to another branch of the council's history.
     """
-    id_text = None if came.id is None else format_operation_id(came.id)
-    rule = message = without = None
+    id_text = None if result.id is None else format_operation_id(result.id)
+    rule = message = no_effect_reason = None
     state: Literal["accepted", "known", "waiting", "refused", "aside"]
-    match came:
+    match result:
         case Taken(id, council, _):
             refusal = service.get_council(council).without_effect.get(id)
-            without = find_redundant_reason(service.get_council(council), id) if refusal is None else refusal.message
+            no_effect_reason = (
+                find_redundant_reason(service.get_council(council), id) if refusal is None else refusal.message
+            )
             state = "accepted"
         case AlreadyStored():
             state = "known"
@@ -138,7 +144,7 @@ def build_outcome(service: CouncilService, came: Came) -> Outcome:
             state, rule, message = "refused", refusal.rule, refusal.message
         case OnOtherBranch(refusal=refusal):
             state, rule, message = "aside", refusal.rule, refusal.message
-    return Outcome(id=id_text, state=state, rule=rule, message=message, without_effect=without)
+    return Outcome(id=id_text, state=state, rule=rule, message=message, without_effect=no_effect_reason)
 
 
 @get("/v1/resolve", sync_to_thread=False)
@@ -157,11 +163,15 @@ def resolve(
     kind: `proposal` or `ballot`, to find only those; `proposal.open` and `ballot.open` mean the same.
     kinds: the kinds of operations that `last` can find, separated by commas, such as `motion.move,proposal.open`.
     """
-    within = list(local.service.councils.values()) if council is None else [local.get_council(council)]
-    among = () if kinds is None else kinds.split(",")
-    titled = None if kind is None else kind.partition(".")[0]
-    found = [one for each in within for one in operations.resolve_operation(local.service, each, what, titled, among)]
-    return found[: operations.MAX_MATCHES]
+    councils = list(local.service.councils.values()) if council is None else [local.get_council(council)]
+    last_kinds = () if kinds is None else kinds.split(",")
+    title_kind = None if kind is None else kind.partition(".")[0]
+    matches = [
+        match
+        for target in councils
+        for match in operations.resolve_operation(local.service, target, what, title_kind, last_kinds)
+    ]
+    return matches[: operations.MAX_MATCHES]
 
 
 @get("/v1/councils/{council:str}/operations")
@@ -178,47 +188,47 @@ async def several(
 
     Returns at most `most` of them, and never more than 1000. To continue, pass the id of the last one as `after`.
     """
-    here = local.get_council(council)
+    target = local.get_council(council)
     ids: list[bytes] = []
     most = max(0, min(most, _MAX_LISTED))
-    for some in operations.list_operation_ids(
-        local.service, here, kind, None if after is None else parse_operation_id(after)
+    for batch in operations.list_operation_ids(
+        local.service, target, kind, None if after is None else parse_operation_id(after)
     ):
-        ids += some
+        ids += batch
         if len(ids) >= most:
             break
         await trio.lowlevel.checkpoint()
-    answers = [operations.build_operation_answer(local.service, here, id) for id in ids[:most]]
-    return [one for one in answers if one is not None]
+    answers = [operations.build_operation_answer(local.service, target, id) for id in ids[:most]]
+    return [answer for answer in answers if answer is not None]
 
 
 @get("/v1/councils/{council:str}/operations/{operation:str}", sync_to_thread=False)
 def one(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> OperationAnswer:
     """Return an operation of the log: its author, its fields and its attachments."""
-    found = operations.build_operation_answer(local.service, local.get_council(council), parse_operation_id(operation))
-    if found is None:
+    answer = operations.build_operation_answer(local.service, local.get_council(council), parse_operation_id(operation))
+    if answer is None:
         raise Refused("unknown-operation", f"There is no operation {operation} in this council's log on this computer.")
-    return found
+    return answer
 
 
 @get("/v1/councils/{council:str}/operations/{operation:str}/envelope", sync_to_thread=False, media_type=CBOR)
 def envelope(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> Response[bytes]:
     """Return a signed operation as it is stored: its envelope, as CBOR, with the small attachments that are here."""
-    found = local.service.find_envelope(local.get_council(council).id, parse_operation_id(operation))
-    if found is None:
+    stored = local.service.find_envelope(local.get_council(council).id, parse_operation_id(operation))
+    if stored is None:
         raise Refused("unknown-operation", f"There is no operation {operation} in this council's log on this computer.")
-    return Response(found.encode(), media_type=CBOR)
+    return Response(stored.encode(), media_type=CBOR)
 
 
 @get(
     "/v1/councils/{council:str}/operations/{operation:str}/contents/{index:int}",
     sync_to_thread=False,
-    media_type=_BYTES,
+    media_type=_OCTET_STREAM,
 )
 def content(local: NodeDependency, council: FromPath[str], operation: FromPath[str], index: FromPath[int]) -> Stream:
     """Return an attachment's bytes. Browsers download them, and never show them as a page of this node."""
-    found = local.service.open_attachment(local.get_council(council).id, parse_operation_id(operation), index)
-    if found is None:
+    attachment = local.service.open_attachment(local.get_council(council).id, parse_operation_id(operation), index)
+    if attachment is None:
         raise Refused(
             "unknown-content",
             "This computer does not have that attachment. It was deleted, or has not been fetched yet.",
@@ -228,7 +238,7 @@ def content(local: NodeDependency, council: FromPath[str], operation: FromPath[s
         "x-content-type-options": "nosniff",
         "content-security-policy": "sandbox",
     }
-    return stream_attachment(found, _BYTES, headers)
+    return stream_attachment(attachment, _OCTET_STREAM, headers)
 
 
 @put(
@@ -248,8 +258,8 @@ async def put_content(
     value = decode(get_cbor_body(request, body), _MAX_CONTENT)
     if type(value) is not list or len(value) != 2 or type(value[0]) is not bytes or type(value[1]) is not bytes:
         raise Malformed("content", "An attachment must consist of a salt and its bytes.")
-    place = (local.get_council(council).id, parse_operation_id(operation), index)
-    refusal = await local.service.add_attachment(*place, Content(value[0], value[1]))
+    location = (local.get_council(council).id, parse_operation_id(operation), index)
+    refusal = await local.service.add_attachment(*location, Content(value[0], value[1]))
     if refusal is not None:
         raise Refused(refusal.rule, refusal.message)
     return Accepted()
@@ -270,12 +280,12 @@ def events(
     council: only send the events of the council with this id.
     brief: replace the details with a bare `changed` event, sent at most about 20 times a second.
     """
-    wanted = None if council is None else local.get_council(council).id
-    told = (stream_changes if brief else stream_events)(local.service, local.service.subscribe(wanted))
-    answer = ServerSentEvent(told)
+    council_id = None if council is None else local.get_council(council).id
+    source = (stream_changes if brief else stream_events)(local.service, local.service.subscribe(council_id))
+    response = ServerSentEvent(source)
     # Litestar closes neither generator when the client disconnects, which would leave the subscription open.
-    answer.background = BackgroundTask(close_events, answer.iterator, told)
-    return answer
+    response.background = BackgroundTask(close_events, response.iterator, source)
+    return response
 
 
 async def close_events(messages: Any, source: AsyncGenerator[Any, None]) -> None:

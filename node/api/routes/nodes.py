@@ -39,7 +39,7 @@ def about(local: NodeDependency) -> NodeAnswer:
     try:
         installed = version("folkmoot")
     except PackageNotFoundError:
-        installed = "unknown"  # run from a checkout that was never installed
+        installed = "unknown"  # The node runs from a checkout that was never installed.
     faults = local.arrival_counts.faults
     return NodeAnswer(
         version=installed,
@@ -65,20 +65,24 @@ def about(local: NodeDependency) -> NodeAnswer:
 
 def _list_warnings(local: NodeContext) -> list[str]:
     """Return a warning for each problem that stops this node from counting a council's votes, such as a wrong clock."""
-    out = []
+    warnings = []
     for id, council in sorted(local.service.councils.items()):
-        silent = local.teller.find_silence_reason(id, PeopleNames(local.service, council).node)
-        silent = None if silent is None else f"{silent}. If you know that nothing is missing: moot node resume"
-        for why in (silent, local.teller.find_clock_problem(id)):
-            if why is not None:
-                out.append(f"In {' '.join(council.charter.name.split())}: {why}.")
-    return out
+        silence_reason = local.teller.find_silence_reason(id, PeopleNames(local.service, council).node)
+        silence_reason = (
+            None
+            if silence_reason is None
+            else f"{silence_reason}. If you know that nothing is missing: moot node resume"
+        )
+        for problem in (silence_reason, local.teller.find_clock_problem(id)):
+            if problem is not None:
+                warnings.append(f"In {' '.join(council.charter.name.split())}: {problem}.")
+    return warnings
 
 
 @get("/v1/peers", sync_to_thread=False)
 def peers(local: NodeDependency) -> list[PeerAnswer]:
     """List all nodes that this one knows, connected ones first."""
-    away = {kept.peer: kept for kept in local.network.list_blocked_peers()}
+    blocked = {block.peer: block for block in local.network.list_blocked_peers()}
     return [
         PeerAnswer(
             peer=format_node_key(known.peer),
@@ -87,9 +91,9 @@ def peers(local: NodeDependency) -> list[PeerAnswer]:
             connected=known.connected,
             seen=known.seen,
             trouble=known.problem,
-            kept_away=known.peer in away,
-            kept_away_until=away[known.peer].until if known.peer in away else None,
-            kept_away_reason=away[known.peer].reason if known.peer in away else None,
+            kept_away=known.peer in blocked,
+            kept_away_until=blocked[known.peer].until if known.peer in blocked else None,
+            kept_away_reason=blocked[known.peer].reason if known.peer in blocked else None,
         )
         for known in local.network.list_known_peers()
     ]

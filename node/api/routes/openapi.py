@@ -8,13 +8,14 @@ from node.api.schemas.events import EVENTS
 
 EVENT_STREAM: Final = "text/event-stream"
 EVENT_RESPONSE: Final = ResponseSpec(
-    Union[tuple(EVENTS.values())],  # noqa: UP007  # made of what there is
+    Union[tuple(EVENTS.values())],  # noqa: UP007  # `|` cannot build a union from a sequence.
     generate_examples=False,
     description="Events as they happen",
     media_type=EVENT_STREAM,
 )
-"""The response of `GET /v1/events`, by which the schema contains the types of all events."""
-_BYTES: Final = {"type": "string", "format": "binary"}  # tells client generators not to convert it to text
+"""The response of `GET /v1/events`. Declaring it adds the types of all events to the schema."""
+# The format `binary` tells client generators not to convert a body to text.
+_BYTES: Final = {"type": "string", "format": "binary"}
 _TEXT: Final = {"type": "string"}
 _REFUSAL: Final = {"type": "object", "properties": {"rule": _TEXT, "message": _TEXT}, "required": ["rule", "message"]}
 _REFUSED: Final = {
@@ -32,21 +33,21 @@ def complete_schema(schema: dict[str, Any]) -> None:
     for methods in schema["paths"].values():
         for operation in methods.values():
             operation["responses"].pop("400", None)
-            # Not as `default`, because some generators then expect JSON in responses of types that they do not know.
+            # With `default` instead of these ranges, some generators expect JSON in responses of unknown types.
             operation["responses"] |= {status: {"$ref": "#/components/responses/Refusal"} for status in ("4XX", "5XX")}
             for body in (operation.get("requestBody", {}), *operation["responses"].values()):
-                for sort, described in body.get("content", {}).items():
-                    if sort == EVENT_STREAM:
-                        described["schema"] = build_stream_schema()
-                    if sort.startswith(("application/", "*/")) and sort != "application/json":
-                        described["schema"] = _BYTES
+                for media_type, spec in body.get("content", {}).items():
+                    if media_type == EVENT_STREAM:
+                        spec["schema"] = build_stream_schema()
+                    if media_type.startswith(("application/", "*/")) and media_type != "application/json":
+                        spec["schema"] = _BYTES
     components = schema["components"]
     components["responses"] = {"Refusal": _REFUSED}
     components["schemas"]["Refusal"] = dict(_REFUSAL)
-    for name, described in components["schemas"].items():
-        # Two answers have the same name in their files, and some generators name types by their titles.
-        described["title"] = name
-        for field in described.get("properties", {}).values():
+    for name, spec in components["schemas"].items():
+        # Two types in different modules share a class name, and some generators name types by their titles.
+        spec["title"] = name
+        for field in spec.get("properties", {}).values():
             if len(field.get("oneOf", ())) == 1:
                 field.update(field.pop("oneOf")[0])
 

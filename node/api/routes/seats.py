@@ -25,8 +25,8 @@ def list_seats(local: NodeDependency, council: FromPath[str]) -> SeatsAnswer:
 @get(f"{_BASE}/application", media_type="application/cbor", sync_to_thread=False)
 def application(local: NodeDependency, council: FromPath[str]) -> Response[bytes]:
     """Return the council's application to become a member of another one, as a file (docs/protocol.md, chapter 12)."""
-    made = build_application(local.service, local.get_council(council))
-    return Response(pack_application(made), media_type="application/cbor")
+    built = build_application(local.service, local.get_council(council))
+    return Response(pack_application(built), media_type="application/cbor")
 
 
 @get(f"{_BASE}/arrived/{{child:str}}", media_type="application/cbor", sync_to_thread=False)
@@ -36,13 +36,13 @@ def arrived(local: NodeDependency, council: FromPath[str], child: FromPath[str])
     child: the id of the council that applies.
     """
     waiting, id = local.service.seat_applications.list_waiting(local.get_council(council)), parse_operation_id(child)
-    found = next((one for one in waiting if one.link.council == id), None)
-    if found is None:
+    application = next((item for item in waiting if item.link.council == id), None)
+    if application is None:
         raise Refused(
             "application-none",
             "That council has not sent an application to this computer, or it has already been submitted.",
         )
-    return Response(found.file_data, media_type="application/cbor")
+    return Response(application.file_data, media_type="application/cbor")
 
 
 @get("/v1/federation", sync_to_thread=False)

@@ -24,7 +24,7 @@ async def submit_signed(service: CouncilService, envelope: bytes) -> Outcome:
     Raises `Malformed` if `envelope` cannot be decoded.
     """
     operation = decode_envelope(envelope).operation
-    if _names_impossible_time(operation) and service.find_envelope(operation.council, operation.id) is None:
+    if _has_impossible_time(operation) and service.find_envelope(operation.council, operation.id) is None:
         return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))
     allowed = find_program_limit(service, operation.author)
     if allowed is not None and operation.kind not in allowed:
@@ -38,11 +38,11 @@ async def submit_signed(service: CouncilService, envelope: bytes) -> Outcome:
 
 
 def _reject_beyond_limit(operation: Operation, allowed: Sequence[str]) -> Rejected:
-    why = f"This program's key can only be used for: {', '.join(allowed)}."
-    return Rejected(operation.id, Refusal("program-limit", why))
+    message = f"This program's key can only be used for: {', '.join(allowed)}."
+    return Rejected(operation.id, Refusal("program-limit", message))
 
 
-def _names_impossible_time(operation: Operation) -> bool:
+def _has_impossible_time(operation: Operation) -> bool:
     times = (operation.body.get(name) for name in _list_time_fields(operation.kind))
     return any(isinstance(time, int) and time > LAST_CALENDAR_TIME for time in times)
 

@@ -19,5 +19,5 @@ PreferHeader = Annotated[
 
 def prefers_strict(prefer: str | None) -> bool:
     """Return whether the `Prefer` header has `handling=strict`, which asks for refusals as HTTP errors."""
-    said = (one.partition(";")[0] for one in (prefer or "").split(","))
-    return any(one.replace('"', "").replace(" ", "").lower() == "handling=strict" for one in said)
+    preferences = (item.partition(";")[0] for item in (prefer or "").split(","))
+    return any(item.replace('"', "").replace(" ", "").lower() == "handling=strict" for item in preferences)

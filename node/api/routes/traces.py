@@ -26,10 +26,12 @@ def trace(
 
     person: the key of the voter.
     """
-    found = local.get_council(council)
-    about = ballots.get_ballot(found, parse_operation_id(ballot))
-    made = tracing.trace_decision(local.service, found, about, None if person is None else parse_did_key(person))
-    return Response(made.encode(), media_type=_CBOR)
+    target = local.get_council(council)
+    target_ballot = ballots.get_ballot(target, parse_operation_id(ballot))
+    result = tracing.trace_decision(
+        local.service, target, target_ballot, None if person is None else parse_did_key(person)
+    )
+    return Response(result.encode(), media_type=_CBOR)
 
 
 @post(
@@ -47,9 +49,9 @@ def go_on(
 
     A trace is the path from a decision of a parent council down to one person's vote, with its proof.
     """
-    given = read_trace(get_cbor_body(request, body))
-    made = tracing.extend_trace(local.service, given, None if person is None else parse_did_key(person))
-    return Response(made.encode(), media_type=_CBOR)
+    received = read_trace(get_cbor_body(request, body))
+    extended = tracing.extend_trace(local.service, received, None if person is None else parse_did_key(person))
+    return Response(extended.encode(), media_type=_CBOR)
 
 
 @get("/v1/traces", sync_to_thread=False)
@@ -68,10 +70,10 @@ def from_above(local: NodeDependency, ballot: FromPath[str], person: FromQuery[s
     ballot: the id of the ballot that made the decision, as listed by `GET /v1/traces`.
     person: the key of the voter.
     """
-    made = traces.get_parent_decision(
+    result = traces.get_parent_decision(
         local.service, parse_operation_id(ballot), None if person is None else parse_did_key(person)
     )
-    return Response(made.encode(), media_type=_CBOR)
+    return Response(result.encode(), media_type=_CBOR)
 
 
 ROUTES = [decided_above, from_above, go_on, trace]
