@@ -11,5 +11,5 @@ Python's dates end with that year. The rest of it leaves room for time zones and
 
 
 def to_datetime(ms: int) -> datetime:
-    """Return a time as a date in UTC, or the nearest one that the calendar has."""
+    """Convert ms since 1970 to a UTC datetime, clamped to the range from 1970 to `LAST_CALENDAR_TIME`."""
     return datetime.fromtimestamp(min(max(ms, 0), LAST_CALENDAR_TIME) / 1000, UTC)

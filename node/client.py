@@ -33,11 +33,11 @@ T = TypeVar("T")
 HOST = "127.0.0.1"
 CBOR = "application/cbor"
 _JSON = "application/json"
-_TIMEOUT_SECONDS = 120.0  # seconds; a node that verifies a long log is busy, not gone
-_STOP_SECONDS = 120.0  # seconds in which a node that was asked to stop has saved everything, on any disk that works
-_CHECK_SECONDS = 0.02  # seconds between checks whether it has ended
-_STOPPED = "node-stopped"
-_IDLE_SECONDS = 1.0  # seconds; the node closes a connection after five without a request
+_TIMEOUT_SECONDS = 120.0  # A node that verifies a long log can be busy for this long.
+_STOP_SECONDS = 120.0  # Enough for a stopping node to save everything on any working disk.
+_CHECK_SECONDS = 0.02  # The interval for polling whether the node has stopped.
+_STOPPED_RULE = "node-stopped"
+_IDLE_SECONDS = 1.0  # The node closes a connection after five idle seconds.
 _OK = range(200, 300)
 
 
@@ -55,7 +55,7 @@ def process_of(config: Config) -> int | None:
     This works even while the node starts or does not answer.
     """
     with contextlib.suppress(OSError, ValueError), config.lock_path.open("rb") as lock:
-        # Do not test whether an empty file is locked, since that could keep a node that is just starting from its home.
+        # An empty file raises here, before the lock is probed. Probing could keep a starting node from taking the lock.
         int(lock.read())
         try:
             fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -74,7 +74,6 @@ def start(config: Config) -> str:
     import sys
 
     config.prepare()
-    # The node could fail later on an open pipe, so it writes to temporary files.
     with subprocess.Popen(
         # Without -P, a cli.py in the current folder would run in place of the node.
         [sys.executable, "-P", "-c", "import cli; cli.main(['node', 'run'])"],
@@ -87,9 +86,9 @@ def start(config: Config) -> str:
     ) as node:
         assert node.stdout is not None
         assert node.stderr is not None
-        said = node.stdout.readline()
-        if not said:
-            # The last line of a traceback says what was wrong, between the bars that exception groups draw.
+        banner = node.stdout.readline()
+        if not banner:
+            # The last line of a traceback has the error. Strip the frame that Python draws around exception groups.
             reasons = [line.strip(" |+-\n") for line in node.stderr]
             if node.wait() < 0:
                 reasons.append(
@@ -100,9 +99,9 @@ def start(config: Config) -> str:
                 f"The node stopped while it was starting. For the reason, see its log: {config.log_path}",
             )
             raise Refused("start", reason.removeprefix("moot: "))
-        # Leave it running: `Popen` would wait for its end.
+        # Setting the return code keeps `Popen.__exit__` from waiting for the node, which stays running.
         node.returncode = 0
-    return said.strip()
+    return banner.strip()
 
 
 def stop(config: Config) -> None:
@@ -117,12 +116,12 @@ def stop(config: Config) -> None:
             "node-elsewhere",
             f"The node of {config.home} runs in a container or on another computer. Stop it there, for example with: podman stop folkmoot",
         )
-    with contextlib.suppress(ProcessLookupError):  # it has just ended by itself
+    with contextlib.suppress(ProcessLookupError):  # The node may have just exited.
         os.kill(process, signal.SIGTERM)
-    end = time.monotonic() + _STOP_SECONDS
+    deadline = time.monotonic() + _STOP_SECONDS
     with config.lock_path.open("rb+") as lock:
         while not _has_released_home(config, lock, process):
-            if time.monotonic() >= end:
+            if time.monotonic() >= deadline:
                 raise Refused(
                     "node-stays",
                     f"The node has not stopped yet (process {process}). For the reason, see its log: {config.log_path}. If it does not stop, type: kill -KILL {process}",
@@ -150,7 +149,7 @@ def _has_lock_open(process: int, lock: Path) -> bool:
     A node in a container has another process id, which belongs to a different process here.
     """
     for opened in Path(f"/proc/{process}/fd").glob("*"):
-        with contextlib.suppress(OSError):  # closed in the meantime
+        with contextlib.suppress(OSError):  # The descriptor may have been closed since.
             if opened.samefile(lock):
                 return True
     return False
@@ -172,15 +171,15 @@ class Client:
             running = json.loads(config.run_path.read_bytes())
             self.port = int(running["port"])
             self._token = read_token(config.token_path)
-        except FileNotFoundError as fault:
-            raise self._no_node() from fault
-        except (OSError, ValueError, KeyError, TypeError) as fault:
+        except FileNotFoundError as error:
+            raise self._build_no_node_error() from error
+        except (OSError, ValueError, KeyError, TypeError) as error:
             raise Refused(
                 "run-file",
                 f"{config.run_path} is damaged, so this command cannot find the node. Type: moot node stop, then: moot node start",
-            ) from fault
+            ) from error
 
-    def _no_node(self) -> Refused:
+    def _build_no_node_error(self) -> Refused:
         process = process_of(self._config)
         if process is not None:
             return Refused(
@@ -191,48 +190,48 @@ class Client:
 
     def get(self, path: str, answer: type[T], **query: str | int | None) -> T:
         """Return the node's answer to `GET path?query`, as the type `answer`. Parameters that are None are left out."""
-        given = {name: value for name, value in query.items() if value is not None}
-        return self._typed("GET", f"{path}?{urlencode(given)}" if given else path, answer)
+        params = {name: value for name, value in query.items() if value is not None}
+        return self._request_json("GET", f"{path}?{urlencode(params)}" if params else path, answer)
 
     def post(self, path: str, body: object, answer: type[T]) -> T:
         """Return the node's answer to `POST path`, as the type `answer`.
 
         body: sent as JSON (a typed struct, or plain values).
         """
-        return self._typed("POST", path, answer, msgspec.json.encode(body), _JSON)
+        return self._request_json("POST", path, answer, msgspec.json.encode(body), _JSON)
 
     def put(self, path: str, body: object, answer: type[T]) -> T:
         """Return the node's answer to `PUT path`, as the type `answer`.
 
         body: sent as JSON.
         """
-        return self._typed("PUT", path, answer, msgspec.json.encode(body), _JSON)
+        return self._request_json("PUT", path, answer, msgspec.json.encode(body), _JSON)
 
     def delete(self, path: str, answer: type[T]) -> T:
         """Return the node's answer to `DELETE path`, as the type `answer`."""
-        return self._typed("DELETE", path, answer)
+        return self._request_json("DELETE", path, answer)
 
     def send(self, path: str, body: bytes, answer: type[T], method: str = "POST") -> T:
         """Send bytes as `application/cbor`, and return the node's answer, as the type `answer`."""
-        return self._typed(method, path, answer, body, CBOR)
+        return self._request_json(method, path, answer, body, CBOR)
 
     def read(self, path: str, sent: bytes | None = None, **query: str | int | None) -> Iterator[bytes]:
         """Yield the body of the answer to `GET path`, in pieces as they arrive.
 
         sent: CBOR to send, with `POST` instead of `GET`.
         """
-        given = {name: value for name, value in query.items() if value is not None}
-        with closing(self._connection(_TIMEOUT_SECONDS)) as connection:
+        params = {name: value for name, value in query.items() if value is not None}
+        with closing(self._new_connection(_TIMEOUT_SECONDS)) as connection:
             method = "GET" if sent is None else "POST"
-            response = self._ask(connection, method, f"{path}?{urlencode(given)}" if given else path, sent, CBOR)
+            response = self._ask(connection, method, f"{path}?{urlencode(params)}" if params else path, sent, CBOR)
             try:
-                while piece := response.read(1 << 16):
-                    yield piece
-            except (http.client.HTTPException, ConnectionError) as fault:
+                while chunk := response.read(1 << 16):
+                    yield chunk
+            except (http.client.HTTPException, ConnectionError) as error:
                 raise Refused(
-                    _STOPPED,
+                    _STOPPED_RULE,
                     "The node stopped before it had sent everything. Start it (moot node start), and try again.",
-                ) from fault
+                ) from error
 
     def events(
         self, council: str | None = None, seconds: float | None = None, brief: bool = False
@@ -243,23 +242,23 @@ class Client:
             `TimeoutError`. In quiet times, `alive` events come some seconds apart.
         brief: report only that something has `changed`, not what.
         """
-        end = None if seconds is None else time.monotonic() + seconds
+        deadline = None if seconds is None else time.monotonic() + seconds
         path = f"/v1/events?brief={str(brief).lower()}" + (f"&council={quote(council)}" if council else "")
-        with closing(self._connection(_TIMEOUT_SECONDS)) as connection:
+        with closing(self._new_connection(_TIMEOUT_SECONDS)) as connection:
             response = self._ask(connection, "GET", path)
             name, data = "", ""
             while True:
-                if end is not None:
-                    rest = end - time.monotonic()
-                    if rest <= 0:
+                if deadline is not None:
+                    remaining = deadline - time.monotonic()
+                    if remaining <= 0:
                         raise TimeoutError
-                    # Only a body of unknown length leaves its socket with the connection, and this is one.
+                    # The event stream is chunked, so `http.client` keeps the socket on the connection.
                     assert connection.sock is not None
-                    connection.sock.settimeout(rest)
+                    connection.sock.settimeout(remaining)
                 try:
                     line = response.readline()
-                except (http.client.HTTPException, ConnectionError) as fault:
-                    raise _stopped() from fault
+                except (http.client.HTTPException, ConnectionError) as error:
+                    raise _stopped() from error
                 if not line:
                     raise _stopped()
                 key, _, value = line.decode().rstrip("\r\n").partition(": ")
@@ -280,54 +279,56 @@ class Client:
         with closing(self.events(council, seconds, brief=True)) as events:
             for event in events:
                 if event.name != "alive":
-                    seen = look()
-                    if seen is not None:
-                        return seen
+                    result = look()
+                    if result is not None:
+                        return result
         raise AssertionError("the stream of events ended without an error")
 
-    def _kept(self) -> http.client.HTTPConnection | None:
+    def _pop_idle_connection(self) -> http.client.HTTPConnection | None:
         """Return an idle connection to the node that can be used for the next request, or None if there is none."""
         while self._idle:
             try:
                 since, connection = self._idle.pop()
-            except IndexError:  # another thread was faster
+            except IndexError:  # Another thread took the last connection.
                 break
             if time.monotonic() - since < _IDLE_SECONDS and not _is_closed(connection):
                 return connection
             connection.close()
         return None
 
-    def _connection(self, patience: float) -> http.client.HTTPConnection:
-        return http.client.HTTPConnection(HOST, self.port, timeout=patience)
+    def _new_connection(self, timeout: float) -> http.client.HTTPConnection:
+        return http.client.HTTPConnection(HOST, self.port, timeout=timeout)
 
-    def _typed(self, method: str, path: str, answer: type[T], body: bytes | None = None, sort: str = _JSON) -> T:
-        kept = self._kept()
+    def _request_json(
+        self, method: str, path: str, answer: type[T], body: bytes | None = None, content_type: str = _JSON
+    ) -> T:
+        reused = self._pop_idle_connection()
         try:
-            data = self._exchange(kept or self._connection(_TIMEOUT_SECONDS), method, path, body, sort)
+            data = self._exchange(reused or self._new_connection(_TIMEOUT_SECONDS), method, path, body, content_type)
         except Refused as refused:
-            if kept is None or method != "GET" or refused.rule != _STOPPED:
+            if reused is None or method != "GET" or refused.rule != _STOPPED_RULE:
                 raise
-            # The node may have closed that connection just then, and reading twice changes nothing (RFC 9110, 9.2.2).
-            data = self._exchange(self._connection(_TIMEOUT_SECONDS), method, path, body, sort)
+            # The node may have just closed the reused connection, and a GET is safe to retry (RFC 9110, 9.2.2).
+            data = self._exchange(self._new_connection(_TIMEOUT_SECONDS), method, path, body, content_type)
         try:
             return msgspec.json.decode(data, type=answer)
-        except msgspec.DecodeError as fault:
-            raise _another_version() from fault
+        except msgspec.DecodeError as error:
+            raise _build_version_error() from error
 
     def _exchange(
-        self, connection: http.client.HTTPConnection, method: str, path: str, body: bytes | None, sort: str
+        self, connection: http.client.HTTPConnection, method: str, path: str, body: bytes | None, content_type: str
     ) -> bytes:
         """Send one request, and return the body of the response. Keep the connection for reuse unless it failed.
 
-        sort: the media type of `body`.
+        content_type: the media type of `body`.
         """
         with contextlib.ExitStack() as stack:
             stack.callback(connection.close)
-            response = self._ask(connection, method, path, body, sort)
+            response = self._ask(connection, method, path, body, content_type)
             try:
                 data = response.read()
-            except (http.client.HTTPException, ConnectionError) as fault:
-                raise _cut_off(method) from fault
+            except (http.client.HTTPException, ConnectionError) as error:
+                raise _build_cut_off_error(method) from error
             if not response.will_close:
                 stack.pop_all()
                 self._idle.append((time.monotonic(), connection))
@@ -339,32 +340,32 @@ class Client:
         method: str,
         path: str,
         body: bytes | None = None,
-        sort: str = _JSON,
+        content_type: str = _JSON,
     ) -> http.client.HTTPResponse:
         headers: Mapping[str, str] = {"authorization": f"Bearer {self._token}"}
         if body is not None:
-            headers = {**headers, "content-type": sort}
+            headers = {**headers, "content-type": content_type}
         try:
-            # If too much is sent, the node answers before the end and stops reading. Its answer can still be read.
+            # If the body is too large, the node responds early and stops reading. The response can still be read.
             with contextlib.suppress(BrokenPipeError, ConnectionResetError):
                 connection.request(method, path, body, headers)
             response = connection.getresponse()
-            good = response.status in _OK
-            said = b"" if good else response.read()
-        except ConnectionRefusedError as fault:
-            raise self._no_node() from fault
-        except TimeoutError as fault:
+            is_ok = response.status in _OK
+            error_body = b"" if is_ok else response.read()
+        except ConnectionRefusedError as error:
+            raise self._build_no_node_error() from error
+        except TimeoutError as error:
             raise Refused(
                 "node-silent",
                 "The node does not answer. For the reason, see its log. To find the log: moot node status",
-            ) from fault
-        except (http.client.HTTPException, ConnectionError) as fault:
-            raise _cut_off(method) from fault
-        if good:
+            ) from error
+        except (http.client.HTTPException, ConnectionError) as error:
+            raise _build_cut_off_error(method) from error
+        if is_ok:
             return response
         if response.status == HTTPStatus.UNAUTHORIZED:
-            raise self._no_node()  # another home's node now has the port that this one had
-        raise _refusal(response.status, said)
+            raise self._build_no_node_error()  # The node of another data folder now uses this port.
+        raise _parse_refusal(response.status, error_body)
 
 
 def _is_closed(connection: http.client.HTTPConnection) -> bool:
@@ -379,31 +380,32 @@ def _close(idle: deque[tuple[float, http.client.HTTPConnection]]) -> None:
         connection.close()
 
 
-def _cut_off(method: str) -> Refused:
-    doubt = "" if method == "GET" else ", and check whether your command took effect before you repeat it"
-    return Refused(_STOPPED, f"The node stopped before it answered. Start it (moot node start){doubt}.")
+def _build_cut_off_error(method: str) -> Refused:
+    advice = "" if method == "GET" else ", and check whether your command took effect before you repeat it"
+    return Refused(_STOPPED_RULE, f"The node stopped before it answered. Start it (moot node start){advice}.")
 
 
 def _stopped() -> Refused:
     return Refused(
-        _STOPPED, "The node stopped while this command was waiting for it. Start it (moot node start), and try again."
+        _STOPPED_RULE,
+        "The node stopped while this command was waiting for it. Start it (moot node start), and try again.",
     )
 
 
-def _another_version(sort: type[Refused] = Refused) -> Refused:
+def _build_version_error(error_type: type[Refused] = Refused) -> Refused:
     # This happens after an update: the command is the new program, and the node is still the old one.
-    return sort(
+    return error_type(
         "node-version",
         "The node is still running another version of Folkmoot. Restart it: moot node stop, then: moot node start",
     )
 
 
-def _refusal(status: int, body: bytes) -> Refused:
+def _parse_refusal(status: int, body: bytes) -> Refused:
     try:
-        said = json.loads(body)
-        if said["rule"] in ("unknown-path", "method"):
-            return _another_version(UnknownPath)
-        return Refused(str(said["rule"]), str(said["message"]))
+        payload = json.loads(body)
+        if payload["rule"] in ("unknown-path", "method"):
+            return _build_version_error(UnknownPath)
+        return Refused(str(payload["rule"]), str(payload["message"]))
     except (ValueError, KeyError, TypeError):
         return Refused(
             "answer",

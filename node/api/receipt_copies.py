@@ -82,7 +82,7 @@ class ReceiptCopier(OperationObserver):
                 self._copy_if_confirmed(arrival.council, arrival.id)
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Copy a receipt that has just arrived, if its entry is confirmed and this node copies the council's receipts."""
+        """Copy a newly arrived receipt if its entry is confirmed and this node copies the council's receipts."""
         if self._is_copying(council):
             self._copy_if_confirmed(council, operation)
 

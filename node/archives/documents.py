@@ -22,8 +22,8 @@ _DATE: Final = re.compile(
     r"|\d{1,2}/\d{1,2}/\d{4}|\d{1,2}\.?[ _-](?:de )?[^\W\d_]{3,12}\.?[ _-](?:de )?\d{4}|[^\W\d_]{3,12} \d{1,2}, ?\d{4})(?!\d)"
 )
 _FIRST_LINES: Final = 12
-"""The number of lines in which the date of minutes is searched."""
-_HIDDEN: Final = frozenset(
+"""The number of non-empty lines at the start of a document that are searched for its date."""
+_HIDDEN_ELEMENTS: Final = frozenset(
     [
         "annotation",
         "del",
@@ -37,8 +37,8 @@ _HIDDEN: Final = frozenset(
     ]
 )
 """Elements with text that the reader of a document does not see, or that was deleted from it."""
-_UNREADABLE: Final = (b"\xd0\xcf\x11\xe0", b"{\\rtf")
-"""How old documents of Word and RTF files begin, whose text needs other programs."""
+_UNSUPPORTED_MAGIC: Final = (b"\xd0\xcf\x11\xe0", b"{\\rtf")
+"""The first bytes of legacy Word (.doc) and RTF files, which this module cannot read."""
 _LINE_ENDS: Final = frozenset(("br", "cr", "line-break"))
 
 
@@ -49,19 +49,19 @@ def read_document(name: str, data: bytes) -> ArchiveEntry | None:
 
     name: the file's path and name.
     """
-    ending = PurePosixPath(name).suffix.lower()
+    suffix = PurePosixPath(name).suffix.lower()
     if data.startswith(b"PK"):
         text = _read_office_document(data)
     elif data.startswith(b"%PDF"):
         text = read_pdf(data)
-    elif data.startswith(_UNREADABLE):
+    elif data.startswith(_UNSUPPORTED_MAGIC):
         return None
     else:
         lines, _ = split_lines(data)
         text = "\n".join(lines)
-        if ending in (".html", ".htm") or re.match(r"\s*<(?:!doctype|html)\b", text, re.IGNORECASE):
+        if suffix in (".html", ".htm") or re.match(r"\s*<(?:!doctype|html)\b", text, re.IGNORECASE):
             text = convert_html(text)
-        elif ending in (".md", ".markdown"):
+        elif suffix in (".md", ".markdown"):
             text = convert_markdown(text)
     if text is None:
         return None
@@ -75,12 +75,12 @@ def find_day(name: str, text: str) -> str | None:
     """Return the date of a document from its name or its first lines, or None if there is none, or an ambiguous one."""
     lines = [line for line in text.split("\n") if line.strip()][:_FIRST_LINES]
     for part in (PurePosixPath(name).name, *lines):
-        for found in _DATE.finditer(part):
-            written = re.sub(r"(?<=\d)[_ ](?=\d)", "-", found[0]).replace("_", " ")
+        for match in _DATE.finditer(part):
+            date_text = re.sub(r"(?<=\d)[_ ](?=\d)", "-", match[0]).replace("_", " ")
             try:
-                day = DateReader([written]).read(written, 1)
+                day = DateReader([date_text]).read(date_text, 1)
             except Malformed:
-                continue  # 3/4/2026 can be two days
+                continue  # A date such as 3/4/2026 is ambiguous.
             if day is not None:
                 return day.isoformat()
     return None
@@ -88,14 +88,14 @@ def find_day(name: str, text: str) -> str | None:
 
 def _read_office_document(data: bytes) -> str | None:
     """Return the text of a .docx or .odt file. None for other ZIP-based formats, such as .pptx."""
-    large = Malformed("archive.size", "The document is too large.")
+    size_error = Malformed("archive.size", "The document is too large.")
     try:
         with ZipFile(BytesIO(data)) as archive:
             names = archive.namelist()
-            part = next((one for one in ("word/document.xml", "content.xml") if one in names), None)
+            part = next((name for name in ("word/document.xml", "content.xml") if name in names), None)
             if part is None:
                 return None
-            (content,) = read_parts(archive, [archive.getinfo(part)], _MAX_DOCUMENT_BYTES, large)
+            (content,) = read_parts(archive, [archive.getinfo(part)], _MAX_DOCUMENT_BYTES, size_error)
     except ZIP_ERRORS:
         _raise_damaged()
     return _DocumentText(is_word=part.startswith("word/")).read(content)
@@ -114,10 +114,10 @@ class _DocumentText:
     def __init__(self, *, is_word: bool) -> None:
         self._is_word = is_word
         self._parts: list[str] = []
-        self._hidden = 0
-        self._inside = 0  # elements that contain text
-        self._cells = [0]  # the finished cells of the current row, for each open table
-        self._depth = 0  # of lists
+        self._hidden_depth = 0
+        self._text_depth = 0  # The number of open elements that contain text.
+        self._cells = [0]  # For each open table, the number of cells begun in its current row.
+        self._depth = 0  # The nesting depth of lists.
 
     def read(self, content: bytes) -> str:
         """Return the text of a document.
@@ -136,20 +136,20 @@ class _DocumentText:
             _raise_damaged()
         return re.sub(r"\n{3,}", "\n\n", re.sub(r" +\n", "\n", "".join(self._parts)))
 
-    def _start(self, name: str, given: dict[str, str]) -> None:
+    def _start(self, name: str, attrs: dict[str, str]) -> None:
         kind = name.rpartition(":")[2]
-        if kind in _HIDDEN or self._hidden:
-            self._hidden += 1
+        if kind in _HIDDEN_ELEMENTS or self._hidden_depth:
+            self._hidden_depth += 1
         elif kind == "t" if self._is_word else kind in ("p", "h"):
-            self._inside += 1
+            self._text_depth += 1
         elif kind == "numPr" or kind == "list-item":
             self._parts.append("- ")
         elif kind in _LINE_ENDS:
             self._parts.append("\n")
-        elif kind == "tab" and (self._inside or not given):
+        elif kind == "tab" and (self._text_depth or not attrs):
             self._parts.append(" ")
         elif kind == "s":
-            count = next((value for key, value in given.items() if key.endswith(":c")), "1")
+            count = next((value for key, value in attrs.items() if key.endswith(":c")), "1")
             self._parts.append(" " * (int(count) if re.fullmatch("[0-9]{1,2}", count) else 1))
         elif kind in ("tbl", "table"):
             self._cells.append(0)
@@ -161,11 +161,11 @@ class _DocumentText:
 
     def _end(self, name: str) -> None:
         kind = name.rpartition(":")[2]
-        if self._hidden:
-            self._hidden -= 1
+        if self._hidden_depth:
+            self._hidden_depth -= 1
             return
         if kind == "t" if self._is_word else kind in ("p", "h"):
-            self._inside -= 1
+            self._text_depth -= 1
         if kind in ("p", "h"):
             self._parts.append("\n" if len(self._cells) == 1 else " ")
         elif kind in ("tr", "table-row"):
@@ -175,5 +175,5 @@ class _DocumentText:
             self._parts.append("\n")
 
     def _write(self, text: str) -> None:
-        if self._inside and not self._hidden:
+        if self._text_depth and not self._hidden_depth:
             self._parts.append(text)

@@ -6,8 +6,9 @@ from typing import Final
 import msgspec
 
 MAX_PAGE_BYTES: Final = 14_000
-"""The maximum size of one page of an archive entry, in bytes. It takes a few minutes to read, and the search index
-loads it together with comments.
+"""The maximum size of one page of an archive entry, in bytes.
+
+A page of this size takes a few minutes to read, and the search index loads it together with comments.
 """
 _MAX_TITLE: Final = 200
 _POST_BYTES: Final = 400
@@ -85,39 +86,37 @@ def split_pages(entry: ArchiveEntry) -> list[str]:
     Each page repeats the title and the source. A post that is too long for one page is divided.
     """
     pages, posts, size = list[list[ArchivedPost]](), list[ArchivedPost](), 0
-    room = MAX_PAGE_BYTES - _measure(entry.title) - _measure(entry.source) - 100
+    capacity = MAX_PAGE_BYTES - _count_json_bytes(entry.title) - _count_json_bytes(entry.source) - 100
     for post in entry.posts:
-        most = room - _POST_BYTES - _measure(post.by) - _measure(post.title)
-        for text in _split_text(post.text, most):
+        max_bytes = capacity - _POST_BYTES - _count_json_bytes(post.by) - _count_json_bytes(post.title)
+        for text in _split_text(post.text, max_bytes):
             part = msgspec.structs.replace(post, text=text)
             length = len(msgspec.json.encode(part)) + 1
-            if posts and size + length > room:
+            if posts and size + length > capacity:
                 pages.append(posts)
                 posts, size = [], 0
             posts.append(part)
             size += length
     pages.append(posts)
     return [
-        msgspec.json.encode(msgspec.structs.replace(entry, title=shorten_title(entry.title), posts=one)).decode()
-        for one in pages
+        msgspec.json.encode(msgspec.structs.replace(entry, title=shorten_title(entry.title), posts=page)).decode()
+        for page in pages
     ]
 
 
-def _measure(text: str) -> int:
+def _count_json_bytes(text: str) -> int:
     """Return the number of bytes of a text in JSON."""
     return len(msgspec.json.encode(text))
 
 
-def _split_text(text: str, most: int) -> Iterator[str]:
-    """Yield a text in parts of up to `most` bytes, divided between paragraphs, lines or words where possible."""
-    while _measure(text) > most:
-        low, high = 1, min(len(text), most)
-        while low < high:  # the longest beginning that fits
+def _split_text(text: str, max_bytes: int) -> Iterator[str]:
+    """Yield a text in parts of up to `max_bytes` bytes, divided between paragraphs, lines or words where possible."""
+    while _count_json_bytes(text) > max_bytes:
+        low, high = 1, min(len(text), max_bytes)
+        while low < high:  # Find the longest prefix that fits by binary search.
             middle = (low + high + 1) // 2
-            low, high = (middle, high) if _measure(text[:middle]) <= most else (low, middle - 1)
-        ends = (
-            text.rfind(sign, low // 2, low) + len(sign) for sign in ("\n\n", "\n", " ") if sign in text[low // 2 : low]
-        )
+            low, high = (middle, high) if _count_json_bytes(text[:middle]) <= max_bytes else (low, middle - 1)
+        ends = (text.rfind(gap, low // 2, low) + len(gap) for gap in ("\n\n", "\n", " ") if gap in text[low // 2 : low])
         end = next(ends, low)
         yield text[:end].rstrip()
         text = text[end:].lstrip("\n")

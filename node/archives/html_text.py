@@ -46,7 +46,7 @@ _BLOCKS: Final = frozenset(
     ]
 )
 """Elements that begin on a new line."""
-_APART: Final = frozenset(
+_SPACED_BLOCKS: Final = frozenset(
     ["blockquote", "dl", "figure", "h1", "h2", "h3", "h4", "h5", "h6", "hr", "ol", "p", "pre", "table", "ul"]
 )
 """Elements with an empty line around them."""
@@ -54,18 +54,18 @@ _HIDDEN: Final = {"head", "script", "style", "template", "title"}
 _TAGS: Final = {*_BLOCKS, "a", "br", "img", "td", "th"}
 _ATTRIBUTES: Final = {"a": {"href"}, "iframe": {"src"}, "img": {"alt"}, "li": {"data-checked", "data-type"}}
 _MAX_HTML: Final = 1_000_000
-"""The number of characters up to which lists and tables keep their form. Unusual HTML takes long to put in order."""
+"""The longest HTML that is parsed, in characters. Longer input only has its tags stripped, as cleaning can be slow."""
 _ANY_TAG: Final = re.compile(r"<[^<>]{0,2000}>")
 _MAX_LINK_PARTS: Final = 50
-"""The number of parts up to which a link is on one line, with its address behind it."""
+"""A link's address is appended to its text only if that text has fewer fragments than this."""
 _SPACE: Final = re.compile(r"[ \t\r\n\f]+")
 _EMPTY_LINES: Final = re.compile(r"\n(?:[^\S\n]*\n){2,}")
 _MARKDOWN_LINK: Final = re.compile(r"(!?)\[([^\[\]\n]*)\]\(\s*<?([^()\s<>]+)>?(?:\s+\"[^\"\n]*\")?\s*\)")
-_MARKDOWN_SIGNS: Final = re.compile(
+_MARKDOWN_MARKUP: Final = re.compile(
     r"(?P<sign>\*\*|__)(?=\S)(?P<bold>[^\n*]{1,300}?)(?<=\S)(?P=sign)|^#{1,6} +(?P<heading>[^\n]+?) *#*$|\\(?P<letter>[\\`*_{}\[\]()#+.!>~-])",
     re.MULTILINE,
 )
-"""Matches words in bold, headings, and signs after a backslash in Markdown."""
+"""Matches bold text, headings and backslash escapes in Markdown."""
 _HTML_TAG: Final = re.compile(
     r"</?(?:a|b|blockquote|br|code|div|em|h[1-6]|i|img|li|ol|p|span|strong|table|tbody|td|th|thead|tr|u|ul)(?:\s[^<>]*)?/?>",
     re.IGNORECASE,
@@ -76,12 +76,12 @@ def convert_html(html: str) -> str:
     """Return the text of an HTML document or fragment, with the addresses of its links."""
     if len(html) > _MAX_HTML:
         return _tidy_text(unescape(_ANY_TAG.sub(" ", html)))
-    # Python's parser fails on some declarations, and needs minutes for others. It only gets what nh3 has put in order.
-    tidy = nh3.clean(
+    # Python's parser fails on some declarations, and needs minutes for others, so nh3 cleans the input first.
+    cleaned = nh3.clean(
         html, tags=_TAGS, attributes=_ATTRIBUTES, clean_content_tags=_HIDDEN, strip_comments=True, link_rel=None
     )
     parser = _TextParser()
-    parser.feed(tidy)
+    parser.feed(cleaned)
     parser.close()
     return _tidy_text("".join(parser.parts))
 
@@ -93,19 +93,19 @@ def convert_markdown(text: str) -> str:
             lambda tag: "\n" if re.match(r"</?(?:br|div|li|p|tr|h)", tag[0], re.IGNORECASE) else "", text
         )
     text = _MARKDOWN_LINK.sub(lambda link: _format_link(link[2], "" if link[1] else link[3]), text)
-    return _tidy_text(_MARKDOWN_SIGNS.sub(lambda found: found["bold"] or found["heading"] or found["letter"], text))
+    return _tidy_text(_MARKDOWN_MARKUP.sub(lambda match: match["bold"] or match["heading"] or match["letter"], text))
 
 
-def _format_link(words: str, address: str) -> str:
-    """Return the words of a link with its address behind them, unless they are the same."""
-    words = words.strip()
+def _format_link(label: str, address: str) -> str:
+    """Return a link as `label (address)`, or only one of the two if the other adds nothing."""
+    label = label.strip()
     if not re.match(r"(?:https?|mailto):", address, re.IGNORECASE):
-        return words
+        return label
     address = re.sub(r"^mailto:", "", address, flags=re.IGNORECASE)
     bare = re.sub(r"^https?://", "", address).rstrip("/")
-    if not words or bare in (words.rstrip("/"), re.sub(r"^https?://", "", words).rstrip("/")):
+    if not label or bare in (label.rstrip("/"), re.sub(r"^https?://", "", label).rstrip("/")):
         return address
-    return f"{words} ({address})"
+    return f"{label} ({address})"
 
 
 def _tidy_text(text: str) -> str:
@@ -119,32 +119,32 @@ class _TextParser(HTMLParser):
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)
         self.parts: list[str] = []
-        self._end = "\n\n"  # the last characters of the text so far
+        self._end = "\n\n"  # The last characters written so far.
         self._preformatted = 0
-        self._lists: list[int | None] = []  # the next number of each open list, None without numbers
-        self._links: list[tuple[int, str]] = []  # the part with which each open link begins, and its address
+        self._lists: list[int | None] = []  # The next item number of each open list; None for bullet lists.
+        self._links: list[tuple[int, str]] = []  # For each open link, its start index in `parts` and its address.
         self._is_first_cell = True
         self._is_in_cell = False
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         """Write the plain text for an opening tag, such as a line break or a list bullet, and track lists and links."""
-        given = {name: value or "" for name, value in attrs}
+        attributes = {name: value or "" for name, value in attrs}
         if tag in _BLOCKS:
-            self._break_line(apart=tag in _APART)
+            self._break_line(blank_line=tag in _SPACED_BLOCKS)
         if tag == "br":
             self._write("\n")
         elif tag in ("ul", "ol"):
             self._lists.append(1 if tag == "ol" else None)
         elif tag == "li":
-            self._write(self._get_list_mark(given))
+            self._write(self._get_list_mark(attributes))
         elif tag == "pre":
             self._preformatted += 1
         elif tag == "a":
-            self._links.append((len(self.parts), given.get("href", "")))
-        elif tag == "img" and given.get("alt", "").strip():
-            self._write(f"[{' '.join(given['alt'].split())}]")
+            self._links.append((len(self.parts), attributes.get("href", "")))
+        elif tag == "img" and attributes.get("alt", "").strip():
+            self._write(f"[{' '.join(attributes['alt'].split())}]")
         elif tag == "iframe":
-            self._write(_format_link("", given.get("src", "")))
+            self._write(_format_link("", attributes.get("src", "")))
         elif tag == "tr":
             self._is_first_cell = True
         elif tag in ("td", "th"):
@@ -159,15 +159,15 @@ class _TextParser(HTMLParser):
         elif tag == "pre":
             self._preformatted = max(0, self._preformatted - 1)
         elif tag == "a" and self._links:
-            begin, address = self._links.pop()
-            words = "".join(self.parts[begin : begin + _MAX_LINK_PARTS])
-            if len(self.parts) - begin < _MAX_LINK_PARTS and "\n" not in words.strip():
-                del self.parts[begin:]
-                self._write(words[: len(words) - len(words.lstrip())] + _format_link(words, address))
+            start, address = self._links.pop()
+            label = "".join(self.parts[start : start + _MAX_LINK_PARTS])
+            if len(self.parts) - start < _MAX_LINK_PARTS and "\n" not in label.strip():
+                del self.parts[start:]
+                self._write(label[: len(label) - len(label.lstrip())] + _format_link(label, address))
         if tag in ("td", "th"):
             self._is_in_cell = False
         elif tag in _BLOCKS:
-            self._break_line(apart=tag in _APART)
+            self._break_line(blank_line=tag in _SPACED_BLOCKS)
 
     def handle_data(self, data: str) -> None:
         """Append a text node, with its whitespace collapsed unless it is preformatted."""
@@ -179,26 +179,26 @@ class _TextParser(HTMLParser):
             text = text.lstrip(" ")
         self._write(text)
 
-    def _get_list_mark(self, given: dict[str, str]) -> str:
+    def _get_list_mark(self, attributes: dict[str, str]) -> str:
         indent = "  " * (len(self._lists) - 1)
-        if "data-checked" in given or given.get("data-type") == "taskItem":
-            return f"{indent}[{'x' if given.get('data-checked') == 'true' else ' '}] "
+        if "data-checked" in attributes or attributes.get("data-type") == "taskItem":
+            return f"{indent}[{'x' if attributes.get('data-checked') == 'true' else ' '}] "
         if not self._lists or (number := self._lists[-1]) is None:
             return f"{indent}- "
         self._lists[-1] = number + 1
         return f"{indent}{number}. "
 
-    def _break_line(self, *, apart: bool) -> None:
+    def _break_line(self, *, blank_line: bool) -> None:
         """End the current line if it has text.
 
-        apart: whether an empty line follows, except in lists.
+        blank_line: whether an empty line follows, except in lists.
         """
         if re.search(r"(?:^|\n) *(?:-|\d+\.|\[[x ]\]) $", self._end):
-            return  # a paragraph in an item of a list
+            return  # The first paragraph of a list item stays on the line of its marker.
         if self._is_in_cell:
             self._write("" if self._end[-1] in " \n" else " ")
             return
-        missing = (2 if apart and not self._lists else 1) - (len(self._end) - len(self._end.rstrip("\n")))
+        missing = (2 if blank_line and not self._lists else 1) - (len(self._end) - len(self._end.rstrip("\n")))
         self._write("\n" * missing)
 
     def _write(self, text: str) -> None:

@@ -42,8 +42,8 @@ _COLUMNS: Final = {
     "documents": "model_type model_id title",
 }
 """The columns of each table that are read. All others, such as email addresses, are dropped at once."""
-_WANTED: Final = {table: frozenset(columns.split()) for table, columns in _COLUMNS.items()}
-_MARK: Final = re.compile(rb'"table"\s*:\s*"\w+"')
+_COLUMN_SETS: Final = {table: frozenset(columns.split()) for table, columns in _COLUMNS.items()}
+_TABLE_KEY: Final = re.compile(rb'"table"\s*:\s*"\w+"')
 _SAMPLE_BYTES: Final = 1 << 16
 _Key = tuple[str, str]
 """The type and the id of a record that has a place in a discussion, such as `("Comment", "17")`."""
@@ -51,28 +51,28 @@ _Key = tuple[str, str]
 
 def is_loomio_export(data: bytes) -> bool:
     """Return whether a file begins like an export of Loomio."""
-    return data.lstrip(b"\xef\xbb\xbf \t\r\n")[:1] in (b"{", b"[") and bool(_MARK.search(data[:_SAMPLE_BYTES]))
+    return data.lstrip(b"\xef\xbb\xbf \t\r\n")[:1] in (b"{", b"[") and bool(_TABLE_KEY.search(data[:_SAMPLE_BYTES]))
 
 
 def read_loomio_export(data: bytes) -> Source:
     """Return the discussions and polls in an export of Loomio. Raises `Malformed` if it has none."""
     records, damaged = _read_records(data)
-    found = build_threads(records)
+    source = build_threads(records)
     if damaged:
-        found.left_out["damaged"] = damaged
-    return found
+        source.left_out["damaged"] = damaged
+    return source
 
 
 def _read_records(data: bytes) -> tuple[Records, int]:
     """Return the records by table, and how many lines are not JSON, such as the last one of an interrupted download."""
-    tables, damaged = {table: list[dict[str, Any]]() for table in _WANTED}, 0
+    tables, damaged = {table: list[dict[str, Any]]() for table in _COLUMN_SETS}, 0
     for item in _decode_items(data):
         if item is None:
             damaged += 1
             continue
         table, record = (item.get("table"), item.get("record")) if isinstance(item, dict) else (None, None)
-        if isinstance(table, str) and table in _WANTED and isinstance(record, dict):
-            wanted = _WANTED[table]
+        if isinstance(table, str) and table in _COLUMN_SETS and isinstance(record, dict):
+            wanted = _COLUMN_SETS[table]
             tables[table].append(
                 {name: value for name, value in record.items() if name in wanted and value is not None}
             )
@@ -102,21 +102,21 @@ def _decode_items(data: bytes) -> Iterator[Any]:
 
 def build_threads(records: Records) -> Source:
     """Return the discussions and polls in a Loomio export's records, by group. Raises `Malformed` if it has none."""
-    return _Threads(records).build()
+    return _ThreadBuilder(records).build()
 
 
-class _Threads:
+class _ThreadBuilder:
     """Combines the records of an export of Loomio, such as discussions, posts and votes, into archive entries."""
 
     def __init__(self, records: Records) -> None:
         self._records = records
-        self._users = {_id(one): one for one in records.get("users", ())}
+        self._users = {_id(row): row for row in records.get("users", ())}
         self._source = Source()
         self._posts: dict[_Key, ArchivedPost] = {}
         self._order: dict[_Key, tuple[str, int]] = {}
         self._answers: dict[_Key, list[_Key]] = {}
         self._files = self._collect_files()
-        self._topics = {_id(one): one for one in records.get("topics", ())}
+        self._topics = {_id(row): row for row in records.get("topics", ())}
         self._roots_by_topic: dict[str, _Key] = {}
         self._deleted: set[_Key] = set()
 
@@ -129,9 +129,9 @@ class _Threads:
         roots |= self._add_polls(roots)
         self._add_comments(roots)
         groups = self._build_groups()
-        for root, (record, group) in sorted(roots.items(), key=lambda one: (_text(one[1][0], "created_at"), one[0])):
+        for root, (record, group) in sorted(roots.items(), key=lambda item: (_text(item[1][0], "created_at"), item[0])):
             groups.setdefault(group, SourceGroup("", is_closed=True)).entries.append(self._build_entry(root, record))
-        self._source.groups = [one for one in groups.values() if one.entries]
+        self._source.groups = [item for item in groups.values() if item.entries]
         if not self._source.groups:
             raise Malformed("archive.empty", "The export has no discussions and no polls. Export the group again.")
         self._source.title = next(iter(groups.values())).name
@@ -144,16 +144,15 @@ class _Threads:
 
         Guest groups are left out: a thread without a real group was visible only to its participants.
         """
-        known = {_id(one): one for one in self._records.get("groups", ()) if _text(one, "type") != "GuestGroup"}
-        ordered = sorted(
-            known.items(), key=lambda one: _text(one[1], "parent_id") in known
-        )  # stable: the main group first
+        known = {_id(group): group for group in self._records.get("groups", ()) if _text(group, "type") != "GuestGroup"}
+        # The sort is stable, so it only moves the main group to the front.
+        ordered = sorted(known.items(), key=lambda item: _text(item[1], "parent_id") in known)
         return {
             id: SourceGroup(
-                shorten_title(_text(one, "name") or _text(one, "full_name")),
-                is_closed=_text(one, "parent_id") in known and not one.get("parent_members_can_see_discussions"),
+                shorten_title(_text(group, "name") or _text(group, "full_name")),
+                is_closed=_text(group, "parent_id") in known and not group.get("parent_members_can_see_discussions"),
             )
-            for id, one in ordered
+            for id, group in ordered
         }
 
     def _is_deleted(self, key: _Key, record: Record) -> bool:
@@ -171,15 +170,15 @@ class _Threads:
         return _text(record, "group_id") or _text(topic, "group_id")
 
     def _list_discussions(self) -> Iterator[tuple[_Key, tuple[Record, str]]]:
-        for one in self._topics.values():
-            self._roots_by_topic[_id(one)] = (_text(one, "topicable_type"), _text(one, "topicable_id"))
-        for one in self._records.get("discussions", ()):
-            key = ("Discussion", _id(one))
-            if topic := _text(one, "topic_id"):
+        for record in self._topics.values():
+            self._roots_by_topic[_id(record)] = (_text(record, "topicable_type"), _text(record, "topicable_id"))
+        for record in self._records.get("discussions", ()):
+            key = ("Discussion", _id(record))
+            if topic := _text(record, "topic_id"):
                 self._roots_by_topic.setdefault(topic, key)
-            if not self._is_deleted(key, one):
-                self._add_post(key, None, one, self._read_body(key, one, "description"), "author_id")
-                yield key, (one, self._get_group(one))
+            if not self._is_deleted(key, record):
+                self._add_post(key, None, record, self._read_body(key, record, "description"), "author_id")
+                yield key, (record, self._get_group(record))
 
     def _add_polls(self, roots: Mapping[_Key, object]) -> dict[_Key, tuple[Record, str]]:
         """Add the polls with their results, votes and outcomes.
@@ -194,52 +193,57 @@ class _Threads:
         choices = _group_by(self._records.get("stance_choices", ()), "stance_id")
         ballots = _group_by(self._list_anonymous_votes(), "poll_id")
         choices |= _group_by(self._records.get("anonymous_ballot_choices", ()), "anonymous_ballot_id")
-        polls = {("Poll", _id(one)): one for one in self._records.get("polls", ())}
-        alone: dict[_Key, tuple[Record, str]] = {}
-        for key, one in polls.items():
-            about: _Key | None = ("Discussion", _text(one, "discussion_id"))
-            if about not in roots and about not in self._deleted:
-                about = self._roots_by_topic.get(_text(one, "topic_id"))
-            if about in self._deleted:
+        polls = {("Poll", _id(poll)): poll for poll in self._records.get("polls", ())}
+        standalone: dict[_Key, tuple[Record, str]] = {}
+        for key, poll in polls.items():
+            parent: _Key | None = ("Discussion", _text(poll, "discussion_id"))
+            if parent not in roots and parent not in self._deleted:
+                parent = self._roots_by_topic.get(_text(poll, "topic_id"))
+            if parent in self._deleted:
                 self._deleted.add(key)
-            if self._is_deleted(key, one):
+            if self._is_deleted(key, poll):
                 continue
-            if about == key or (about not in roots and about not in polls):
-                about, alone[key] = None, (one, self._get_group(one))
-            offered = sorted(
-                options.get(_id(one), ()), key=lambda option: (_number(option, "priority"), _number(option, "id"))
+            if parent == key or (parent not in roots and parent not in polls):
+                parent, standalone[key] = None, (poll, self._get_group(poll))
+            poll_options = sorted(
+                options.get(_id(poll), ()), key=lambda option: (_number(option, "priority"), _number(option, "id"))
             )
-            names = {_id(option): _format_option(option) for option in offered}
+            names = {_id(option): _format_option(option) for option in poll_options}
             cast = [
                 choice
-                for stance in stances.get(_id(one), ())
+                for stance in stances.get(_id(poll), ())
                 if _is_counted(stance)
                 for choice in choices.get(_id(stance), ())
             ]
-            results = _format_results(offered, cast)
-            text = "\n\n".join(filter(None, [self._read_body(key, one, "details"), results]))
-            self._add_post(key, about, one, text, "author_id", "poll", _text(one, "title"))
-            for stance in (*stances.get(_id(one), ()), *ballots.get(_id(one), ())):
+            results = _format_results(poll_options, cast)
+            text = "\n\n".join(filter(None, [self._read_body(key, poll, "details"), results]))
+            self._add_post(key, parent, poll, text, "author_id", "poll", _text(poll, "title"))
+            for stance in (*stances.get(_id(poll), ()), *ballots.get(_id(poll), ())):
                 chosen = [names.get(_text(choice, "poll_option_id"), "") for choice in choices.get(_id(stance), ())]
-                vote = _hide_voter(stance, one) if one.get("anonymous") else stance
+                vote = _hide_voter(stance, poll) if poll.get("anonymous") else stance
                 self._add_vote(key, vote, ", ".join(filter(None, chosen)))
-            for outcome in outcomes.get(_id(one), ()):
+            for outcome in outcomes.get(_id(poll), ()):
                 if outcome.get("latest", True):
-                    place = ("Outcome", _id(outcome))
+                    outcome_key = ("Outcome", _id(outcome))
                     self._add_post(
-                        place, key, outcome, self._read_body(place, outcome, "statement"), "author_id", "outcome"
+                        outcome_key,
+                        key,
+                        outcome,
+                        self._read_body(outcome_key, outcome, "statement"),
+                        "author_id",
+                        "outcome",
                     )
-        return alone
+        return standalone
 
     def _list_anonymous_votes(self) -> Iterator[Record]:
         """Yield the record of each anonymous vote that has a reason, with that text added under the key `reason`.
 
         Newer versions of Loomio store these votes and their reasons in two tables of their own.
         """
-        ballots = {_id(one): one for one in self._records.get("anonymous_ballots", ())}
-        for one in self._records.get("legacy_anonymous_vote_reasons", ()):
-            if (ballot := ballots.get(_text(one, "anonymous_ballot_id"))) is not None:
-                yield {**ballot, "reason": _text(one, "body")}
+        ballots = {_id(record): record for record in self._records.get("anonymous_ballots", ())}
+        for record in self._records.get("legacy_anonymous_vote_reasons", ()):
+            if (ballot := ballots.get(_text(record, "anonymous_ballot_id"))) is not None:
+                yield {**ballot, "reason": _text(record, "body")}
 
     def _add_vote(self, poll: _Key, stance: Record, choice: str) -> None:
         """Add a vote with its reason as a post. Votes without a reason appear only in the poll's totals.
@@ -253,28 +257,28 @@ class _Threads:
         if reason:
             self._add_post(key, poll, stance, reason, "participant_id", "vote", choice)
         else:
-            self._answers.setdefault(poll, []).append(key)  # comments can answer it
+            self._answers.setdefault(poll, []).append(key)  # Comments can still reply to this vote.
             self._order[key] = (_text(stance, "created_at"), _number(stance, "id"))
 
     def _add_comments(self, roots: Mapping[_Key, object]) -> None:
-        comments = {("Comment", _id(one)): one for one in self._records.get("comments", ())}
+        comments = {("Comment", _id(comment)): comment for comment in self._records.get("comments", ())}
         known = {*comments, *self._posts, *self._order}
-        places = self._collect_places()
-        for key, one in comments.items():
+        threads = self._map_thread_ids()
+        for key, comment in comments.items():
             # Without a `parent_type`, the parent is a comment.
-            parent = (_text(one, "parent_type") or "Comment", _text(one, "parent_id"))
+            parent = (_text(comment, "parent_type") or "Comment", _text(comment, "parent_id"))
             if parent not in known and parent not in self._deleted:
-                parent = ("Discussion", _text(one, "discussion_id"))
+                parent = ("Discussion", _text(comment, "discussion_id"))
             if parent not in known and parent not in self._deleted:
-                place = _text(one, "topic_id") or places.get(key, "")
-                parent = self._roots_by_topic.get(place, ("Discussion", place))
-            if one.get("discarded_at"):
+                thread = _text(comment, "topic_id") or threads.get(key, "")
+                parent = self._roots_by_topic.get(thread, ("Discussion", thread))
+            if comment.get("discarded_at"):
                 self._deleted.add(key)
-                self._answers.setdefault(parent, []).append(key)  # its answers stay
-                self._order[key] = (_text(one, "created_at"), _number(one, "id"))
+                self._answers.setdefault(parent, []).append(key)  # Replies to a deleted comment are kept.
+                self._order[key] = (_text(comment, "created_at"), _number(comment, "id"))
             else:
-                author = "user_id" if "user_id" in one else "author_id"
-                self._add_post(key, parent, one, self._read_body(key, one, "body"), author)
+                author = "user_id" if "user_id" in comment else "author_id"
+                self._add_post(key, parent, comment, self._read_body(key, comment, "body"), author)
         reached = {key for root in roots for key, _ in self._walk(root)}
         self._deleted |= {
             key for root in self._deleted if root[0] != "Comment" for key, _ in self._walk(root)
@@ -282,15 +286,15 @@ class _Threads:
         self._source.left_out["deleted"] = len(self._deleted)
         self._source.left_out["lost"] = len(comments.keys() - reached - self._deleted)
 
-    def _collect_places(self) -> dict[_Key, str]:
+    def _map_thread_ids(self) -> dict[_Key, str]:
         """Map each record, such as `("Comment", "17")`, to the id of its Loomio topic or discussion."""
-        found = {}
-        for one in self._records.get("events", ()):
-            if "discussion_id" in one:
-                found[_text(one, "eventable_type"), _text(one, "eventable_id")] = _text(one, "discussion_id")
-        for one in self._records.get("topic_items", ()):
-            found[_text(one, "itemable_type"), _text(one, "itemable_id")] = _text(one, "topic_id")
-        return found
+        threads = {}
+        for record in self._records.get("events", ()):
+            if "discussion_id" in record:
+                threads[_text(record, "eventable_type"), _text(record, "eventable_id")] = _text(record, "discussion_id")
+        for record in self._records.get("topic_items", ()):
+            threads[_text(record, "itemable_type"), _text(record, "itemable_id")] = _text(record, "topic_id")
+        return threads
 
     def _add_post(
         self, key: _Key, parent: _Key | None, record: Record, text: str, author: str, kind: str = "", title: str = ""
@@ -308,31 +312,36 @@ class _Threads:
     def _read_body(self, key: _Key, record: Record, field: str) -> str:
         """Return a field of a Loomio record as plain text, followed by a line `[name]` for each attached file."""
         text = _text(record, field)
-        sort = _text(record, f"{field}_format") or ("html" if text.lstrip().startswith("<") else "md")
-        plain = convert_html(text) if sort == "html" else convert_markdown(text)
+        markup = _text(record, f"{field}_format") or ("html" if text.lstrip().startswith("<") else "md")
+        plain = convert_html(text) if markup == "html" else convert_markdown(text)
         files = "\n".join(f"[{name}]" for name in self._files.get(key, ()))
         return "\n\n".join(filter(None, [plain, files]))
 
     def _collect_files(self) -> dict[_Key, list[str]]:
-        """Return the names of the files that were attached to each record, by the record's key. An export does not
-        contain the files themselves.
+        """Map the key of each record to the names of its attached files.
+
+        An export does not contain the files themselves.
         """
-        found: dict[_Key, dict[str, None]] = {}
-        for one in self._records.get("attachments", ()):
-            found.setdefault((_text(one, "record_type"), _text(one, "record_id")), {})[_text(one, "filename")] = None
-        for one in self._records.get("documents", ()):
-            found.setdefault((_text(one, "model_type"), _text(one, "model_id")), {})[_text(one, "title")] = None
-        for table, sort in (("discussions", "Discussion"), ("comments", "Comment"), ("polls", "Poll"), ("outcomes", "Outcome"), ("stances", "Stance")):  # fmt: skip
-            for one in self._records.get(table, ()):
-                attached = one.get("attachments")
+        files: dict[_Key, dict[str, None]] = {}
+        for record in self._records.get("attachments", ()):
+            files.setdefault((_text(record, "record_type"), _text(record, "record_id")), {})[
+                _text(record, "filename")
+            ] = None
+        for record in self._records.get("documents", ()):
+            files.setdefault((_text(record, "model_type"), _text(record, "model_id")), {})[_text(record, "title")] = (
+                None
+            )
+        for table, kind in (("discussions", "Discussion"), ("comments", "Comment"), ("polls", "Poll"), ("outcomes", "Outcome"), ("stances", "Stance")):  # fmt: skip
+            for record in self._records.get(table, ()):
+                attached = record.get("attachments")
                 for file in attached if isinstance(attached, list) else ():
                     if isinstance(file, dict):
-                        found.setdefault((sort, _id(one)), {})[_text(file, "filename")] = None
-        posts = ("Discussion", "Comment", "Poll", "Outcome", "Stance")
+                        files.setdefault((kind, _id(record)), {})[_text(file, "filename")] = None
+        post_kinds = ("Discussion", "Comment", "Poll", "Outcome", "Stance")
         return {
-            key: [" ".join(one.split()) for one in names if one.strip()]
-            for key, names in found.items()
-            if key[0] in posts
+            key: [" ".join(name.split()) for name in names if name.strip()]
+            for key, names in files.items()
+            if key[0] in post_kinds
         }
 
     def _build_entry(self, root: _Key, record: Record) -> ArchiveEntry:
@@ -352,23 +361,30 @@ class _Threads:
 
         A key is a record's type and id, such as `("Comment", "17")`. Deleted posts do not increase the depth.
         """
-        seen, left = {root}, [(root, 0)]
-        while left:
-            key, depth = left.pop()
+        seen, stack = {root}, [(root, 0)]
+        while stack:
+            key, depth = stack.pop()
             yield key, depth
-            answers = [one for one in self._answers.get(key, ()) if one not in seen]
-            seen.update(answers)
-            below = depth + (key in self._posts)
-            left += [(one, below) for one in sorted(answers, key=lambda one: self._order[one], reverse=True)]
+            replies = [reply for reply in self._answers.get(key, ()) if reply not in seen]
+            seen.update(replies)
+            reply_depth = depth + (key in self._posts)
+            stack += [
+                (reply, reply_depth) for reply in sorted(replies, key=lambda reply: self._order[reply], reverse=True)
+            ]
 
     def _list_people(self) -> list[str]:
         """Return the names of the current members in the Loomio export, without bots and deactivated users."""
         names: dict[str, None] = {}
-        for one in self._records.get("memberships", ()):
-            user = self._users.get(_text(one, "user_id"), {})
-            gone = one.get("archived_at") or one.get("revoked_at") or user.get("deactivated_at") or user.get("bot")
-            name = shorten_title(_text(user, "name") or _text(one, "user_name"))
-            if name and not gone:
+        for membership in self._records.get("memberships", ()):
+            user = self._users.get(_text(membership, "user_id"), {})
+            is_excluded = (
+                membership.get("archived_at")
+                or membership.get("revoked_at")
+                or user.get("deactivated_at")
+                or user.get("bot")
+            )
+            name = shorten_title(_text(user, "name") or _text(membership, "user_name"))
+            if name and not is_excluded:
                 names[name] = None
         return list(names)
 
@@ -392,18 +408,18 @@ def _number(record: Record, field: str) -> int:
 
 
 def _group_by(records: Iterable[Record], field: str) -> dict[str, list[Record]]:
-    found: dict[str, list[Record]] = {}
-    for one in records:
-        found.setdefault(_text(one, field), []).append(one)
-    return found
+    groups: dict[str, list[Record]] = {}
+    for record in records:
+        groups.setdefault(_text(record, field), []).append(record)
+    return groups
 
 
 def _format_time(text: str) -> str:
     """Convert a database timestamp to ISO 8601, to the minute. Empty if the text is not a timestamp."""
-    found = re.match(r"(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}))?", text, re.ASCII)
-    if found is None or found[1].startswith("0"):
+    match = re.match(r"(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}))?", text, re.ASCII)
+    if match is None or match[1].startswith("0"):
         return ""
-    return f"{found[1]}T{found[2]}Z" if found[2] else found[1]
+    return f"{match[1]}T{match[2]}Z" if match[2] else match[1]
 
 
 def _format_option(option: Record) -> str:
@@ -413,8 +429,8 @@ def _format_option(option: Record) -> str:
 
 
 def _format_time_option(name: str) -> str:
-    found = re.fullmatch(r"(\d{4}-\d{2}-\d{2})T(\d{2}:\d{2})\S*", name, re.ASCII)
-    return name if found is None else f"{found[1]} {found[2]}"
+    match = re.fullmatch(r"(\d{4}-\d{2}-\d{2})T(\d{2}:\d{2})\S*", name, re.ASCII)
+    return name if match is None else f"{match[1]} {match[2]}"
 
 
 def _hide_voter(stance: Record, poll: Record) -> Record:
@@ -434,9 +450,9 @@ def _format_results(options: Iterable[Record], choices: Iterable[Record]) -> str
     choices: what people chose, since versions before 2021 do not store the sums.
     """
     sums, lines = Counter[str](), []
-    for one in choices:
-        sums[_text(one, "poll_option_id")] += _number(one, "score") if "score" in one else 1
-    for one in options:
-        votes = _text(one, "total_score") or _text(one, "voter_count") or (str(sums[_id(one)]) if sums else "")
-        lines.append(f"{_format_option(one)}: {votes}" if votes else _format_option(one))
+    for record in choices:
+        sums[_text(record, "poll_option_id")] += _number(record, "score") if "score" in record else 1
+    for record in options:
+        votes = _text(record, "total_score") or _text(record, "voter_count") or (str(sums[_id(record)]) if sums else "")
+        lines.append(f"{_format_option(record)}: {votes}" if votes else _format_option(record))
     return "\n".join(lines)

@@ -23,14 +23,15 @@ def is_loomio_table(lines: Sequence[str]) -> bool:
 
 
 def read_loomio_table(lines: Sequence[str]) -> Source:
-    """Return the discussions and polls in the CSV export of a group in Loomio. Raises `Malformed` if it has none, or is
-    damaged.
+    """Return the discussions and polls in the CSV export of a Loomio group.
+
+    Raises `Malformed` if it has none, or is damaged.
     """
-    sign = next(found[1] for line in lines if (found := _HEADINGS.match(line)))
+    delimiter = next(match[1] for line in lines if (match := _HEADINGS.match(line)))
     tables: dict[str, list[dict[str, object]]] = {}
     table, headings = "", list[str]()
     try:
-        for cells in csv.reader((f"{line}\n" for line in lines), delimiter=sign):
+        for cells in csv.reader((f"{line}\n" for line in lines), delimiter=delimiter):
             if not any(cells):
                 continue
             if not any(cells[1:]) and (title := _TITLE.fullmatch(cells[0].strip())):
@@ -42,9 +43,9 @@ def read_loomio_table(lines: Sequence[str]) -> Source:
                 tables.setdefault(table, []).append({**record, "latest": record.get("latest") != "false"})
     except csv.Error:
         raise Malformed("archive.damaged", "The file is damaged. Download it again.") from None
-    main = next((one.get("id") for one in tables.get("groups", ())), "")
-    for one in (*tables.get("discussions", ()), *tables.get("polls", ())):
-        one.setdefault("group_id", main)  # newer versions do not say in which group a discussion was
+    main_group = next((row.get("id") for row in tables.get("groups", ())), "")
+    for row in (*tables.get("discussions", ()), *tables.get("polls", ())):
+        row.setdefault("group_id", main_group)  # Newer exports do not name the group of a discussion.
     return build_threads(tables)
 
 

@@ -26,7 +26,7 @@ def read_pdf(data: bytes) -> str | None:
         try:
             process = subprocess.Popen(arguments, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         except OSError:
-            return None  # this process may not start others
+            return None  # This process may not be allowed to start subprocesses.
         with process:
             timer = Timer(_MAX_SECONDS, process.kill)
             timer.start()
@@ -34,7 +34,7 @@ def read_pdf(data: bytes) -> str | None:
                 assert process.stdout is not None
                 text = process.stdout.read(_MAX_TEXT_BYTES)
             finally:
-                was_late = not timer.is_alive()
+                timed_out = not timer.is_alive()
                 timer.cancel()
                 process.kill()
-    return None if was_late else text.decode("utf-8", "replace")
+    return None if timed_out else text.decode("utf-8", "replace")

@@ -16,14 +16,14 @@ from .loomio import is_loomio_export, read_loomio_export
 from .total_rows import is_total_row
 
 MAX_NAME: Final = 60
-_FIRST_NAMES: Final = parse_phrases(
+_FIRST_NAME_HEADINGS: Final = parse_phrases(
     "first name | firstname | given name | forename | vorname | prénom | nombre | nome | imię | voornaam | الاسم الأول"
 )
-_LAST_NAMES: Final = parse_phrases(
+_LAST_NAME_HEADINGS: Final = parse_phrases(
     "last name | lastname | surname | family name | nachname | familienname | name | nom | nom de famille | apellido | apellidos"
     " | cognome | nazwisko | achternaam | اسم العائلة"
 )
-_NAMES: Final = _LAST_NAMES | parse_phrases(
+_NAME_HEADINGS: Final = _LAST_NAME_HEADINGS | parse_phrases(
     "full name | names | member | members | mitglied | mitglieder | membre | membres | miembro | miembros | socio | socios | membro"
     " | membri | soci | członek | członkowie | person | who | wer | nom et prénom | nombre y apellidos | imię i nazwisko | الاسم | الأعضاء"
 )
@@ -37,17 +37,17 @@ def read_names(data: bytes) -> list[str]:
     Raises `Malformed` if there are none.
     """
     if data.startswith(b"PK"):
-        found = [name for _, rows in read_sheets(data) for name in _pick_names(rows)]
+        raw_names = [name for _, rows in read_sheets(data) for name in _pick_names(rows)]
     elif is_loomio_export(data):
-        found = read_loomio_export(data).people
+        raw_names = read_loomio_export(data).people
     else:
         lines, _ = split_lines(data)
         if any(line.strip().upper() == "BEGIN:VCARD" for line in lines[:3]):
-            found = list(_read_contacts(lines))
+            raw_names = list(_read_contacts(lines))
         else:
-            found = _pick_names(parse_rows(lines, lists=False))
+            raw_names = _pick_names(parse_rows(lines, lists=False))
     names: dict[str, str] = {}
-    for name in filter(None, map(_clean_name, found)):
+    for name in filter(None, map(_clean_name, raw_names)):
         names.setdefault(normalized_name(name), name)
     if not names:
         raise Malformed("people.none", "There are no names in this file.")
@@ -62,15 +62,18 @@ def _clean_name(name: str) -> str:
 
 def _pick_names(rows: Sequence[Row]) -> list[str]:
     """Return the names in a table, whose headings may be below a title, or missing."""
-    rows = [one for one in rows if not is_total_row(one[1])]
-    for place, (_, row) in enumerate(rows[:10]):
+    rows = [item for item in rows if not is_total_row(item[1])]
+    for index, (_, row) in enumerate(rows[:10]):
         headings = [normalize_words(cell) for cell in row]
-        first = next((column for column, one in enumerate(headings) if one in _FIRST_NAMES), None)
-        last = next((column for column, one in enumerate(headings) if one in _LAST_NAMES and column != first), None)
-        whole = next((column for column, one in enumerate(headings) if one in _NAMES), None)
-        columns = [one for one in ((first, last) if first is not None else (whole,)) if one is not None]
+        first = next((column for column, heading in enumerate(headings) if heading in _FIRST_NAME_HEADINGS), None)
+        last = next(
+            (column for column, heading in enumerate(headings) if heading in _LAST_NAME_HEADINGS and column != first),
+            None,
+        )
+        full = next((column for column, heading in enumerate(headings) if heading in _NAME_HEADINGS), None)
+        columns = [column for column in ((first, last) if first is not None else (full,)) if column is not None]
         if columns:
-            return [" ".join(row[column] for column in columns if column < len(row)) for _, row in rows[place + 1 :]]
+            return [" ".join(row[column] for column in columns if column < len(row)) for _, row in rows[index + 1 :]]
     width = max((len(row) for _, row in rows), default=0)
     names = [[row[column] for _, row in rows if column < len(row)] for column in range(width)]
     return max(names, key=lambda column: sum(map(_is_name, column)), default=[])

@@ -31,10 +31,10 @@ from .source import Source, SourceGroup
 MAX_SOURCE_BYTES: Final = 64 << 20
 """The maximum size of all files together, after unpacking."""
 _MAX_FILES: Final = 10_000
-_TABLES: Final = (".csv", ".tsv", ".tab")
-_SHEETS: Final = (".xlsx", ".ods", ".xlsm")
-_USELESS: Final = re.compile(r"(?:^|/)(?:__MACOSX/|\.|~\$|\._|Thumbs\.db$|desktop\.ini$)", re.IGNORECASE)
-"""Files that programs create beside documents."""
+_TABLE_SUFFIXES: Final = (".csv", ".tsv", ".tab")
+_SHEET_SUFFIXES: Final = (".xlsx", ".ods", ".xlsm")
+_JUNK_FILE: Final = re.compile(r"(?:^|/)(?:__MACOSX/|\.|~\$|\._|Thumbs\.db$|desktop\.ini$)", re.IGNORECASE)
+"""Matches hidden, lock and metadata files that programs create next to documents."""
 
 File = tuple[str, bytes]
 """A file's name, possibly with folders, and its content."""
@@ -46,38 +46,38 @@ def read_source(files: Sequence[File]) -> Source:
     The result also names the files that could not be read. Raises `Malformed` if none can be read, if they exceed
     `MAX_SOURCE_BYTES` after unpacking, or if a compressed file is damaged or contains too many files.
     """
-    found = Source()
+    source = Source()
     documents = SourceGroup("")
-    parts, left = list(_unpack_files(files)), MAX_SOURCE_BYTES
+    parts, bytes_left = list(_unpack_files(files)), MAX_SOURCE_BYTES
     for name, data in parts:
-        left -= len(data)
-        if left < 0:
+        bytes_left -= len(data)
+        if bytes_left < 0:
             raise _build_size_error()
         try:
-            read = _read_file(name, data)
-        except Malformed as fault:
-            if len(parts) == 1 or fault.rule == "archive.size":
+            content = _read_file(name, data)
+        except Malformed as error:
+            if len(parts) == 1 or error.rule == "archive.size":
                 raise
-            read = None
-        if read is None:
-            found.unread.append(name)
-        elif isinstance(read, Source):
-            found.title = found.title or read.title
-            found.groups += read.groups
-            found.people += [one for one in read.people if one not in found.people]
-            found.left_out += read.left_out
+            content = None
+        if content is None:
+            source.unread.append(name)
+        elif isinstance(content, Source):
+            source.title = source.title or content.title
+            source.groups += content.groups
+            source.people += [name for name in content.people if name not in source.people]
+            source.left_out += content.left_out
         else:
-            documents.entries += read
+            documents.entries += content
     if documents.entries:
-        documents.entries.sort(key=lambda one: one.day or "9999")  # rows of one day keep their order
-        found.groups.append(documents)
-    if not found.groups:
+        documents.entries.sort(key=lambda entry: entry.day or "9999")  # Entries of the same day keep their order.
+        source.groups.append(documents)
+    if not source.groups:
         raise Malformed(
             "archive.unread",
             "None of these files can be read. Save documents as .docx, .odt or .pdf, and tables as .xlsx, .ods or .csv.",
         )
-    found.title = found.title or _choose_title(files)
-    return found
+    source.title = source.title or _choose_title(files)
+    return source
 
 
 def _build_size_error() -> Malformed:
@@ -119,10 +119,10 @@ def _list_parts(data: bytes) -> list[ZipInfo] | None:
     """Return the files in a ZIP archive, or None if the ZIP is itself a document, such as a `.docx` or `.ods` file."""
     try:
         with ZipFile(BytesIO(data)) as archive:
-            parts = [one for one in archive.infolist() if not one.is_dir() and not _USELESS.search(one.filename)]
+            parts = [part for part in archive.infolist() if not part.is_dir() and not _JUNK_FILE.search(part.filename)]
     except ZIP_ERRORS:
         raise Malformed("archive.damaged", "The file is damaged. Download or save it again.") from None
-    names = {one.filename for one in parts}
+    names = {part.filename for part in parts}
     if names & {"[Content_Types].xml", "mimetype"}:
         return None
     if len(parts) > _MAX_FILES:
@@ -144,7 +144,7 @@ def _read_zip(data: bytes, parts: Sequence[ZipInfo]) -> Iterator[File]:
 
 
 def _get_name(part: ZipInfo) -> str:
-    """Return the name of a file in a ZIP. Macs write names in UTF-8 without saying so."""
+    """Return the name of a file in a ZIP. macOS writes names in UTF-8 without setting the flag for it."""
     name = part.filename
     if not part.flag_bits & 0x800:
         with contextlib.suppress(UnicodeError):
@@ -157,22 +157,22 @@ def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
 
     Return None if the file's type cannot be read. Raises `Malformed` if the file is empty, or is other JSON.
     """
-    ending = PurePosixPath(name).suffix.lower()
+    suffix = PurePosixPath(name).suffix.lower()
     if not data.strip():
         raise Malformed("file.empty", "The file is empty. Check that it was saved or copied completely.")
-    if data.startswith((b"\xff\xfe", b"\xfe\xff")) and ending in (".json", ".jsonl", ".txt"):
+    if data.startswith((b"\xff\xfe", b"\xfe\xff")) and suffix in (".json", ".jsonl", ".txt"):
         data = data.decode("utf-16", "replace").encode()
     if is_loomio_export(data):
         return read_loomio_export(data)
-    if ending in _SHEETS or (data.startswith(b"PK") and b"spreadsheet" in data[:100]):
+    if suffix in _SHEET_SUFFIXES or (data.startswith(b"PK") and b"spreadsheet" in data[:100]):
         return [entry for sheet, rows in read_sheets(data) for entry in read_decisions(f"{name} {sheet}", rows)]
-    if ending in _TABLES:
+    if suffix in _TABLE_SUFFIXES:
         lines, _ = split_lines(data)
         if is_loomio_table(lines):
             return read_loomio_table(lines)
         rows: list[Row] = read_html_rows(lines) or parse_rows(lines, lists=False)
         return read_decisions(name, rows)
-    if ending == ".json":
+    if suffix == ".json":
         raise Malformed("archive.json", "This is no export of Loomio. In Loomio, choose “Export group data” as JSON.")
     entry = read_document(name, data)
     return None if entry is None else [entry]

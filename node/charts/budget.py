@@ -1,6 +1,4 @@
-"""Draw the result of a vote on how to divide a budget: what each project costs, who paid for it, and how much the
-supporters of the other projects had.
-"""
+"""Draw the result of a budget vote: each project's cost, who paid for it, or how much its supporters had left."""
 
 from __future__ import annotations
 
@@ -54,29 +52,29 @@ def list_project_lines(counted: CountedElection) -> list[ProjectLine]:
     """
     election = counted.election
     assert isinstance(election, BudgetElection)
-    bought: list[ProjectLine] = []
-    missed: list[ProjectLine] = []
-    purse = "left"
+    funded: list[ProjectLine] = []
+    unfunded: list[ProjectLine] = []
+    funds_label = "left"
     for round in counted.result.rounds:
         if isinstance(round, RaisedShares):
-            purse = "left of their raised shares"
+            funds_label = "left of their raised shares"
             continue
         cost = Fraction(election.projects[round.project].cost)
         if isinstance(round, Purchase):
-            said = f"{_format_weight(round.paying)} paid, each at most {format_money(round.price)}"
+            note = f"{_format_weight(round.paying)} paid, each at most {format_money(round.price)}"
             if round.drained:
-                said += f"; {_format_weight(round.drained)} gave all they had left"
-            bought.append(ProjectLine(round.project, cost, True, cost, said))
+                note += f"; {_format_weight(round.drained)} gave all they had left"
+            funded.append(ProjectLine(round.project, cost, True, cost, note))
         elif isinstance(round, AddedProject):
-            said = f"added from what was left, which is then {format_money(round.left)}"
-            bought.append(ProjectLine(round.project, cost, True, cost, said))
+            note = f"added from what was left, which is then {format_money(round.left)}"
+            funded.append(ProjectLine(round.project, cost, True, cost, note))
         elif isinstance(round, Shortfall):
-            said = f"{_format_weight(round.supporters)} wanted it and had {format_money(round.funds)} {purse}"
+            note = f"{_format_weight(round.supporters)} wanted it and had {format_money(round.funds)} {funds_label}"
             if not round.supporters:
-                said = "no one wanted it"
-            missed.append(ProjectLine(round.project, cost, False, min(round.funds, cost), said))
-    missed.sort(key=lambda line: (-line.covered / line.cost if line.cost else 0, line.project))
-    return bought + missed
+                note = "no one wanted it"
+            unfunded.append(ProjectLine(round.project, cost, False, min(round.funds, cost), note))
+    unfunded.sort(key=lambda line: (-line.covered / line.cost if line.cost else 0, line.project))
+    return funded + unfunded
 
 
 def draw_budget(counted: CountedElection) -> Drawing:
@@ -90,11 +88,11 @@ def draw_budget(counted: CountedElection) -> Drawing:
     spent = sum((line.cost for line in lines if line.bought), start=Fraction(0))
     budget = Fraction(election.budget)
     width, left, right = 1180.0, 40.0, 40.0
-    room = width - left - right
+    inner_width = width - left - right
     top = 196.0
-    bought = sum(line.bought for line in lines)
-    extra = 46.0 if 0 < bought < len(lines) else 0.0
-    height = top + _ROW_HEIGHT * len(lines) + extra + 56
+    funded_count = sum(line.bought for line in lines)
+    heading_height = 46.0 if 0 < funded_count < len(lines) else 0.0
+    height = top + _ROW_HEIGHT * len(lines) + heading_height + 56
     title = counted.title
     names = ", ".join(counted.names[line.project] for line in lines if line.bought)
     drawing = Drawing(
@@ -103,7 +101,7 @@ def draw_budget(counted: CountedElection) -> Drawing:
         title=title,
         description=f"Bought by {counted.result.rule}: {names or 'nothing'}; {format_money(spent)} of {format_money(budget)}.",
     )
-    drawing.text(left, 52, shorten_to_width(title, 28, room), size=28, bold=True)
+    drawing.text(left, 52, shorten_to_width(title, 28, inner_width), size=28, bold=True)
     voters = f"{float(counted.total_weight):,.0f} voters".replace(",", "\u202f")
     raised = [
         f" · shares raised by {format_money(round.by)}"
@@ -111,14 +109,14 @@ def draw_budget(counted: CountedElection) -> Drawing:
         if isinstance(round, RaisedShares)
     ]
     drawing.text(left, 80, f"{voters} · counted by {counted.result.rule}{''.join(raised)}", size=16, colour=HINT_COLOUR)
-    _draw_total(drawing, lines, budget, spent, left, room)
-    scale = room / float(max((line.cost for line in lines), default=Fraction(1)) or 1)
+    _draw_total(drawing, lines, budget, spent, left, inner_width)
+    scale = inner_width / float(max((line.cost for line in lines), default=Fraction(1)) or 1)
     y = top
-    for place, line in enumerate(lines):
-        if place == bought and extra:
+    for index, line in enumerate(lines):
+        if index == funded_count and heading_height:
             drawing.text(left, y + 24, "Not bought", size=17, bold=True, colour=HINT_COLOUR)
-            y += extra
-        _draw_row(drawing, counted, line, place, y, left, room, scale)
+            y += heading_height
+        _draw_row(drawing, counted, line, index, y, left, inner_width, scale)
         y += _ROW_HEIGHT
     drawing.text(
         left,
@@ -131,28 +129,33 @@ def draw_budget(counted: CountedElection) -> Drawing:
 
 
 def _draw_total(
-    drawing: Drawing, lines: list[ProjectLine], budget: Fraction, spent: Fraction, left: float, room: float
+    drawing: Drawing, lines: list[ProjectLine], budget: Fraction, spent: Fraction, left: float, width: float
 ) -> None:
     """Draw the budget that was voted on as one bar, with a part for each funded project and one for what is left.
 
     budget: the amount that was available.
     spent: the cost of all funded projects.
-    left, room: the left edge of the bar, and its width.
+    left, width: the left edge of the bar, and its width.
     """
-    y, tall = 106.0, 34.0
-    whole = float(max(budget, spent)) or 1.0
-    drawing.rect(left, y, room, tall, mix_colour(LINE_COLOUR, 0.6), round=4)
+    y, height = 106.0, 34.0
+    total = float(max(budget, spent)) or 1.0
+    drawing.rect(left, y, width, height, mix_colour(LINE_COLOUR, 0.6), round=4)
     x = left
-    for place, line in enumerate(line for line in lines if line.bought):
-        part = room * float(line.cost) / whole
-        drawing.rect(x, y, max(part - 1.5, 1), tall, WINNER_COLOURS[place % len(WINNER_COLOURS)], round=3)
-        if part > 34:
-            drawing.text(x + part / 2, y + 22, str(place + 1), size=15, colour="#ffffff", anchor="middle", bold=True)
-        x += part
+    for index, line in enumerate(line for line in lines if line.bought):
+        segment = width * float(line.cost) / total
+        drawing.rect(x, y, max(segment - 1.5, 1), height, WINNER_COLOURS[index % len(WINNER_COLOURS)], round=3)
+        if segment > 34:
+            drawing.text(x + segment / 2, y + 22, str(index + 1), size=15, colour="#ffffff", anchor="middle", bold=True)
+        x += segment
     share = f" ({float(spent / budget):.0%})" if budget else ""
-    drawing.text(left, y + tall + 22, f"{format_money(spent)} of {format_money(budget)} is spent{share}", size=15)
+    drawing.text(left, y + height + 22, f"{format_money(spent)} of {format_money(budget)} is spent{share}", size=15)
     drawing.text(
-        left + room, y + tall + 22, f"{format_money(budget - spent)} is left", size=15, anchor="end", colour=HINT_COLOUR
+        left + width,
+        y + height + 22,
+        f"{format_money(budget - spent)} is left",
+        size=15,
+        anchor="end",
+        colour=HINT_COLOUR,
     )
 
 
@@ -160,24 +163,24 @@ def _draw_row(
     drawing: Drawing,
     counted: CountedElection,
     line: ProjectLine,
-    place: int,
+    index: int,
     y: float,
     left: float,
-    room: float,
+    row_width: float,
     scale: float,
 ) -> None:
-    colour = WINNER_COLOURS[place % len(WINNER_COLOURS)] if line.bought else "#8a96a1"
+    colour = WINNER_COLOURS[index % len(WINNER_COLOURS)] if line.bought else "#8a96a1"
     cost = format_money(line.cost)
     name, id = counted.names[line.project], counted.get_id(line.project)
-    label = f"{place + 1}. {name}" if line.bought else name
+    label = f"{index + 1}. {name}" if line.bought else name
     if isinstance(id, str) and id != name:
         label = f"{label}  [{id}]"
-    taken = estimate_width(line.said, 13) + estimate_width(cost, 15) + 52
-    shown = shorten_to_width(label, 15, room - taken)
+    reserved = estimate_width(line.said, 13) + estimate_width(cost, 15) + 52
+    shown = shorten_to_width(label, 15, row_width - reserved)
     drawing.text(left, y + 18, shown, size=15, bold=line.bought, colour=TEXT_COLOUR)
-    drawing.text(left + room, y + 18, cost, size=15, anchor="end", bold=line.bought)
+    drawing.text(left + row_width, y + 18, cost, size=15, anchor="end", bold=line.bought)
     drawing.text(
-        left + room - estimate_width(cost, 15) - 16, y + 18, line.said, size=13, anchor="end", colour=HINT_COLOUR
+        left + row_width - estimate_width(cost, 15) - 16, y + 18, line.said, size=13, anchor="end", colour=HINT_COLOUR
     )
     width = max(float(line.cost) * scale, 2)
     drawing.rect(left, y + 27, width, _BAR_HEIGHT, mix_colour(colour, 1 if line.bought else 0.18), round=3)

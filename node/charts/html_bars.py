@@ -58,35 +58,38 @@ def build_bar_rows(
     number: formats a number in the readers' language.
     """
 
-    def told(figure: Figure) -> str:
+    def format_figure(figure: Figure) -> str:
         return figure if isinstance(figure, str) else number(figure)
 
     return [
-        row._replace(figure=told(row.figure), other_figure=told(row.other_figure))
+        row._replace(figure=format_figure(row.figure), other_figure=format_figure(row.other_figure))
         for row in _build_rows(question, result)
     ]
 
 
 def _build_rows(question: BallotQuestion, result: Mapping[str, Any] | None) -> list[BarRow]:
-    counted = (result or {}).get("rounds") or [{"digest": ""}]
-    if result is None or "refused" in result or "digest" in counted[0] or get_rule(question).takes is Pool:
+    rounds = (result or {}).get("rounds") or [{"digest": ""}]
+    if result is None or "refused" in result or "digest" in rounds[0] or get_rule(question).takes is Pool:
         return []
-    takes, first = get_rule(question).takes, counted[0]
-    if takes is QuestionElection:
+    election_type, first = get_rule(question).takes, rounds[0]
+    if election_type is QuestionElection:
         return _build_answer_rows(first)
-    if takes is BudgetElection:
+    if election_type is BudgetElection:
         return _build_budget_rows(question, result)[:MAX_ROWS]
-    if takes is RankedElection:
+    if election_type is RankedElection:
         return (
             _build_pair_rows(question, result) if "pairwise" in first else _build_final_round_rows(question, result)
         )[:MAX_ROWS]
-    if came := sum_pledges(question, result):
-        return [row for one in came for row in _build_pledge_rows(one)]
-    order = [place for tier in result["ranking"] for place in tier]
+    if totals := sum_pledges(question, result):
+        return [row for total in totals for row in _build_pledge_rows(total)]
+    order = [option for tier in result["ranking"] for option in tier]
     if "medians" in first:
-        return [_build_grade_row(question, result, place) for place in order[:MAX_ROWS]]
-    most = Fraction(first["cast"]) * (question.settings["best"] if takes is ScoreElection else 1)
-    return [_build_sum_row(question, result, place, Fraction(first["sums"][place]), most) for place in order[:MAX_ROWS]]
+        return [_build_grade_row(question, result, option) for option in order[:MAX_ROWS]]
+    max_sum = Fraction(first["cast"]) * (question.settings["best"] if election_type is ScoreElection else 1)
+    return [
+        _build_sum_row(question, result, option, Fraction(first["sums"][option]), max_sum)
+        for option in order[:MAX_ROWS]
+    ]
 
 
 def _build_bar(parts: Sequence[tuple[Fraction, str]], line: Fraction | None = None) -> str:
@@ -95,16 +98,16 @@ def _build_bar(parts: Sequence[tuple[Fraction, str]], line: Fraction | None = No
     parts: `(fraction of the width, CSS class)` for each segment, from left to right.
     line: the fraction of the width at which to draw a vertical line, such as the required majority; None for no line.
     """
-    shapes, at = [], Fraction(0)
-    for share, sort in parts:
+    shapes, offset = [], Fraction(0)
+    for share, css_class in parts:
         if share > 0:
             shapes.append(
-                f'<rect class="{sort}" x="{float(at * 100):.2f}%" width="{float(share * 100):.2f}%" height="100%"/>'
+                f'<rect class="{css_class}" x="{float(offset * 100):.2f}%" width="{float(share * 100):.2f}%" height="100%"/>'
             )
-        at += share
+        offset += share
     if line is not None:
-        place = f"{float(line * 100):.2f}%"
-        shapes += [f'<line{sort} x1="{place}" x2="{place}" y1="0" y2="100%"/>' for sort in (' class="gap"', "")]
+        x = f"{float(line * 100):.2f}%"
+        shapes += [f'<line{attribute} x1="{x}" x2="{x}" y1="0" y2="100%"/>' for attribute in (' class="gap"', "")]
     return f'<svg aria-hidden="true">{"".join(shapes)}</svg>'
 
 
@@ -148,45 +151,46 @@ def _build_pledge_rows(totals: PledgeTotal) -> list[BarRow]:
     whole = Fraction(max(totals.counted_sum, totals.need) * 11, 10)
     return [
         BarRow(
-            AMOUNT_NAMES[place],
-            Fraction(has),
+            AMOUNT_NAMES[level],
+            Fraction(amount),
             "",
             "",
-            place == totals.enough,
+            level == totals.enough,
             _build_bar(
-                [(_compute_share(Fraction(has), whole), "won" if place == totals.enough else "")], totals.need / whole
+                [(_compute_share(Fraction(amount), whole), "won" if level == totals.enough else "")],
+                totals.need / whole,
             ),
         )
-        for place, has in enumerate(totals.shown_sums)
+        for level, amount in enumerate(totals.shown_sums)
     ]
 
 
 def _build_sum_row(
-    question: BallotQuestion, result: Mapping[str, Any], place: int, got: Fraction, whole: Fraction
+    question: BallotQuestion, result: Mapping[str, Any], option: int, votes: Fraction, whole: Fraction
 ) -> BarRow:
-    won = place in result["elected"]
-    bar = _build_bar([(_compute_share(got, whole), "won" if won else "")])
-    return BarRow(question.options[place], Fraction(got), "", Fraction(whole), won, bar)
+    won = option in result["elected"]
+    bar = _build_bar([(_compute_share(votes, whole), "won" if won else "")])
+    return BarRow(question.options[option], Fraction(votes), "", Fraction(whole), won, bar)
 
 
-def _build_grade_row(question: BallotQuestion, result: Mapping[str, Any], place: int) -> BarRow:
+def _build_grade_row(question: BallotQuestion, result: Mapping[str, Any], option: int) -> BarRow:
     """Return a bar that shows how many voters gave each grade to one option, with the best grade at the left.
 
     The line marks the middle voter, whose grade counts.
 
-    place: the option's index.
+    option: the option's index.
     """
     round = result["rounds"][0]
-    grades = [Fraction(weight) for weight in round["grades"][place]]
+    grades = [Fraction(weight) for weight in round["grades"][option]]
     whole, best = sum(grades, start=Fraction(0)), len(grades) - 1
     parts = [
-        (_compute_share(grades[mark], whole), f"mark{_divide_rounding_up(5 * mark, best)}")
-        for mark in range(best, -1, -1)
+        (_compute_share(grades[grade], whole), f"mark{_divide_rounding_up(5 * grade, best)}")
+        for grade in range(best, -1, -1)
     ]
-    median = round["medians"][place]
-    won = place in result["elected"]
+    median = round["medians"][option]
+    won = option in result["elected"]
     return BarRow(
-        question.options[place],
+        question.options[option],
         "-" if median is None else str(median),
         "",
         str(best),
@@ -201,21 +205,19 @@ def _divide_rounding_up(part: int, whole: int) -> int:
 
 
 def _build_pair_rows(question: BallotQuestion, result: Mapping[str, Any]) -> list[BarRow]:
-    """Return a row for each option except the winner, with how many voters prefer the winner to it, and how many prefer
-    it to the winner.
-    """
+    """Return a row for each losing option, with the votes for and against the winner in their head-to-head contest."""
     wins = result["rounds"][0]["pairwise"]
-    order = [place for tier in result["ranking"] for place in tier]
-    first = (result["elected"] or order)[0]
-    found = []
+    order = [option for tier in result["ranking"] for option in tier]
+    winner = (result["elected"] or order)[0]
+    rows = []
     for other in order:
-        if other == first:
+        if other == winner:
             continue
-        for_it, against = Fraction(wins[first][other]), Fraction(wins[other][first])
-        bar = _build_bar([(_compute_share(for_it, for_it + against), "won")])
-        names = question.options[first], question.options[other]
-        found.append(BarRow(names[0], Fraction(for_it), names[1], Fraction(against), for_it > against, bar))
-    return found
+        in_favour, against = Fraction(wins[winner][other]), Fraction(wins[other][winner])
+        bar = _build_bar([(_compute_share(in_favour, in_favour + against), "won")])
+        names = question.options[winner], question.options[other]
+        rows.append(BarRow(names[0], Fraction(in_favour), names[1], Fraction(against), in_favour > against, bar))
+    return rows
 
 
 def _build_final_round_rows(question: BallotQuestion, result: Mapping[str, Any]) -> list[BarRow]:
@@ -228,14 +230,14 @@ def _build_final_round_rows(question: BallotQuestion, result: Mapping[str, Any])
     votes = [Fraction(value) / unit for value in last["votes"]]
     whole = sum(votes, start=Fraction(last["exhausted"]) / unit)
     quota = _compute_share(Fraction(last["quota"]) / unit, whole) if "quota" in last else None
-    order = sorted(range(len(votes)), key=lambda place: (place not in result["elected"], -votes[place], place))
-    found = []
-    for place in order:
-        won = place in result["elected"]
-        if votes[place] or won:
-            bar = _build_bar([(_compute_share(votes[place], whole), "won" if won else "")], quota)
-            found.append(BarRow(question.options[place], Fraction(votes[place]), "", Fraction(whole), won, bar))
-    return found
+    order = sorted(range(len(votes)), key=lambda option: (option not in result["elected"], -votes[option], option))
+    rows = []
+    for option in order:
+        won = option in result["elected"]
+        if votes[option] or won:
+            bar = _build_bar([(_compute_share(votes[option], whole), "won" if won else "")], quota)
+            rows.append(BarRow(question.options[option], Fraction(votes[option]), "", Fraction(whole), won, bar))
+    return rows
 
 
 def _build_budget_rows(question: BallotQuestion, result: Mapping[str, Any]) -> list[BarRow]:
@@ -244,15 +246,15 @@ def _build_budget_rows(question: BallotQuestion, result: Mapping[str, Any]) -> l
     The bar of an unfunded project shows what share of its cost its supporters could pay.
     """
     costs, elected = question.settings["costs"], result["elected"]
-    had = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
-    share = {place: _compute_share(had.get(place, Fraction(0)), Fraction(cost)) for place, cost in enumerate(costs)}
-    others = sorted(share.keys() - set(elected), key=lambda place: (-share[place], place))
-    bought = [
-        BarRow(question.options[place], Fraction(costs[place]), "", "", True, _build_bar([(Fraction(1), "won")]))
-        for place in elected
+    funds = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
+    share = {index: _compute_share(funds.get(index, Fraction(0)), Fraction(cost)) for index, cost in enumerate(costs)}
+    others = sorted(share.keys() - set(elected), key=lambda index: (-share[index], index))
+    funded = [
+        BarRow(question.options[index], Fraction(costs[index]), "", "", True, _build_bar([(Fraction(1), "won")]))
+        for index in elected
     ]
-    missed = [
-        BarRow(question.options[place], Fraction(costs[place]), "", "", False, _build_bar([(share[place], "")]))
-        for place in others
+    unfunded = [
+        BarRow(question.options[index], Fraction(costs[index]), "", "", False, _build_bar([(share[index], "")]))
+        for index in others
     ]
-    return [*bought, *missed]
+    return [*funded, *unfunded]

@@ -32,18 +32,18 @@ def draw_matrix(counted: CountedElection) -> Drawing:
     assert isinstance(round, SchulzeRound)
     pairs = [[float(votes) for votes in row] for row in round.pairwise]
     order = [candidate for tier in counted.result.ranking for candidate in tier]
-    places = [(order.index(tier[0]) + 1, candidate) for tier in counted.result.ranking for candidate in tier]
+    ranks = [(order.index(tier[0]) + 1, candidate) for tier in counted.result.ranking for candidate in tier]
     count = len(order)
     cell = 66.0 if count <= 8 else 54.0 if count <= 14 else 42.0
     size = 15.0 if count <= 8 else 13.0 if count <= 14 else 10.5
     longest = max(estimate_width(counted.names[c], _NAME_SIZE) for c in order)
-    side = max(130.0, min(longest, 280.0)) + 94
-    head = max(60.0, min(longest, 190.0) * 0.72 + 30)
-    top = 112 + head
+    left_margin = max(130.0, min(longest, 280.0)) + 94
+    header_height = max(60.0, min(longest, 190.0) * 0.72 + 30)
+    top = 112 + header_height
     title = counted.title
     winners = ", ".join(counted.names[c] for c in counted.result.elected)
     drawing = Drawing(
-        max(side + cell * count + head * 0.8 + 60, 720),
+        max(left_margin + cell * count + header_height * 0.8 + 60, 720),
         top + cell * count + 96,
         title=title,
         description=f"Elected by {counted.result.rule}: {winners}. "
@@ -53,24 +53,24 @@ def draw_matrix(counted: CountedElection) -> Drawing:
     ballots = f"{float(counted.total_weight):,.0f} ballots".replace(",", "\u202f")
     elected = shorten_to_width(f"elected: {winners}", 16, drawing.width - 420)
     drawing.text(40, 80, f"{ballots} · {elected} · counted by {counted.result.rule}", size=16, colour=HINT_COLOUR)
-    seats = set(counted.result.elected)
+    winner_ids = set(counted.result.elected)
     for column, other in enumerate(order):
-        x = side + cell * column + cell / 2 + 4
+        x = left_margin + cell * column + cell / 2 + 4
         name = shorten_to_width(counted.names[other], _NAME_SIZE - 1, 190)
-        drawing.text(x, top - 10, name, size=_NAME_SIZE - 1, turn=-42, bold=other in seats)
-    for row, (place, candidate) in enumerate(places):
+        drawing.text(x, top - 10, name, size=_NAME_SIZE - 1, turn=-42, bold=other in winner_ids)
+    for row, (rank, candidate) in enumerate(ranks):
         y = top + cell * row
         middle = y + cell / 2 + 5
-        drawing.text(60, middle, str(place), size=_NAME_SIZE, colour=HINT_COLOUR, anchor="end")
-        name = shorten_to_width(counted.names[candidate], _NAME_SIZE, side - 84)
-        drawing.text(72, middle, name, size=_NAME_SIZE, bold=candidate in seats)
+        drawing.text(60, middle, str(rank), size=_NAME_SIZE, colour=HINT_COLOUR, anchor="end")
+        name = shorten_to_width(counted.names[candidate], _NAME_SIZE, left_margin - 84)
+        drawing.text(72, middle, name, size=_NAME_SIZE, bold=candidate in winner_ids)
         for column, other in enumerate(order):
-            x = side + cell * column
+            x = left_margin + cell * column
             if other == candidate:
                 drawing.rect(x + 1, y + 1, cell - 2, cell - 2, mix_colour(LINE_COLOUR, 0.45), round=3)
                 continue
             _draw_cell(drawing, x, y, cell, size, pairs[candidate][other], pairs[other][candidate])
-    _draw_legend(drawing, side, top + cell * count + 40)
+    _draw_legend(drawing, left_margin, top + cell * count + 40)
     return drawing
 
 

@@ -34,15 +34,15 @@ def list_stages(counted: CountedElection) -> list[CountStage]:
 
     counted: the election with its result.
     """
-    found: list[CountStage] = []
+    stages: list[CountStage] = []
     rounds = counted.result.rounds
-    for place, round in enumerate(rounds):
+    for index, round in enumerate(rounds):
         if isinstance(round, Stage):
-            found.append(_build_transfer_stage(counted, round))
+            stages.append(_build_transfer_stage(counted, round))
         elif isinstance(round, RunOffRound):
-            before = rounds[place - 1] if place else None
-            found.append(_build_run_off_stage(counted, before, round, last=place == len(rounds) - 1))
-    return found
+            previous = rounds[index - 1] if index else None
+            stages.append(_build_run_off_stage(counted, previous, round, is_last=index == len(rounds) - 1))
+    return stages
 
 
 def _build_transfer_stage(counted: CountedElection, stage: Stage) -> CountStage:
@@ -62,17 +62,18 @@ def _build_transfer_stage(counted: CountedElection, stage: Stage) -> CountStage:
 
 
 def _build_run_off_stage(
-    counted: CountedElection, before: RunOffRound | None, now: RunOffRound, *, last: bool
+    counted: CountedElection, previous: RunOffRound | None, current: RunOffRound, *, is_last: bool
 ) -> CountStage:
-    elected = counted.result.elected if last else ()
-    votes = tuple(float(v) for v in now.votes)
-    if before is None or before.excluded is None:
-        return CountStage("First preferences", None, votes, float(now.exhausted), (), elected, None)
-    source = before.excluded
+    elected = counted.result.elected if is_last else ()
+    votes = tuple(float(v) for v in current.votes)
+    if previous is None or previous.excluded is None:
+        return CountStage("First preferences", None, votes, float(current.exhausted), (), elected, None)
+    source = previous.excluded
     gains = (
-        (c, float(after - earlier)) for c, (earlier, after) in enumerate(zip(before.votes, now.votes, strict=True))
+        (c, float(after - earlier))
+        for c, (earlier, after) in enumerate(zip(previous.votes, current.votes, strict=True))
     )
     moves = tuple((c, gain) for c, gain in gains if c != source and gain > 0)
     return CountStage(
-        f"{counted.get_label(source)} excluded", source, votes, float(now.exhausted), moves, elected, None
+        f"{counted.get_label(source)} excluded", source, votes, float(current.exhausted), moves, elected, None
     )

@@ -188,39 +188,38 @@ def _estimate_letter_width(letter: str) -> float:
     )
 
 
-def shorten_to_width(text: str, size: float, room: float) -> str:
-    """Truncate ``text`` with an ellipsis if it is wider than ``room`` at the font size ``size``."""
-    if estimate_width(text, size) <= room:
+def shorten_to_width(text: str, size: float, max_width: float) -> str:
+    """Truncate `text` with an ellipsis if it is wider than `max_width` at the font size `size`."""
+    if estimate_width(text, size) <= max_width:
         return text
-    while text and estimate_width(text + "…", size) > room:
+    while text and estimate_width(text + "…", size) > max_width:
         text = text[:-1]
     return text.rstrip() + "…"
 
 
-def wrap_to_width(text: str, size: float, room: float, lines: int) -> list[str]:
-    """Wrap ``text`` between words, on at most ``lines`` lines.
+def wrap_to_width(text: str, size: float, max_width: float, max_lines: int) -> list[str]:
+    """Wrap ``text`` between words, on at most ``max_lines`` lines.
 
-    room: the width of a line.
+    max_width: the width of a line.
     """
     rows: list[str] = [""]
     for word in text.split():
         longer = f"{rows[-1]} {word}".strip()
-        if estimate_width(longer, size) <= room or not rows[-1]:
+        if estimate_width(longer, size) <= max_width or not rows[-1]:
             rows[-1] = longer
         else:
             rows.append(word)
-    if len(rows) > lines:
-        rows = [*rows[: lines - 1], " ".join(rows[lines - 1 :])]
-    return [shorten_to_width(row, size, room) for row in rows]
+    if len(rows) > max_lines:
+        rows = [*rows[: max_lines - 1], " ".join(rows[max_lines - 1 :])]
+    return [shorten_to_width(row, size, max_width) for row in rows]
 
 
-def mix_colour(colour: str, share: float, ground: str = BACKGROUND_COLOUR) -> str:
-    """Blend a colour with the background colour ``ground``, and return the result as ``#rrggbb``.
+def mix_colour(colour: str, share: float, background: str = BACKGROUND_COLOUR) -> str:
+    """Blend a colour with the background colour ``background``, and return the result as ``#rrggbb``.
 
     share: the colour's opacity, from 0 (only the background) to 1 (only the colour).
     """
     parts = (
-        round(int(ground[place : place + 2], 16) * (1 - share) + int(colour[place : place + 2], 16) * share)
-        for place in (1, 3, 5)
+        round(int(background[i : i + 2], 16) * (1 - share) + int(colour[i : i + 2], 16) * share) for i in (1, 3, 5)
     )
     return "#" + "".join(f"{part:02x}" for part in parts)

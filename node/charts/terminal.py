@@ -36,8 +36,8 @@ def draw_text_chart(counted: CountedElection, width: int) -> str:
     return _draw_stages(counted, width)
 
 
-def _draw_bar(value: float, most: float, width: int) -> str:
-    eighths = round(value / most * width * 8) if most > 0 else 0
+def _draw_bar(value: float, maximum: float, width: int) -> str:
+    eighths = round(value / maximum * width * 8) if maximum > 0 else 0
     return "█" * (eighths // 8) + (_EIGHTHS[eighths % 8] if eighths % 8 else "")
 
 
@@ -64,27 +64,29 @@ def _format_votes(votes: float) -> str:
 
 
 def _draw_stages(counted: CountedElection, width: int) -> str:
-    shown = list_stages(counted)
+    stages = list_stages(counted)
     order = [c for tier in counted.result.ranking for c in tier]
-    names = max(_measure_names(counted, order, width), len("nobody"))
-    most = max((votes for step in shown for votes in step.votes), default=1.0)
-    room = max(width - names - 28, 8)
+    name_width = max(_measure_names(counted, order, width), len("nobody"))
+    maximum = max((votes for stage in stages for votes in stage.votes), default=1.0)
+    bar_width = max(width - name_width - 28, 8)
     lines: list[str] = []
-    for place, step in enumerate(shown, 1):
+    for number, stage in enumerate(stages, 1):
         quota = ""
-        if place == 1 and step.quota is not None:
-            quota = f" (quota {step.quota:.0f} of {sum(step.votes):.12g} valid votes)"
-        lines.append(f"{place}. {_shorten_name(step.title, width - 5)}{quota}")
+        if number == 1 and stage.quota is not None:
+            quota = f" (quota {stage.quota:.0f} of {sum(stage.votes):.12g} valid votes)"
+        lines.append(f"{number}. {_shorten_name(stage.title, width - 5)}{quota}")
         for candidate in order:
-            if step.votes[candidate] <= 0 and candidate != step.source:
+            if stage.votes[candidate] <= 0 and candidate != stage.source:
                 continue
-            gain = dict(step.moves).get(candidate, 0.0)
-            end = "  elected" if candidate in step.elected else f"  +{_format_votes(gain)}" if gain > 0 else ""
-            name = pad_text(_shorten_name(counted.get_label(candidate), names), names)
-            bar = _draw_bar(step.votes[candidate], most, room)
-            lines.append(f"  {name} {bar}{' ' if bar else ''}{_format_votes(step.votes[candidate])}{end}")
-        if step.gone > 0:
-            lines.append(f"  {'no one':<{names}} {_draw_bar(step.gone, most, room)} {_format_votes(step.gone)}")
+            gain = dict(stage.moves).get(candidate, 0.0)
+            suffix = "  elected" if candidate in stage.elected else f"  +{_format_votes(gain)}" if gain > 0 else ""
+            name = pad_text(_shorten_name(counted.get_label(candidate), name_width), name_width)
+            bar = _draw_bar(stage.votes[candidate], maximum, bar_width)
+            lines.append(f"  {name} {bar}{' ' if bar else ''}{_format_votes(stage.votes[candidate])}{suffix}")
+        if stage.gone > 0:
+            lines.append(
+                f"  {'no one':<{name_width}} {_draw_bar(stage.gone, maximum, bar_width)} {_format_votes(stage.gone)}"
+            )
         lines.append("")
     return "\n".join(lines).rstrip()
 
@@ -97,10 +99,10 @@ def _draw_matrix(counted: CountedElection, round: SchulzeRound, width: int) -> s
     order = [c for tier in counted.result.ranking for c in tier]
     cells = [[str(round.pairwise[a][b]) for b in order] for a in order]
     cell = max(3, *(len(text) for row in cells for text in row), len(str(len(order))) + 1) + 2
-    names = _measure_names(counted, order, width)
-    lines = [" " * (names + 5) + "".join(f"{number:>{cell - 1}} " for number in range(1, len(order) + 1))]
+    name_width = _measure_names(counted, order, width)
+    lines = [" " * (name_width + 5) + "".join(f"{number:>{cell - 1}} " for number in range(1, len(order) + 1))]
     for row, a in enumerate(order):
-        text = f"{row + 1:>3}. {pad_text(_shorten_name(counted.get_label(a), names), names)}"
+        text = f"{row + 1:>3}. {pad_text(_shorten_name(counted.get_label(a), name_width), name_width)}"
         for column, b in enumerate(order):
             won = round.pairwise[a][b] > round.pairwise[b][a]
             text += f"{'· ' if a == b else cells[row][column] + ('*' if won else ' '):>{cell}}"
@@ -110,15 +112,15 @@ def _draw_matrix(counted: CountedElection, round: SchulzeRound, width: int) -> s
 
 
 def _draw_budget(counted: CountedElection, width: int) -> str:
-    found = list_project_lines(counted)
-    most = float(max((line.cost for line in found), default=Fraction(1)))
+    projects = list_project_lines(counted)
+    max_cost = float(max((line.cost for line in projects), default=Fraction(1)))
     lines: list[str] = []
-    for line in found:
+    for line in projects:
         lines.append(_shorten_name(f"{'✓' if line.bought else ' '} {counted.get_label(line.project)}", width))
         cost = format_money(line.cost)
-        room = max(width - len(cost) - 6, 8)
-        full = round(float(line.cost) / most * room) if most else 0
-        covered = full if line.bought else round(float(line.covered) / most * room) if most else 0
+        bar_width = max(width - len(cost) - 6, 8)
+        full = round(float(line.cost) / max_cost * bar_width) if max_cost else 0
+        covered = full if line.bought else round(float(line.covered) / max_cost * bar_width) if max_cost else 0
         lines.append(f"    {'█' * covered}{'░' * (full - covered)} {cost}")
         lines.append(_shorten_name(f"    {line.said}", width))
     return "\n".join(lines)
@@ -126,12 +128,12 @@ def _draw_budget(counted: CountedElection, width: int) -> str:
 
 def _draw_sums(counted: CountedElection, round: SumRound, width: int) -> str:
     order = [c for tier in counted.result.ranking for c in tier]
-    names = _measure_names(counted, order, width)
-    most = float(max(round.sums))
-    room = max(width - names - 14, 8)
+    name_width = _measure_names(counted, order, width)
+    maximum = float(max(round.sums))
+    bar_width = max(width - name_width - 14, 8)
     return "\n".join(
-        f"{'✓' if c in counted.result.elected else ' '} {pad_text(_shorten_name(counted.get_label(c), names), names)} "
-        f"{_draw_bar(float(round.sums[c]), most, room)} {float(round.sums[c]):.6g}"
+        f"{'✓' if c in counted.result.elected else ' '} {pad_text(_shorten_name(counted.get_label(c), name_width), name_width)} "
+        f"{_draw_bar(float(round.sums[c]), maximum, bar_width)} {float(round.sums[c]):.6g}"
         for c in order
     )
 
@@ -145,16 +147,18 @@ def _draw_grades(counted: CountedElection, round: JudgementRound, width: int) ->
     round: the round with these grades.
     """
     order = [c for tier in counted.result.ranking for c in tier]
-    names = _measure_names(counted, order, width)
-    room = max(width - names - 10, 8)
+    name_width = _measure_names(counted, order, width)
+    bar_width = max(width - name_width - 10, 8)
     cast = float(round.cast) or 1.0
-    signs = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+    symbols = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
     lines: list[str] = []
     for c in order:
-        bar, done = "", 0.0
+        bar, filled = "", 0.0
         for grade in reversed(range(len(round.grades[c]))):
-            done += float(round.grades[c][grade]) / cast * room
-            bar += signs[grade % len(signs)] * (int(done + 0.5) - len(bar))
+            filled += float(round.grades[c][grade]) / cast * bar_width
+            bar += symbols[grade % len(symbols)] * (int(filled + 0.5) - len(bar))
         mark = "✓" if c in counted.result.elected else " "
-        lines.append(f"{mark} {pad_text(_shorten_name(counted.get_label(c), names), names)} {bar} {round.medians[c]}")
+        lines.append(
+            f"{mark} {pad_text(_shorten_name(counted.get_label(c), name_width), name_width)} {bar} {round.medians[c]}"
+        )
     return "\n".join(lines)

@@ -1,6 +1,4 @@
-"""Draw how a decision came about: each council with a dot for everyone who voted, and the path through these councils
-down to one person's vote.
-"""
+"""Draw how a decision came about: each council with a dot for each voter, and the path down to one person's vote."""
 
 from __future__ import annotations
 
@@ -38,35 +36,35 @@ _ANSWER_COLOURS = {
 }
 
 
-def draw_trace(told: TraceSummary) -> Drawing:
+def draw_trace(trace: TraceSummary) -> Drawing:
     """Draw how councils came to a decision, with the decision at the top and one person's vote at the bottom.
 
-    told: the trace, which leads from the decision down to the vote.
+    trace: the trace, which leads from the decision down to the vote.
     """
-    first = told.steps[0]
-    height = _TOP + (_CARD_HEIGHT + _CARD_GAP) * len(told.steps) + 44
+    first = trace.steps[0]
+    height = _TOP + (_CARD_HEIGHT + _CARD_GAP) * len(trace.steps) + 44
     title = first.title or f"A decision of {first.name}"
     drawing = Drawing(
-        _WIDTH, height, title=title, description=" · ".join(f"{step.name}: {step.figures}" for step in told.steps)
+        _WIDTH, height, title=title, description=" · ".join(f"{step.name}: {step.figures}" for step in trace.steps)
     )
     drawing.text(_MARGIN, 52, shorten_to_width(title, 28, _WIDTH - 2 * _MARGIN), size=28, bold=True)
-    about = f"{first.name}: {first.words or ''} How it came to that:"
-    drawing.text(_MARGIN, 80, shorten_to_width(about, 16, _WIDTH - 2 * _MARGIN), size=16, colour=HINT_COLOUR)
+    subtitle = f"{first.name}: {first.words or ''} How it came to that:"
+    drawing.text(_MARGIN, 80, shorten_to_width(subtitle, 16, _WIDTH - 2 * _MARGIN), size=16, colour=HINT_COLOUR)
     y = _TOP
-    for place, step in enumerate(told.steps):
-        below = told.steps[place + 1].said if place + 1 < len(told.steps) else told.choice
+    for index, step in enumerate(trace.steps):
+        below = trace.steps[index + 1].said if index + 1 < len(trace.steps) else trace.choice
         x = _draw_card(drawing, y, step, below)
         y += _CARD_HEIGHT
         if below is not None:
-            last = place + 1 == len(told.steps)
-            drawing.line(x, y - 22, x, y + _CARD_GAP - (18 if last else 0), TEXT_COLOUR)
-            own = "one assent" if step.people is None else f"one vote: {below}"
-            label = own if last else f"{told.steps[place + 1].name} said {below}"
+            is_last = index + 1 == len(trace.steps)
+            drawing.line(x, y - 22, x, y + _CARD_GAP - (18 if is_last else 0), TEXT_COLOUR)
+            own_label = "one assent" if step.people is None else f"one vote: {below}"
+            label = own_label if is_last else f"{trace.steps[index + 1].name} said {below}"
             drawing.text(x + 12, y + 22, shorten_to_width(label, 15, _WIDTH - _MARGIN - x - 12), size=15, bold=True)
         y += _CARD_GAP
-    if told.choice is not None:
-        x = _get_path_position(told.steps[-1], told.choice)
-        _draw_dot(drawing, x, y - 8, _ANSWER_COLOURS.get(told.choice, OTHER_COLOUR), chosen=True)
+    if trace.choice is not None:
+        x = _get_path_position(trace.steps[-1], trace.choice)
+        _draw_dot(drawing, x, y - 8, _ANSWER_COLOURS.get(trace.choice, OTHER_COLOUR), chosen=True)
         drawing.text(x + 22, y - 2, "counted", size=15, colour=HINT_COLOUR)
     return drawing
 
@@ -82,8 +80,8 @@ def _draw_card(drawing: Drawing, y: float, step: TraceSummaryStep, below: str | 
     drawing.rect(_MARGIN - 16, y, _WIDTH - 2 * _MARGIN + 32, _CARD_HEIGHT - 8, mix_colour(LINE_COLOUR, 0.35), round=10)
     drawing.text(_MARGIN, y + 30, shorten_to_width(step.name, 20, _NAME_WIDTH), size=20, bold=True)
     count = f"{step.voted} assented" if step.people is None else f"{step.voted} of {step.people} voted"
-    room = _NAME_WIDTH - estimate_width(f" · {count}", 16)
-    figure = count if step.figures is None else f"{shorten_to_width(step.figures, 16, room)} · {count}"
+    max_width = _NAME_WIDTH - estimate_width(f" · {count}", 16)
+    figure = count if step.figures is None else f"{shorten_to_width(step.figures, 16, max_width)} · {count}"
     drawing.text(_WIDTH - _MARGIN, y + 30, figure, size=16, anchor="end", colour=HINT_COLOUR)
     if step.voted > _MAX_DOTS:
         return _get_path_position(step, below)
@@ -106,7 +104,7 @@ def _list_dot_colours(step: TraceSummaryStep) -> list[str]:
 
     A colour shows the voter's answer, unless votes were split between answers.
     """
-    out = [
+    colours = [
         _ANSWER_COLOURS.get(answer, OTHER_COLOUR)
         for answer, votes in step.answers
         if votes.isdecimal()
@@ -114,7 +112,7 @@ def _list_dot_colours(step: TraceSummaryStep) -> list[str]:
     ]
     if step.people is None:
         return [GOOD_COLOUR] * step.voted
-    return out if len(out) == step.voted else [OTHER_COLOUR] * step.voted
+    return colours if len(colours) == step.voted else [OTHER_COLOUR] * step.voted
 
 
 def _find_dot(step: TraceSummaryStep, choice: str) -> int:
@@ -122,17 +120,17 @@ def _find_dot(step: TraceSummaryStep, choice: str) -> int:
 
     step: one council's decision.
     """
-    before = 0
+    index = 0
     for answer, votes in step.answers:
         if answer == choice or not votes.isdecimal():
             break
-        before += int(votes)
-    return before if before < step.voted else 0
+        index += int(votes)
+    return index if index < step.voted else 0
 
 
 def _get_dot_position(step: TraceSummaryStep, number: int) -> float:
-    room = _WIDTH - 2 * _MARGIN - 26
-    return _MARGIN + 13 + number * min(30.0, room / max(1, step.voted - 1))
+    row_width = _WIDTH - 2 * _MARGIN - 26
+    return _MARGIN + 13 + number * min(30.0, row_width / max(1, step.voted - 1))
 
 
 def _get_path_position(step: TraceSummaryStep, below: str | None) -> float:

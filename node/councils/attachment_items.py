@@ -15,8 +15,8 @@ def pack_attachment(index: int, file: AttachmentReader) -> Iterator[bytes]:
 
     index: the attachment's position in the operation's list of contents.
     """
-    begin = encode([index, file.salt, b""])[:-1] + encode_bytes_head(file.size)
-    yield encode_bytes_head(len(begin) + file.size) + begin
+    header = encode([index, file.salt, b""])[:-1] + encode_bytes_head(file.size)
+    yield encode_bytes_head(len(header) + file.size) + header
     yield from file.read_chunks()
 
 

@@ -13,7 +13,7 @@ class BackgroundWorker:
     """Runs long computations in a thread, one at a time, while the node keeps answering."""
 
     def __init__(self) -> None:
-        self._finished: trio.Event | None = None  # set while a computation is running
+        self._finished: trio.Event | None = None  # None unless a computation is running.
 
     async def advance(self, work: DeferredWork) -> None:
         """Run a computation in a thread and store its result. If another one is running, only wait for that one.
@@ -28,8 +28,8 @@ class BackgroundWorker:
             return
         self._finished = trio.Event()
         try:
-            found = await trio.to_thread.run_sync(work.find, abandon_on_cancel=True)  # type: ignore[call-arg]  # newer than the stubs
-            work.note(found)
+            result = await trio.to_thread.run_sync(work.find, abandon_on_cancel=True)  # type: ignore[call-arg]  # newer than the stubs
+            work.note(result)
         finally:
             self._finished.set()
             self._finished = None

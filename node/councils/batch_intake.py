@@ -13,10 +13,10 @@ from protocol.log.operation import Envelope
 MAX_BATCH: Final = 8 * JOB_SIZE
 """The largest number of operations to insert and save at once.
 
-With so many, a database commit costs little for each.
+At this size, the cost of a database commit per operation is small.
 """
-_MAX_PENDING_JOBS: Final = 32  # jobs that can be pending while others verify them
-_MAX_JOB_BYTES: Final = 256 * 1024  # in one job
+_MAX_PENDING_JOBS: Final = 32  # The most jobs that may wait for the worker processes.
+_MAX_JOB_BYTES: Final = 256 * 1024  # The size limit of one verification job.
 
 
 class _PendingPart(NamedTuple):
@@ -31,11 +31,11 @@ class _PendingPart(NamedTuple):
 
         valid: the result for each operation in `job`, which contains only the new ones.
         """
-        signed: Sequence[bool | None] = valid
+        validity: Sequence[bool | None] = valid
         if len(valid) < len(self.opened):
-            of = dict(zip(map(id, self.job.operations), valid, strict=True))
-            signed = [None if isinstance(item, Rejected) else of.get(id(item.operation)) for item in self.opened]
-        return zip(self.opened, self.envelopes, signed, strict=True)
+            by_id = dict(zip(map(id, self.job.operations), valid, strict=True))
+            validity = [None if isinstance(item, Rejected) else by_id.get(id(item.operation)) for item in self.opened]
+        return zip(self.opened, self.envelopes, validity, strict=True)
 
 
 class BatchIntake:
@@ -44,23 +44,23 @@ class BatchIntake:
     Use it as a context manager. Everything that was accepted is on disk when `finish` returns or the context ends.
     Operations that have not been processed when the context ends are dropped.
 
-    examining: the pool that verifies the signatures.
-    held: returns the ids of a council's operations that are already on this node.
-    take: inserts operations, and returns their outcomes.
-    settle: waits until these operations are on disk.
+    pool: the pool that verifies the signatures.
+    list_known_ids: returns the ids of a council's operations that are already on this node.
+    insert: inserts operations, and returns their outcomes.
+    flush: waits until these operations are on disk.
     """
 
     def __init__(
         self,
-        examining: SignaturePool,
-        held: Callable[[bytes], Container[bytes]],
-        take: Callable[[Sequence[IncomingOperation]], Awaitable[list[Outcome]]],
-        settle: Callable[[], None],
+        pool: SignaturePool,
+        list_known_ids: Callable[[bytes], Container[bytes]],
+        insert: Callable[[Sequence[IncomingOperation]], Awaitable[list[Outcome]]],
+        flush: Callable[[], None],
     ) -> None:
-        self._examining = examining
-        self._list_known_ids = held
-        self._take = take
-        self._flush = settle
+        self._examining = pool
+        self._list_known_ids = list_known_ids
+        self._take = insert
+        self._flush = flush
         self._parts: deque[_PendingPart] = deque()
 
     async def put(self, envelopes: Sequence[bytes]) -> list[Outcome]:
@@ -69,48 +69,50 @@ class BatchIntake:
         Returns the outcomes that are known by now, in the order of submission. They can belong to operations from
         earlier calls.
         """
-        out: list[Outcome] = []
-        for begin in range(0, len(envelopes), MAX_BATCH):
-            for at in range(begin, min(begin + MAX_BATCH, len(envelopes)), JOB_SIZE):
-                self._parts += map(self._start_verification, _split_by_size(envelopes[at : at + JOB_SIZE]))
+        outcomes: list[Outcome] = []
+        for start in range(0, len(envelopes), MAX_BATCH):
+            for offset in range(start, min(start + MAX_BATCH, len(envelopes)), JOB_SIZE):
+                self._parts += map(self._start_verification, _split_by_size(envelopes[offset : offset + JOB_SIZE]))
             await self._examining.distribute_jobs()
             while self._parts and (
                 len(self._parts) > _MAX_PENDING_JOBS
                 or not self._examining.has_workers
                 or self._parts[0].job.done.is_set()
             ):
-                out += await self._take_next_batch()
-        return out
+                outcomes += await self._take_next_batch()
+        return outcomes
 
     async def finish(self) -> list[Outcome]:
         """Wait until all submitted operations are processed and on disk.
 
         Returns the outcomes that `put` has not returned.
         """
-        out: list[Outcome] = []
+        outcomes: list[Outcome] = []
         while self._parts:
-            out += await self._take_next_batch()
+            outcomes += await self._take_next_batch()
         self._flush()
-        return out
+        return outcomes
 
     @paused_gc()
     def _start_verification(self, envelopes: Sequence[bytes]) -> _PendingPart:
         """Decode envelopes, and start to verify the signatures of the operations that are new to this node."""
-        opened = decode_incoming(envelopes)
-        first = opened[0]
-        held = () if isinstance(first, Rejected) else self._list_known_ids(first.operation.council)
-        new = [item.operation for item in opened if not isinstance(item, Rejected) and item.operation.id not in held]
-        return _PendingPart(envelopes, opened, self._examining.submit(new))
+        decoded = decode_incoming(envelopes)
+        first = decoded[0]
+        known_ids = () if isinstance(first, Rejected) else self._list_known_ids(first.operation.council)
+        new = [
+            item.operation for item in decoded if not isinstance(item, Rejected) and item.operation.id not in known_ids
+        ]
+        return _PendingPart(envelopes, decoded, self._examining.submit(new))
 
     async def _take_next_batch(self) -> list[Outcome]:
-        said: list[IncomingOperation] = []
-        # Take fewer and fewer towards the end. Otherwise nothing is verified while the last thousand are added.
-        most = min(MAX_BATCH, JOB_SIZE * max(1, len(self._parts) // 2)) if self._examining.has_workers else MAX_BATCH
-        while self._parts and len(said) < most:
-            found = await self._examining.wait_for_result(self._parts[0].job)
-            said += self._parts.popleft().list_operations(found)
+        batch: list[IncomingOperation] = []
+        # Batches shrink towards the end. Otherwise the workers would be idle while the last thousand are inserted.
+        limit = min(MAX_BATCH, JOB_SIZE * max(1, len(self._parts) // 2)) if self._examining.has_workers else MAX_BATCH
+        while self._parts and len(batch) < limit:
+            valid = await self._examining.wait_for_result(self._parts[0].job)
+            batch += self._parts.popleft().list_operations(valid)
         await self._examining.distribute_jobs(away=True)
-        return await self._take(said)
+        return await self._take(batch)
 
     def __enter__(self) -> "BatchIntake":
         return self

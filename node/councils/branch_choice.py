@@ -21,12 +21,12 @@ from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope, decode_envelope, select_inline_contents
 
 NO_NEWER_COPY: Final = "alone "
-"""The prefix of the name under which the database stores, for each council, that a user has confirmed the following:
+"""The prefix of the database key that records a user's confirmation for one council.
 
-No other computer has newer operations than the backup from which this node was restored.
+The user confirms that no other computer has newer operations than the backup from which this node was restored.
 """
-_CHOICES: Final = "branches "
-_SEEN_RIVALS: Final = "branches seen "
+_CHOICES_PREFIX: Final = "branches "
+_SEEN_RIVALS_PREFIX: Final = "branches seen "
 
 
 class PeerBranch(NamedTuple):
@@ -52,12 +52,12 @@ class PeerBranches:
         self._branches: dict[bytes, dict[bytes, PeerBranch | None]] = {}
         self._refusing_peers: dict[bytes, set[bytes]] = {}
 
-    def note(self, council: bytes, peer: bytes, side: PeerBranch | None) -> None:
+    def note(self, council: bytes, peer: bytes, branch: PeerBranch | None) -> None:
         """Record which of a council's conflicting histories (branches) a peer follows.
 
-        side: that branch, or None if it is the same as this node's.
+        branch: that branch, or None if it is the same as this node's.
         """
-        self._branches.setdefault(council, {})[peer] = side
+        self._branches.setdefault(council, {})[peer] = branch
         self._refusing_peers.get(council, set()).discard(peer)
 
     def note_refusal(self, council: bytes, peer: bytes) -> None:
@@ -87,28 +87,29 @@ class PeerBranches:
 
 
 def find_branch_to_follow(
-    sides: Mapping[bytes, PeerBranch | None], tellers: Collection[bytes], *, teller: bool
+    branches: Mapping[bytes, PeerBranch | None], tellers: Collection[bytes], *, teller: bool
 ) -> bytes | None:
-    """Return the digest of the branch (conflicting history of a council) to which this node should switch, or None to
-    stay.
+    """Return the digest of the branch (conflicting history) to which this node should switch, or None to stay.
 
     A teller's node switches if at least as many peers follow the other branch as follow its own. Any other node
     switches only to a branch that a teller and the majority follow, counting itself. Because of this difference, two
     nodes do not switch at the same time and swap branches.
 
-    sides: peer -> the branch that it follows, or None for this node's.
+    branches: peer -> the branch that it follows, or None for this node's.
     tellers: the keys of the tellers' nodes.
     teller: whether this node is one of them.
     """
-    others = Counter(side.digest for side in sides.values() if side is not None)
+    others = Counter(branch.digest for branch in branches.values() if branch is not None)
     if not others:
         return None
-    here = sum(side is None for side in sides.values())
-    digest, most = max(others.items(), key=lambda item: (item[1], item[0]))
+    own_count = sum(branch is None for branch in branches.values())
+    digest, other_count = max(others.items(), key=lambda item: (item[1], item[0]))
     if teller:
-        return digest if most >= here else None
-    there = any(side is not None and side.digest == digest and peer in tellers for peer, side in sides.items())
-    return digest if there and most > here + 1 else None  # this node follows its own branch too
+        return digest if other_count >= own_count else None
+    has_teller = any(
+        branch is not None and branch.digest == digest and peer in tellers for peer, branch in branches.items()
+    )
+    return digest if has_teller and other_count > own_count + 1 else None  # The 1 counts this node for its own branch.
 
 
 def load_choices(store: Store, council: bytes) -> dict[int, bytes]:
@@ -116,8 +117,8 @@ def load_choices(store: Store, council: bytes) -> dict[int, bytes]:
 
     The result maps number -> digest. It is empty if there was no choice.
     """
-    noted = store.load_fact(_CHOICES + council.hex())
-    return {} if noted is None else msgspec.msgpack.decode(noted, type=dict[int, bytes])
+    raw = store.load_fact(_CHOICES_PREFIX + council.hex())
+    return {} if raw is None else msgspec.msgpack.decode(raw, type=dict[int, bytes])
 
 
 def save_choice(store: Store, council: bytes, rivals: Iterable[tuple[bytes, bytes]], digest: bytes) -> int:
@@ -135,8 +136,8 @@ def save_choice(store: Store, council: bytes, rivals: Iterable[tuple[bytes, byte
         number = int(envelope.operation.body["number"])
         if read_epoch_claim(number, envelope.parts()[0], 0, []).digest == digest:
             # Choices for later epochs belong to the branch that is left.
-            earlier = {n: kept for n, kept in load_choices(store, council).items() if n < number}
-            store.save_fact(_CHOICES + council.hex(), msgspec.msgpack.encode({**earlier, number: digest}))
+            earlier = {n: choice for n, choice in load_choices(store, council).items() if n < number}
+            store.save_fact(_CHOICES_PREFIX + council.hex(), msgspec.msgpack.encode({**earlier, number: digest}))
             return number
     raise Refused(
         "unknown-branch", "This computer has not seen such an epoch. To see those that it has: moot council branch"
@@ -148,8 +149,8 @@ def load_seen_rivals(store: Store, council: bytes) -> frozenset[bytes]:
 
     A branch is one of several conflicting histories of a council.
     """
-    noted = store.load_fact(_SEEN_RIVALS + council.hex())
-    return frozenset() if noted is None else msgspec.msgpack.decode(noted, type=frozenset[bytes])
+    raw = store.load_fact(_SEEN_RIVALS_PREFIX + council.hex())
+    return frozenset() if raw is None else msgspec.msgpack.decode(raw, type=frozenset[bytes])
 
 
 def save_seen_rivals(store: Store, council: bytes, rivals: Iterable[tuple[bytes, bytes]]) -> None:
@@ -159,7 +160,7 @@ def save_seen_rivals(store: Store, council: bytes, rivals: Iterable[tuple[bytes,
 
     rivals: the operations, as `(id, envelope)`.
     """
-    store.save_fact(_SEEN_RIVALS + council.hex(), msgspec.msgpack.encode([id for id, _ in rivals]))
+    store.save_fact(_SEEN_RIVALS_PREFIX + council.hex(), msgspec.msgpack.encode([id for id, _ in rivals]))
 
 
 def copy_choices(older: Store, newer: Store) -> None:
@@ -168,14 +169,13 @@ def copy_choices(older: Store, newer: Store) -> None:
     A branch is one of several conflicting histories of a council.
     """
     for council in older.load_council_numbers():
-        noted = older.load_fact(_CHOICES + council.hex())
-        if noted is not None and not load_choices(newer, council):
-            newer.save_fact(_CHOICES + council.hex(), noted)
+        raw = older.load_fact(_CHOICES_PREFIX + council.hex())
+        if raw is not None and not load_choices(newer, council):
+            newer.save_fact(_CHOICES_PREFIX + council.hex(), raw)
 
 
 def move_to_rivals(stored: StoredCouncil, others: Iterable[SavedOperation], store: Store) -> None:
-    """Move operations out of a council's log, with their attachments, after the user chose a conflicting history
-    (branch).
+    """Move operations and their attachments out of a council's log, after the user chose a conflicting history.
 
     They stay in the store, among the operations of other branches.
 
@@ -184,11 +184,14 @@ def move_to_rivals(stored: StoredCouncil, others: Iterable[SavedOperation], stor
     """
     batch = StoreBatch()
     for saved in others:
-        bare = decode_envelope(saved.raw)
+        envelope = decode_envelope(saved.raw)
         contents = [
-            content or store.find_attachment(AttachmentPlace(saved.row, at)) for at, content in enumerate(bare.contents)
+            content or store.find_attachment(AttachmentPlace(saved.row, index))
+            for index, content in enumerate(envelope.contents)
         ]
-        batch.rivals.append((stored.number, saved.id, _pack_rival(Envelope(bare.operation, tuple(contents)), store)))
+        batch.rivals.append(
+            (stored.number, saved.id, _pack_rival(Envelope(envelope.operation, tuple(contents)), store))
+        )
         batch.dropped.append(saved.row)
     if batch:
         store.save(batch)
@@ -201,28 +204,31 @@ def restore_from_rivals(stored: StoredCouncil, store: Store) -> None:
     conflicting histories of a council.
     """
     batch = StoreBatch()
-    larger: list[str] = []
-    beside = [_load_rival(stored, id, raw, store) for id, raw in store.list_rivals(stored.number)]
-    for envelope in sorted(beside, key=lambda one: (one.operation.depth, one.operation.id)):
+    restored_facts: list[str] = []
+    rivals = [_load_rival(stored, id, raw, store) for id, raw in store.list_rivals(stored.number)]
+    for envelope in sorted(rivals, key=lambda rival: (rival.operation.depth, rival.operation.id)):
         try:
             outcome = stored.council.insert(envelope)
         except Malformed:
-            continue  # it stays there as evidence
+            continue  # It stays among the rivals as evidence.
         if isinstance(outcome, operation_outcomes.InsertedOperation):
             contents = list(envelope.contents)
-            for at, content in enumerate(contents):
-                noted = (
-                    None if content is not None else store.load_fact(_format_attachment_fact(envelope.operation.id, at))
+            for index, content in enumerate(contents):
+                saved = (
+                    None
+                    if content is not None
+                    else store.load_fact(_format_attachment_fact(envelope.operation.id, index))
                 )
-                if noted is not None:
-                    contents[at] = Content(*msgspec.msgpack.decode(noted, type=tuple[bytes, bytes]))
-                    larger.append(_format_attachment_fact(envelope.operation.id, at))
-            whole = Envelope(envelope.operation, tuple(contents))
-            stored.add_operations([(whole, envelope.encode())], outcome.row, batch, is_local=True)  # it had room before
+                if saved is not None:
+                    contents[index] = Content(*msgspec.msgpack.decode(saved, type=tuple[bytes, bytes]))
+                    restored_facts.append(_format_attachment_fact(envelope.operation.id, index))
+            complete = Envelope(envelope.operation, tuple(contents))
+            # It counts as local, because it passed the storage quota when it first arrived.
+            stored.add_operations([(complete, envelope.encode())], outcome.row, batch, is_local=True)
             stored.apply_deletions(outcome.events, batch)
     if batch:
         store.save(batch)
-    for name in larger:
+    for name in restored_facts:
         store.save_fact(name, None)
 
 
@@ -242,17 +248,17 @@ def _load_rival(stored: StoredCouncil, id: bytes, raw: bytes, store: Store) -> E
     If this envelope is too large for other nodes, replace it in the store with one that has no large attachments.
     """
     try:
-        whole = decode_rival(raw)
-    except Malformed as fault:
+        envelope = decode_rival(raw)
+    except Malformed as error:
         raise Refused(
             "store",
-            f"What {store.path} contains about an abandoned branch was changed or damaged. To repair it: moot repair ({fault})",
-        ) from fault
-    if select_inline_contents(whole.contents) == whole.contents:
-        return whole
-    fitting = _pack_rival(whole, store)
-    store.replace_rival(stored.number, id, fitting)
-    return decode_envelope(fitting)
+            f"What {store.path} contains about an abandoned branch was changed or damaged. To repair it: moot repair ({error})",
+        ) from error
+    if select_inline_contents(envelope.contents) == envelope.contents:
+        return envelope
+    packed = _pack_rival(envelope, store)
+    store.replace_rival(stored.number, id, packed)
+    return decode_envelope(packed)
 
 
 def _pack_rival(envelope: Envelope, store: Store) -> bytes:
@@ -261,10 +267,11 @@ def _pack_rival(envelope: Envelope, store: Store) -> bytes:
     Attachments that do not fit into an envelope are left out, and saved separately in `store`.
     """
     inline = select_inline_contents(envelope.contents)
-    for at, (content, fits) in enumerate(zip(envelope.contents, inline, strict=True)):
-        if content is not None and fits is None:
+    for index, (content, inlined) in enumerate(zip(envelope.contents, inline, strict=True)):
+        if content is not None and inlined is None:
             store.save_fact(
-                _format_attachment_fact(envelope.operation.id, at), msgspec.msgpack.encode((content.salt, content.data))
+                _format_attachment_fact(envelope.operation.id, index),
+                msgspec.msgpack.encode((content.salt, content.data)),
             )
     return Envelope(envelope.operation, inline).encode()
 

@@ -1,5 +1,4 @@
-"""Decide which conflicting signed states (epochs) to store as evidence that a council's history has split into
-branches.
+"""Decide which conflicting signed states (epochs) to store as evidence that a council's history has split.
 
 Anyone who may sign epochs could sign any number of rival epochs, and every member could send the same one in any number
 of operations. One copy of each epoch is enough to know a branch, and to choose it.
@@ -25,21 +24,20 @@ histories of a council. An epoch is a numbered, signed state of a council.
 class BranchEvidence:
     """The evidence that a council's history has split: signed states (epochs) that conflict with those on this node.
 
-    kept: the envelopes of such epochs that are stored already.
+    stored: the envelopes of such epochs that are stored already.
     """
 
-    def __init__(self, kept: Iterable[bytes]) -> None:
+    def __init__(self, stored: Iterable[bytes]) -> None:
         self._digests: set[bytes] = set()
         self._counts: Counter[tuple[bool, int]] = Counter()
-        for raw in kept:
+        for raw in stored:
             claim = _find_claim(decode_envelope(raw))
-            # Operations of a branch that the user left are beside the log too, but are not claims.
+            # Operations of a branch that the user left are stored with the rivals too, but not all are epochs.
             if claim is not None:
-                self._note(claim)
+                self._record_claim(claim)
 
     def add(self, envelope: Envelope, *, is_local: bool = False) -> bool:
-        """Return whether an envelope should be stored as new evidence that the council's history has split, and count
-        it if so.
+        """Return whether an envelope is new evidence of a split history that should be stored, and count it if so.
 
         It is evidence if it has a conflicting signed state (epoch) that is not stored yet. Epochs signed by tellers and
         by members have separate limits, so that dishonest tellers cannot displace a branch of the members.
@@ -51,13 +49,13 @@ class BranchEvidence:
         if claim is None or claim.digest in self._digests:
             return False
         by_members = _is_signed_by_members(claim)
-        of_sort = sum(count for (sort, _), count in self._counts.items() if sort == by_members)
-        if not is_local and (of_sort >= MAX_RIVALS or self._counts[by_members, claim.number] >= MAX_PER_EPOCH):
+        group_count = sum(count for (group, _), count in self._counts.items() if group == by_members)
+        if not is_local and (group_count >= MAX_RIVALS or self._counts[by_members, claim.number] >= MAX_PER_EPOCH):
             return False
-        self._note(claim)
+        self._record_claim(claim)
         return True
 
-    def _note(self, claim: EpochClaim) -> None:
+    def _record_claim(self, claim: EpochClaim) -> None:
         self._digests.add(claim.digest)
         self._counts[_is_signed_by_members(claim), claim.number] += 1
 

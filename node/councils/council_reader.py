@@ -33,12 +33,12 @@ class CouncilReader:
         return self._load_councils()
 
     def _load_councils(self, only: Collection[bytes] | None = None) -> int:
-        count, left = replay(self._store, self._stored, self._add_council, only)
+        counts, abandoned = replay(self._store, self._stored, self._add_council, only)
         for council, stored in self._stored.items():
             if stored.council.choices and (only is None or council in only):
-                branch_choice.move_to_rivals(stored, left.get(council, ()), self._store)
+                branch_choice.move_to_rivals(stored, abandoned.get(council, ()), self._store)
                 branch_choice.restore_from_rivals(stored, self._store)
-            state_cache.save_state(self._store, stored, count[council])
+            state_cache.save_state(self._store, stored, counts[council])
         return sum(len(stored.council.dag.ids) for stored in self._stored.values())
 
     def _add_council(self, council: Council, number: int) -> StoredCouncil:
@@ -54,14 +54,13 @@ class CouncilReader:
 
     def get_council(self, council: bytes) -> Council:
         """Return the council with this id. Raises `Refused` if it is not on this node."""
-        found = self._councils.get(council)
-        if found is None:
+        state = self._councils.get(council)
+        if state is None:
             raise Refused("unknown-council", f"This node does not have the council {format_operation_id(council)}.")
-        return found
+        return state
 
     def get_heads(self, council: bytes, needs: Sequence[bytes] = ()) -> Heads:
-        """Return the position of a new operation in a council's log: the operations it builds on, its depth and its
-        epoch.
+        """Return the position of a new operation in a council's log: its dependencies, its depth and its epoch.
 
         The depth is 1 more than the highest among these operations. The epoch is the latest signed state on which it
         builds. Raises `Refused` if the council or one of `needs` is missing on this node.
@@ -104,13 +103,11 @@ class CouncilReader:
         It may not if its last owner was removed from the council, or revoked the node. The node then gets only what it
         needs to count votes.
         """
-        held = self._councils.get(council)
-        return held is None or not is_only_counting(held.head, held.branch.links, node)
+        state = self._councils.get(council)
+        return state is None or not is_only_counting(state.head, state.branch.links, node)
 
     def list_envelopes(self, council: bytes) -> Iterator[Envelope]:
-        """Yield all stored operations of a council with their small attachments, in the log's topological `(depth, id)`
-        order.
-        """
+        """Yield all stored operations of a council with their small attachments, in `(depth, id)` order."""
         return self._stored[council].list_envelopes()
 
     def find_attachment(self, council: bytes, operation: bytes, index: int) -> Content | None:
@@ -118,13 +115,13 @@ class CouncilReader:
         stored = self._stored.get(council)
         return None if stored is None else stored.find_attachment(operation, index)
 
-    def list_operations_by_prefix(self, council: bytes, mark: str) -> list[OperationId]:
-        """Return the ids of operations with a small attachment whose text begins with `mark`, ignoring leading spaces.
+    def list_operations_by_prefix(self, council: bytes, prefix: str) -> list[OperationId]:
+        """Return the ids of operations with a small attachment that begins with `prefix`, ignoring leading spaces.
 
         The result is cached, so the texts are only read once.
         """
         stored = self._stored.get(council)
-        return [] if stored is None else stored.list_operations_by_prefix(mark)
+        return [] if stored is None else stored.list_operations_by_prefix(prefix)
 
     def list_texts(self, council: bytes, begin: int, end: int) -> Iterator[tuple[OperationId, int, bytes]]:
         """Yield the small attachments in a part of a council's log, as (operation id, index of the attachment, bytes).
@@ -147,12 +144,12 @@ class CouncilReader:
         quota = self._stored[council].quota
         return max(quota.get_guaranteed_room(), quota.get_author_room(author))
 
-    def list_missing_attachments(self, council: bytes, most: int = 256) -> list[MissingAttachment]:
-        """Return up to `most` attachments of a council that this node should still fetch, the newest first.
+    def list_missing_attachments(self, council: bytes, limit: int = 256) -> list[MissingAttachment]:
+        """Return up to `limit` attachments of a council that this node should still fetch, the newest first.
 
         Erased attachments are left out, and so are those of members who have used up their storage.
         """
-        return self._stored[council].list_missing_attachments(most)
+        return self._stored[council].list_missing_attachments(limit)
 
     def list_rivals(self, council: bytes) -> list[tuple[bytes, bytes]]:
         """Return the stored operations of a council that belong to its other branches: `(operation id, envelope)`.
@@ -170,7 +167,7 @@ class CouncilReader:
         known = branch_choice.load_seen_rivals(self._store, council)
         return sum(id not in known for id, _ in self.list_rivals(council))
 
-    # Data of this home
+    # Data that is local to this node
 
     def petnames(self) -> dict[bytes, str]:
         """Return the names that local users gave to other people, by person key."""

@@ -45,7 +45,7 @@ from protocol.log.operation import Content, Envelope, Operation, decode_envelope
 
 __all__ = ["CouncilService", "MissingAttachment"]
 
-_MAX_UNFLUSHED: Final = 1.0
+_MAX_UNFLUSHED_SECONDS: Final = 1.0
 """The longest time, in seconds, for which a large intake goes on before waiting until its data is on disk."""
 _MAX_STEP: Final = 0.05
 """The longest time, in seconds, for which operations are inserted before other tasks can run.
@@ -59,7 +59,7 @@ class CouncilService(CouncilReader):
 
     `clock` returns the time in ms since 1970. `node` is this node's key, `teller` its teller's public key. `examining`
     verifies signatures of large batches; with None, this process does it alone. Call `load` before anything else. Use
-    it in a single trio loop. Nothing here blocks for longer than it takes to save some thousand operations.
+    it in a single trio loop. Nothing here blocks for longer than it takes to save a few thousand operations.
     """
 
     def __init__(
@@ -92,7 +92,7 @@ class CouncilService(CouncilReader):
         self._join_requests = JoinRequests(store, self.signal_change)
         self._failed_operations: dict[OperationId | None, Rejected] = {}
         """Operations that caused an error in this program since its start."""
-        self._is_retrying = False  # whether one of them is tried again
+        self._is_retrying = False  # Whether an operation that raised an error is being retried.
         self.background_worker = BackgroundWorker()
         """Runs computations that take seconds, such as proofs of secret votes, before the operations that need them."""
         self.peer_branches = branch_choice.PeerBranches()
@@ -118,9 +118,8 @@ class CouncilService(CouncilReader):
         """
         count = self._load_councils()
         self._join_requests.load()
-        self._settle_join_requests(
-            self._councils
-        )  # it may have stopped right after an epoch, or follow another branch now
+        # The node may have stopped right after an epoch granted a request, or may follow another branch now.
+        self._settle_join_requests(self._councils)
         return count
 
     # Branches
@@ -142,8 +141,7 @@ class CouncilService(CouncilReader):
         self._validator.unknown_rules[council] = rules
 
     def choose_branch(self, council: bytes, digest: bytes) -> int:
-        """Follow the history (branch) of a council that contains the signed state (epoch) `digest` from the node's next
-        start on.
+        """Choose the history (branch) that contains the signed state (epoch) `digest`, effective at the next start.
 
         Returns the epoch's number. Raises `Refused` if this node has not seen such an epoch.
         """
@@ -188,11 +186,11 @@ class CouncilService(CouncilReader):
         """
         if len(envelopes) <= JOB_SIZE:
             await trio.lowlevel.checkpoint()
-            opened = decode_incoming(envelopes)
-            signed = [item.operation.signed() if self._is_new(item) else None for item in opened]
-            # Pass operations that a user submits together to this home's teller together. It may act on the first one.
+            decoded = decode_incoming(envelopes)
+            validity = [item.operation.signed() if self._is_new(item) else None for item in decoded]
+            # A local batch is inserted in one step. Otherwise this node's teller could act on only part of it.
             step = _MAX_STEP if source is not None else inf
-            return await self._take_in(list(zip(opened, envelopes, signed, strict=True)), source, step=step)
+            return await self._insert_in_steps(list(zip(decoded, envelopes, validity, strict=True)), source, step=step)
         with self.open_intake(source) as intake:
             return [*await intake.put(envelopes), *await intake.finish()]
 
@@ -222,21 +220,21 @@ class CouncilService(CouncilReader):
         self._examining.expect_operations(expected)
         settled = trio.current_time()
 
-        async def take(said: Sequence[IncomingOperation]) -> list[Outcome]:
+        async def take(operations: Sequence[IncomingOperation]) -> list[Outcome]:
             nonlocal settled
-            out = await self._take_in(said, source, step=_MAX_STEP, settled=False)
+            outcomes = await self._insert_in_steps(operations, source, step=_MAX_STEP, settled=False)
             now = trio.current_time()
-            if now - settled > _MAX_UNFLUSHED:
+            if now - settled > _MAX_UNFLUSHED_SECONDS:
                 settled = now
                 self.disk.flush()
-            return out
+            return outcomes
 
         return BatchIntake(self._examining, self._list_known_ids, take, self.disk.flush)
 
     def _list_known_ids(self, council: bytes) -> Container[bytes]:
         """Return the ids of all operations of a council that are on this node."""
-        found = self._councils.get(council)
-        return () if found is None else found.dag.rows
+        state = self._councils.get(council)
+        return () if state is None else state.dag.rows
 
     def _is_new(self, item: Envelope | Rejected) -> TypeGuard[Envelope]:
         """Return whether an operation's signature has to be verified.
@@ -250,7 +248,7 @@ class CouncilService(CouncilReader):
         council = self._councils.get(item.operation.council)
         return council is not None and item.operation.id not in council
 
-    async def _take_in(
+    async def _insert_in_steps(
         self, operations: Sequence[IncomingOperation], source: bytes | None, *, step: float, settled: bool = True
     ) -> list[Outcome]:
         """Insert and save operations in steps of about `step` seconds, so that other tasks can run in between.
@@ -260,26 +258,26 @@ class CouncilService(CouncilReader):
         source: the peer that sent them, or None for a local user.
         settled: whether to wait until they are on disk.
         """
-        out: list[Outcome] = []
-        patience: float | None = step
+        outcomes: list[Outcome] = []
+        time_limit: float | None = step
         while True:
-            change = self._begin_change(patience)
-            out += self._insert_and_save(operations[len(out) :], source, settled=settled, change=change)
+            change = self._begin_change(time_limit)
+            outcomes += self._insert_and_save(operations[len(outcomes) :], source, settled=settled, change=change)
             for envelope, data, origin in change.deferred:
-                await self._take_in([(envelope, data, True)], origin, step=step, settled=settled)
-            if len(out) == len(operations):
-                return out
+                await self._insert_in_steps([(envelope, data, True)], origin, step=step, settled=settled)
+            if len(outcomes) == len(operations):
+                return outcomes
             if change.work is None:
                 await trio.lowlevel.checkpoint()
                 continue
-            with self.faults.isolate("arrivals", "long work") as trial:
+            with self.faults.isolate("arrivals", "long work") as attempt:
                 await self.background_worker.advance(change.work)
-            if trial.fault is not None:
-                patience = None  # the operation that causes the error is then found and left out, like any other
+            if attempt.fault is not None:
+                time_limit = None  # Retry inline, which finds and rejects the operation that causes the error.
 
-    def _begin_change(self, patience: float | None = None) -> UnsavedChange:
+    def _begin_change(self, time_limit: float | None = None) -> UnsavedChange:
         return UnsavedChange(
-            has_subscribers=self._feed.has_subscribers(), has_observers=bool(self._observers), time_limit=patience
+            has_subscribers=self._feed.has_subscribers(), has_observers=bool(self._observers), time_limit=time_limit
         )
 
     @paused_gc()
@@ -307,12 +305,12 @@ class CouncilService(CouncilReader):
             ]
         change = change or self._begin_change()
         try:
-            out = self._validator.insert_operations(operations, source, change)
+            outcomes = self._validator.insert_operations(operations, source, change)
             self.disk.save(change.batch, wait_for_disk=settled)
-        except StoreFailed as failed:
-            raise self.disk.record_failure(failed) from failed
-        except Exception as mistake:  # noqa: BLE001  # whatever a member's words provoke
-            return self._take_one_by_one(operations, source, mistake)
+        except StoreFailed as error:
+            raise self.disk.record_failure(error) from error
+        except Exception as bug:  # noqa: BLE001  # A member's input must never stop the node.
+            return self._retry_one_by_one(operations, source, bug)
         except BaseException:
             self.disk.record_failure(
                 StoreFailed(
@@ -321,9 +319,9 @@ class CouncilService(CouncilReader):
             )
             raise
         self._notify_observers(change)
-        return out
+        return outcomes
 
-    def _take_one_by_one(
+    def _retry_one_by_one(
         self, operations: Sequence[IncomingOperation], source: bytes | None, error: Exception
     ) -> list[Outcome]:
         """Retry operations one by one after inserting them raised `error`, and reject the one that causes it.
@@ -335,10 +333,10 @@ class CouncilService(CouncilReader):
         """
         self._reload_councils({item.operation.council for item, _, _ in operations if isinstance(item, Envelope)})
         if len(operations) > 1:
-            return [outcome for one in operations for outcome in self._insert_and_save([one], source)]
+            return [outcome for operation in operations for outcome in self._insert_and_save([operation], source)]
         if not self._is_retrying:
-            # If an operation that had waited for it caused the error, it is not waiting any more. A sync brings it
-            # separately.
+            # The error may have come from an operation that was waiting for this one. The reload has dropped that
+            # operation, so retry once. The next sync fetches it again.
             self._is_retrying = True
             try:
                 return self._insert_and_save(operations, source)
@@ -346,10 +344,12 @@ class CouncilService(CouncilReader):
                 self._is_retrying = False
         id = _get_operation_id(operations[0][0])
         self.faults.record_fault("arrivals", f"the operation {'' if id is None else format_operation_id(id)}", error)
-        left_out = Rejected(id, Refusal("mistake", "this program has an error with that operation, and leaves it out."))
+        rejection = Rejected(
+            id, Refusal("mistake", "this program has an error with that operation, and leaves it out.")
+        )
         if id is not None:
-            self._failed_operations[id] = left_out
-        return [left_out]
+            self._failed_operations[id] = rejection
+        return [rejection]
 
     def _reload_councils(self, councils: set[bytes]) -> None:
         for council in councils:
@@ -358,18 +358,18 @@ class CouncilService(CouncilReader):
             self._validator.forget(council)
         try:
             self._load_councils(councils)
-        except Exception as fault:
-            failed = StoreFailed(f"The program failed, and cannot read the data that was saved before ({fault}).")
-            raise self.disk.record_failure(failed) from fault
+        except Exception as error:
+            failure = StoreFailed(f"The program failed, and cannot read the data that was saved before ({error}).")
+            raise self.disk.record_failure(failure) from error
 
-    def set_receipt_timer(self, timed: ReceiptTimer) -> None:
+    def set_receipt_timer(self, timer: ReceiptTimer) -> None:
         """Set the callback that decides which arrival times to save with new operations.
 
         This node's teller needs these times to count votes.
 
-        timed: takes a council's id and the ids of its new operations, and returns `(operation id, time in ms)` pairs.
+        timer: takes a council's id and the ids of its new operations, and returns `(operation id, time in ms)` pairs.
         """
-        self._validator.receipt_timer = timed
+        self._validator.receipt_timer = timer
 
     def signal_change(self) -> None:
         """Wake the tasks that wait for `changed`, because a council or other data of this node has changed."""
@@ -418,8 +418,8 @@ class CouncilService(CouncilReader):
             return refusal
         try:
             self.disk.save(batch)
-        except StoreFailed as failed:
-            raise self.disk.record_failure(failed) from failed
+        except StoreFailed as error:
+            raise self.disk.record_failure(error) from error
         self.signal_change()
         for observer in self._observers:
             with self.faults.isolate("arrivals", type(observer).__name__):
@@ -494,11 +494,11 @@ class CouncilService(CouncilReader):
             operation = decode_envelope(request).operation
         except Malformed as error:
             raise Refused(error.rule, error.message) from error
-        held = self._councils.get(operation.council)
+        council = self._councils.get(operation.council)
         # The log on a node that is no longer listed, such as that of a former member, is not sent anywhere.
-        if held is not None and held.entitled(self.node) and all(dep in held for dep in operation.deps):
-            before = find_earlier_request(held, operation)
-            return (await self.submit([request]))[0] if before is None else AlreadyStored(before, held.id)
+        if council is not None and council.entitled(self.node) and all(dep in council for dep in operation.deps):
+            earlier = find_earlier_request(council, operation)
+            return (await self.submit([request]))[0] if earlier is None else AlreadyStored(earlier, council.id)
         return self._notify_fetching(self._join_requests.add_request(request, nodes))
 
     async def fetch_council(self, council: bytes, nodes: Sequence[tuple[bytes, tuple[str, ...]]]) -> PendingJoin | None:
@@ -510,8 +510,8 @@ class CouncilService(CouncilReader):
         """
         await trio.lowlevel.checkpoint()
         self.disk.check()
-        held = self._councils.get(council)
-        if held is not None and held.entitled(self.node):
+        state = self._councils.get(council)
+        if state is not None and state.entitled(self.node):
             return None
         return self._notify_fetching(self._join_requests.add_council_to_fetch(council, nodes))
 
@@ -551,7 +551,7 @@ class CouncilService(CouncilReader):
         self.disk.check()
         self._join_requests.drop(request)
 
-    # Data of this home
+    # Data that is local to this node
 
     def set_petname(self, person: bytes, name: str | None) -> None:
         """Save a nickname, known only to this node, for the person with the key `person`. None deletes it."""

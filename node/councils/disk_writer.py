@@ -22,14 +22,14 @@ class DiskWriter:
         if self._failure is not None:
             raise type(self._failure)(str(self._failure))
 
-    def record_failure(self, failed: StoreFailed) -> StoreFailed:
+    def record_failure(self, failure: StoreFailed) -> StoreFailed:
         """Record that reading or writing failed, which stops the node.
 
         Returns the exception for the caller to raise.
         """
-        self._failure = failed
+        self._failure = failure
         self._failing.set()
-        return type(failed)(str(failed))
+        return type(failure)(str(failure))
 
     @property
     def failure_reason(self) -> str | None:
@@ -55,5 +55,5 @@ class DiskWriter:
         if self._failure is None:
             try:
                 self._store.flush()
-            except StoreFailed as failed:
-                raise self.record_failure(failed) from failed
+            except StoreFailed as error:
+                raise self.record_failure(error) from error

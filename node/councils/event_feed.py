@@ -70,20 +70,20 @@ class Subscription:
         self._closed = False
         self._wake = trio.Event()
 
-    def add_events(self, news: Sequence[CouncilEvent], subjects: Set[EventSubject]) -> None:
+    def add_events(self, events: Sequence[CouncilEvent], subjects: Set[EventSubject]) -> None:
         """Add those of the new events that this subscription includes.
 
-        subjects: the kinds of operations and types of events that occur in `news`.
+        subjects: the kinds of operations and types of events that occur in `events`.
         """
         if self._subjects is not None:
             if self._subjects.isdisjoint(subjects):
                 return
-            news = [item for item in news if item.subject in self._subjects]
+            events = [item for item in events if item.subject in self._subjects]
         if self._council is not None:
-            news = [item for item in news if item.council == self._council]
-        if not news:
+            events = [item for item in events if item.council == self._council]
+        if not events:
             return
-        self._waiting.extend(news)
+        self._waiting.extend(events)
         while len(self._waiting) > _MAX_WAITING_EVENTS:
             self._waiting.popleft()
             self._missed += 1
@@ -128,12 +128,12 @@ class Subscription:
 
         Returns an empty list if there are none for `seconds`, and None if the subscription has ended.
         """
-        news: list[CouncilEvent | MissedEvents] | None = None
+        events: list[CouncilEvent | MissedEvents] | None = None
         with trio.move_on_after(seconds) as scope:
             async for first in self:
-                news = [first, *self.drain()]
+                events = [first, *self.drain()]
                 break
-        return [] if scope.cancelled_caught else news
+        return [] if scope.cancelled_caught else events
 
     def drain(self) -> list[CouncilEvent | MissedEvents]:
         """Remove and return all queued events, without blocking.
@@ -172,18 +172,18 @@ class EventFeed:
         """Return whether there are any subscriptions."""
         return bool(self._subscriptions)
 
-    def publish(self, happened: Sequence[tuple[bytes, Sequence[FeedEvent]]]) -> None:
+    def publish(self, batches: Sequence[tuple[bytes, Sequence[FeedEvent]]]) -> None:
         """Send events to the subscribers.
 
-        happened: (council id, its events), all of them saved already.
+        batches: (council id, its events), all of them saved already.
         """
         subscriptions = list(self._subscriptions)
         if not subscriptions:
             return
-        news = [CouncilEvent(council, event) for council, events in happened for event in events]
-        subjects = {item.subject for item in news}
+        items = [CouncilEvent(council, event) for council, events in batches for event in events]
+        subjects = {item.subject for item in items}
         for subscription in subscriptions:
-            subscription.add_events(news, subjects)
+            subscription.add_events(items, subjects)
 
     def mark_missed(self) -> None:
         """Send every subscriber a `MissedEvents` marker, which makes it reload the state of the councils."""

@@ -13,7 +13,7 @@ from protocol.council.charter import NEWEST_RULES, Charter, Threshold, create_ch
 VOTE_HOURS: Final = 25
 """The duration, in hours, of the vote that replaces a new group's first rules by the usual ones.
 
-This is the day that the group's rules require, and an hour to spare.
+This is the 24 hours that the group's rules require, plus an hour to spare.
 """
 FOUNDING_PEOPLE: Final = 12
 """The largest number of members in a new group until the vote that replaces its first rules has ended."""

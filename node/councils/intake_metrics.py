@@ -40,7 +40,9 @@ class ArrivalCounts:
     def count_waiting(self, council: Council) -> int:
         """Return how many locally submitted operations of a council are waiting for their dependencies to arrive."""
         # Some may have been inserted before their submitter was informed that they are waiting.
-        return sum(of == council.id and operation not in council for operation, of in self._waiting.items())
+        return sum(
+            council_id == council.id and operation not in council for operation, council_id in self._waiting.items()
+        )
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Count newly stored operations for monitoring, separately for those from this node and those from peers."""

@@ -58,12 +58,12 @@ class JoinRequests:
         If several local users ask to join the same council, the nodes of all their tickets (invitations as text or QR
         codes) are included.
         """
-        out: dict[bytes, PendingJoin] = {}
+        by_council: dict[bytes, PendingJoin] = {}
         for pending in self.list_open():
-            first = out.get(pending.council)
+            first = by_council.get(pending.council)
             nodes = pending.nodes if first is None else tuple(dict.fromkeys((*first.nodes, *pending.nodes)))
-            out[pending.council] = pending._replace(nodes=nodes)
-        return out
+            by_council[pending.council] = pending._replace(nodes=nodes)
+        return by_council
 
     def add_request(self, request: bytes, nodes: Sequence[tuple[bytes, tuple[str, ...]]]) -> PendingJoin:
         """Save a signed request to join a council, given its envelope. Raises `Refused` if it is anything else.
@@ -80,10 +80,12 @@ class JoinRequests:
         for pending in self.list_all():
             if not pending.raw or pending.council != operation.council:
                 continue
-            before = decode_envelope(pending.raw).operation
-            if before.kind != operation.kind or not _same_applicant(_get_applicant(before), _get_applicant(operation)):
+            earlier = decode_envelope(pending.raw).operation
+            if earlier.kind != operation.kind or not _is_same_applicant(
+                _get_applicant(earlier), _get_applicant(operation)
+            ):
                 continue
-            if pending.state in OPEN_STATES and before.deps == operation.deps:
+            if pending.state in OPEN_STATES and earlier.deps == operation.deps:
                 return self._add(pending._replace(nodes=_merge_nodes(nodes, pending.nodes)))
             if pending.state == "refused":
                 self.drop(pending.request)
@@ -98,7 +100,7 @@ class JoinRequests:
 
     def _add(self, pending: PendingJoin) -> PendingJoin:
         if (
-            sum(one.state in OPEN_STATES for one in self.list_all()) >= MAX_PENDING
+            sum(other.state in OPEN_STATES for other in self.list_all()) >= MAX_PENDING
             and pending.request not in self._pending
         ):
             raise Refused(
@@ -115,11 +117,11 @@ class JoinRequests:
         for_good: whether to stop asking the nodes that its ticket (an invitation as text or QR code) names, even if
             they might give another answer later.
         """
-        before = self._pending.get(request)
-        if before is not None:
-            now = before._replace(state=state, message=message, nodes=() if for_good else before.nodes)
-            if now != before:
-                self._save(now)
+        current = self._pending.get(request)
+        if current is not None:
+            updated = current._replace(state=state, message=message, nodes=() if for_good else current.nodes)
+            if updated != current:
+                self._save(updated)
 
     def settle_granted(self, council: Council, node: bytes) -> None:
         """Set the state of each request that `council` has granted to "admitted".
@@ -130,14 +132,14 @@ class JoinRequests:
         for pending in self.list_all():
             if pending.council != council.id:
                 continue
-            asked = decode_envelope(pending.raw).operation if pending.raw else None
-            if asked is not None and asked.kind == "council.request":
-                granted = pending.request in council.head.members
+            request = decode_envelope(pending.raw).operation if pending.raw else None
+            if request is not None and request.kind == "council.request":
+                is_granted = pending.request in council.head.members
             else:
                 # A log that is older than the request may list the node from an earlier time.
-                later = () if asked is None else asked.deps
-                granted = node in council.head.entitled() and all(dep in council for dep in later)
-            if granted:
+                deps = () if request is None else request.deps
+                is_granted = node in council.head.entitled() and all(dep in council for dep in deps)
+            if is_granted:
                 self.settle(pending.request, "admitted", "")
                 self._drop_duplicates(pending)
 
@@ -152,7 +154,7 @@ class JoinRequests:
         for pending in self.list_all():
             if pending.raw and pending.council == granted.council and pending.request != granted.request:
                 other = decode_envelope(pending.raw).operation
-                if other.kind == request.kind and _same_applicant(_get_applicant(other), _get_applicant(request)):
+                if other.kind == request.kind and _is_same_applicant(_get_applicant(other), _get_applicant(request)):
                     self.drop(pending.request)
 
     def drop(self, request: bytes) -> None:
@@ -176,17 +178,17 @@ def find_earlier_request(council: Council, request: Operation) -> OperationId | 
     None if the council's log has no such request.
     """
     for id, (invitation, _, body) in sorted(council.pending().requests.items()):
-        if (invitation,) == request.deps and _same_applicant(body.data(), request.body):
+        if (invitation,) == request.deps and _is_same_applicant(body.data(), request.body):
             return OperationId(id)
     return None
 
 
-def _merge_nodes(*named: Iterable[tuple[bytes, tuple[str, ...]]]) -> tuple[tuple[bytes, tuple[str, ...]], ...]:
+def _merge_nodes(*node_lists: Iterable[tuple[bytes, tuple[str, ...]]]) -> tuple[tuple[bytes, tuple[str, ...]], ...]:
     """Merge lists of (node key, addresses) into one that has each node once, with all its addresses."""
-    out: dict[bytes, tuple[str, ...]] = {}
-    for node, addresses in chain(*named):
-        out[node] = tuple(dict.fromkeys((*out.get(node, ()), *addresses)))
-    return tuple(out.items())
+    merged: dict[bytes, tuple[str, ...]] = {}
+    for node, addresses in chain(*node_lists):
+        merged[node] = tuple(dict.fromkeys((*merged.get(node, ()), *addresses)))
+    return tuple(merged.items())
 
 
 def _is_refused(pending: PendingJoin) -> bool:
@@ -202,5 +204,5 @@ def _get_applicant(operation: Operation) -> Mapping[str, Any]:
     return operation.body if operation.kind == "council.request" else {"device": operation.author}
 
 
-def _same_applicant(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
-    return all(one.get(field) == other.get(field) for field in ("person", "device"))
+def _is_same_applicant(left: Mapping[str, Any], right: Mapping[str, Any]) -> bool:
+    return all(left.get(field) == right.get(field) for field in ("person", "device"))

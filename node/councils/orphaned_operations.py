@@ -33,7 +33,7 @@ BUNDLE_PATTERN: Final = "folkmoot-unplaced-*.bundle"
 A bundle is a file with operations.
 """
 _CHUNK_SIZE: Final = 1 << 20
-_MAX_PAUSE: Final = 3600.0
+_MAX_PAUSE_SECONDS: Final = 3600.0
 
 
 class OrphanedOperation(NamedTuple):
@@ -47,44 +47,46 @@ class OrphanedOperation(NamedTuple):
     row: int
 
 
-def write_bundle(folder: Path, council: bytes, left: Iterable[OrphanedOperation], store: SalvageReader) -> int:
+def write_bundle(folder: Path, council: bytes, orphans: Iterable[OrphanedOperation], store: SalvageReader) -> int:
     """Write operations whose dependencies are missing, with their attachments, to a bundle file in `folder`.
 
     `move_bundles` later moves the file to the data folder. Returns how many attachments were left out because they did
     not match their signed hash. Raises `Refused` if the file cannot be written.
 
-    left: the operations to write.
+    orphans: the operations to write.
     store: the database from which their attachments are read.
     """
-    ordered = sorted(left, key=lambda orphan: (orphan.envelope.operation.depth, orphan.envelope.operation.id))
+    ordered = sorted(orphans, key=lambda orphan: (orphan.envelope.operation.depth, orphan.envelope.operation.id))
     try:
         with os.fdopen(os.open(folder / f"{council.hex()}.bundle", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
-            lost = _write(file, council, ordered, store)
+            damaged = _write_operations(file, council, ordered, store)
             file.flush()
             os.fsync(file.fileno())
-    except OSError as fault:
+    except OSError as error:
         raise Refused(
             "unplaced-write",
-            f"The intact operations cannot be saved beside the log ({fault.strerror}). Free some disk space, and try again. Nothing was changed.",
-        ) from fault
-    return lost
+            f"The intact operations cannot be saved beside the log ({error.strerror}). Free some disk space, and try again. Nothing was changed.",
+        ) from error
+    return damaged
 
 
-def _write(file: BinaryIO, council: bytes, ordered: Sequence[OrphanedOperation], store: SalvageReader) -> int:
-    lost = 0
-    named = {dep for orphan in ordered for dep in orphan.envelope.operation.deps}
-    heads = [orphan.envelope.operation.id for orphan in ordered if orphan.envelope.operation.id not in named]
+def _write_operations(
+    file: BinaryIO, council: bytes, ordered: Sequence[OrphanedOperation], store: SalvageReader
+) -> int:
+    damaged_total = 0
+    dep_ids = {dep for orphan in ordered for dep in orphan.envelope.operation.deps}
+    heads = [orphan.envelope.operation.id for orphan in ordered if orphan.envelope.operation.id not in dep_ids]
     file.write(pack_header(BundleHeader(council, len(ordered), tuple(heads))))
     for orphan in ordered:
         operation, parts = orphan.envelope.operation, orphan.envelope.contents
-        attached, wrong = _load_attachments(orphan, store)
-        lost += wrong
+        attached, damaged = _load_attachments(orphan, store)
+        damaged_total += damaged
         inline = select_inline_contents([attached.get(index, part) for index, part in enumerate(parts)])
         file.write(pack_envelope(Envelope(operation, inline)))
         for index, content in sorted(attached.items()):
             if inline[index] is None:
                 file.write(pack_content(index, content))
-    return lost
+    return damaged_total
 
 
 def _load_attachments(orphan: OrphanedOperation, store: SalvageReader) -> tuple[dict[int, Content], int]:
@@ -92,13 +94,13 @@ def _load_attachments(orphan: OrphanedOperation, store: SalvageReader) -> tuple[
 
     Returns the intact attachments by index, and the number of damaged ones.
     """
-    out, wrong = {}, 0
+    intact, damaged = {}, 0
     for index, salt, data in store.list_attachments_of(orphan.row):
         try:
-            out[index] = verify_content(data, salt, orphan.envelope.operation.contents[index])
+            intact[index] = verify_content(data, salt, orphan.envelope.operation.contents[index])
         except (IndexError, Malformed):
-            wrong += 1
-    return out, wrong
+            damaged += 1
+    return intact, damaged
 
 
 def move_bundles(folder: Path, home: Path) -> list[Path]:
@@ -147,16 +149,17 @@ class OrphanSubmitter:
         pause = self._pause
         while files := sorted(set(self._home.glob(BUNDLE_PATTERN)) - self._unreadable):
             changed = self._service.changed
-            if not any([await self._try_submit(file) for file in files]):  # one may build on another, so try them all
+            # One bundle may depend on another, so all are tried.
+            if not any([await self._try_submit(file) for file in files]):
                 await changed.wait()
                 await trio.sleep(pause)
-                pause = min(2 * pause, _MAX_PAUSE)
+                pause = min(2 * pause, _MAX_PAUSE_SECONDS)
 
     async def _try_submit(self, file: Path) -> bool:
         done = True
-        with self._faults.isolate("files", str(file)) as trial:
+        with self._faults.isolate("files", str(file)) as attempt:
             done = await self._submit_and_delete(file)
-        if trial.fault is not None:
+        if attempt.fault is not None:
             self._unreadable.add(file)
         return done
 
@@ -164,8 +167,8 @@ class OrphanSubmitter:
         try:
             if not await self._submit_bundle(file):
                 return False
-        except (Malformed, OSError) as fault:
-            log.warning("The saved operations in %s cannot be read: %s", file, fault)
+        except (Malformed, OSError) as error:
+            log.warning("The saved operations in %s cannot be read: %s", file, error)
             self._unreadable.add(file)
             return True
         with suppress(FileNotFoundError):
@@ -175,25 +178,25 @@ class OrphanSubmitter:
 
     async def _submit_bundle(self, file: Path) -> bool:
         """Submit the operations in a bundle (a file with operations), and return whether all of them were accepted."""
-        reading = Bundle()
-        begun, done = False, True
+        bundle = Bundle()
+        has_begun, done = False, True
         batch: list[bytes] = []
-        larger: list[LargeAttachment] = []
-        with file.open("rb") as opened:
-            while piece := opened.read(_CHUNK_SIZE):
-                for item in reading.feed(piece):
+        attachments: list[LargeAttachment] = []
+        with file.open("rb") as stream:
+            while chunk := stream.read(_CHUNK_SIZE):
+                for item in bundle.feed(chunk):
                     if isinstance(item, LargeAttachment):
-                        larger.append(item)
+                        attachments.append(item)
                     elif isinstance(item, Envelope):
-                        if not (begun or self._can_begin(item.operation)):
+                        if not (has_begun or self._can_begin(item.operation)):
                             return False
-                        begun = True
-                        if larger or len(batch) == JOB_SIZE:
-                            done &= await self._submit_batch(reading, batch, larger)
-                            batch, larger = [], []
+                        has_begun = True
+                        if attachments or len(batch) == JOB_SIZE:
+                            done &= await self._submit_batch(bundle, batch, attachments)
+                            batch, attachments = [], []
                         batch.append(item.encode())
-        reading.finish()
-        return await self._submit_batch(reading, batch, larger) and done
+        bundle.finish()
+        return await self._submit_batch(bundle, batch, attachments) and done
 
     def _can_begin(self, operation: Operation) -> bool:
         """Return whether a bundle (a file with operations) can be submitted, given its first operation.
@@ -202,15 +205,17 @@ class OrphanSubmitter:
         """
         return not operation.council or operation.council in self._service.councils
 
-    async def _submit_batch(self, reading: Bundle, batch: Sequence[bytes], larger: Sequence[LargeAttachment]) -> bool:
-        assert reading.head is not None
-        council = reading.head.council
+    async def _submit_batch(
+        self, bundle: Bundle, batch: Sequence[bytes], attachments: Sequence[LargeAttachment]
+    ) -> bool:
+        assert bundle.head is not None
+        council = bundle.head.council
         done = True
         for outcome in await self._service.submit(batch):
             if isinstance(outcome, Rejected):
                 log.warning("An operation that was saved beside the log was refused: %s", outcome.refusal)
             done &= not isinstance(outcome, Rejected | WaitingForDependencies)
-        for attachment in larger:
+        for attachment in attachments:
             if self._service.find_attachment(council, attachment.operation, attachment.index) is None:
                 refusal = await self._service.add_attachment(
                     council, attachment.operation, attachment.index, attachment.content

@@ -18,8 +18,8 @@ def limit_program(service: CouncilService, key: bytes, kinds: list[str]) -> list
     Returns the kinds that are allowed from now on. A limit can only be narrowed: kinds that an earlier call excluded
     stay excluded.
     """
-    before = find_program_limit(service, key)
-    allowed = sorted(set(kinds) if before is None else set(kinds) & set(before))
+    previous = find_program_limit(service, key)
+    allowed = sorted(set(kinds) if previous is None else set(kinds) & set(previous))
     service.save_fact(_FACT_PREFIX + key.hex(), msgspec.json.encode(allowed))
     return allowed
 
@@ -31,5 +31,5 @@ def find_program_limit(service: CouncilService, key: bytes) -> list[str] | None:
 
     key: the public key with which the program signs.
     """
-    noted = service.load_fact(_FACT_PREFIX + key.hex())
-    return None if noted is None else msgspec.json.decode(noted, type=list[str])
+    raw = service.load_fact(_FACT_PREFIX + key.hex())
+    return None if raw is None else msgspec.json.decode(raw, type=list[str])

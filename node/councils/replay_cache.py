@@ -68,34 +68,34 @@ class ReplayCache:
 
     def __init__(self, store: Store) -> None:
         self._store = store
-        self._past: dict[int, bytes] = {}  # council's number -> hash of everything that was read of it
+        self._log_hashes: dict[int, bytes] = {}  # Council number -> hash of its log up to the last chunk read.
         self._chunks: Counter[int] = Counter()
         self._fresh: dict[str, tuple[bytes, list[ReplaySummary]]] = {}
 
-    def open_chunk(self, council: bytes, some: Sequence[SavedOperation]) -> CachedChunk:
+    def open_chunk(self, council: bytes, chunk: Sequence[SavedOperation]) -> CachedChunk:
         """Return the cache from which the comments and accounting entries in a chunk of a council's log are restored.
 
         It is empty unless the log up to the end of the chunk is the same as when the cache was saved. Short chunks are
         not cached.
 
-        some: the operations in the chunk.
+        chunk: the operations in the chunk.
         """
-        number = some[0].council
-        past = self._past.get(number)
-        if past is None:
-            chosen = sorted(branch_choice.load_choices(self._store, council).items())
+        number = chunk[0].council
+        log_hash = self._log_hashes.get(number)
+        if log_hash is None:
+            choices = sorted(branch_choice.load_choices(self._store, council).items())
             # Kinds of operations that an older program did not know may have a meaning now.
-            past = msgspec.msgpack.encode((SUMMARY_VERSION, sys.byteorder, sorted(OPERATION_KINDS), chosen))
-        said = b"".join([part for saved in some for part in (saved.id, saved.raw)])
-        self._past[number] = past = sha256(past + said).digest()
-        if len(some) < _MIN_OPERATIONS:
+            log_hash = msgspec.msgpack.encode((SUMMARY_VERSION, sys.byteorder, sorted(OPERATION_KINDS), choices))
+        data = b"".join([part for saved in chunk for part in (saved.id, saved.raw)])
+        self._log_hashes[number] = log_hash = sha256(log_hash + data).digest()
+        if len(chunk) < _MIN_OPERATIONS:
             return CachedChunk()
         self._chunks[number] += 1
         name = f"gist {number} {self._chunks[number]}"
-        known = _decode_summaries(self._store.load_fact(name), past)
+        known = _decode_summaries(self._store.load_fact(name), log_hash)
         if known is not None:
             return CachedChunk(known)
-        self._fresh[name] = past, []
+        self._fresh[name] = log_hash, []
         return CachedChunk(fresh=self._fresh[name][1])
 
     def save(self) -> None:
@@ -105,17 +105,17 @@ class ReplayCache:
         """
         if not self._fresh or self._store.read_only:
             return
-        facts = {name: _encode_summaries(gists, past) for name, (past, gists) in self._fresh.items()}
+        facts = {name: _encode_summaries(summaries, log_hash) for name, (log_hash, summaries) in self._fresh.items()}
         try:
             self._store.save_facts(facts, wait_for_disk=False)
-        except StoreFailed as failed:
-            # Without them, only the next start takes longer. Important data will fail on the same disk anyway.
-            log.warning("The result of reading the log could not be saved: %s", failed)
+        except StoreFailed as error:
+            # A missing cache only slows the next start. If the disk is broken, the next real write reports it.
+            log.warning("The result of reading the log could not be saved: %s", error)
 
 
-def _encode_summaries(gists: Sequence[ReplaySummary], past: bytes) -> bytes:
-    data = msgspec.msgpack.encode(gists)
-    return sha256(past + data).digest() + data
+def _encode_summaries(summaries: Sequence[ReplaySummary], log_hash: bytes) -> bytes:
+    data = msgspec.msgpack.encode(summaries)
+    return sha256(log_hash + data).digest() + data
 
 
 def _decode_summaries(saved: bytes | None, log_hash: bytes) -> list[ReplaySummary] | None:

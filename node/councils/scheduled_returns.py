@@ -21,7 +21,7 @@ log = logging.getLogger("folkmoot.returning")
 
 _FACT_NAME: Final = "returning"
 _MAX_BYTES: Final = 1 << 20
-_CHECK_INTERVAL: Final = 60.0  # seconds between checks, which is enough for days
+_CHECK_INTERVAL: Final = 60.0  # In seconds. Returns are scheduled by the day, so this is precise enough.
 
 
 class ScheduledReturn(NamedTuple):
@@ -35,15 +35,15 @@ class ScheduledReturn(NamedTuple):
 
     @property
     def operation(self) -> Operation:
-        """The `member.return` operation that a member signed in advance to end her absence, decoded from `envelope`."""
+        """The `member.return` operation that a member signed in advance, decoded from `envelope`."""
         return decode_envelope(self.envelope).operation
 
 
 def list_scheduled_returns(service: CouncilService) -> list[ScheduledReturn]:
     """Return the signed `member.return` operations that this node will submit to end its members' absences."""
-    noted = service.load_fact(_FACT_NAME)
+    raw = service.load_fact(_FACT_NAME)
     # Earlier programs saved a third value.
-    return [] if noted is None else [ScheduledReturn(*one[:2]) for one in decode(noted, _MAX_BYTES)]
+    return [] if raw is None else [ScheduledReturn(*fields[:2]) for fields in decode(raw, _MAX_BYTES)]
 
 
 def find_return_time(service: CouncilService, council: Council, who: Membership) -> int | None:
@@ -53,12 +53,12 @@ def find_return_time(service: CouncilService, council: Council, who: Membership)
     """
     member = council.head.members.get(who)
     devices = () if member is None else member.devices
-    said = [
-        one
-        for one in list_scheduled_returns(service)
-        if one.operation.council == council.id and one.operation.author in devices
+    returns = [
+        item
+        for item in list_scheduled_returns(service)
+        if item.operation.council == council.id and item.operation.author in devices
     ]
-    return min((one.at for one in said), default=None)
+    return min((item.at for item in returns), default=None)
 
 
 def schedule_return(service: CouncilService, at: int, envelope: bytes) -> None:
@@ -68,17 +68,17 @@ def schedule_return(service: CouncilService, at: int, envelope: bytes) -> None:
     same council.
     """
     new = ScheduledReturn(at, envelope)
-    said = new.operation
+    operation = new.operation
     others = [
-        one
-        for one in list_scheduled_returns(service)
-        if (one.operation.author, one.operation.council) != (said.author, said.council)
+        item
+        for item in list_scheduled_returns(service)
+        if (item.operation.author, item.operation.council) != (operation.author, operation.council)
     ]
     _save_returns(service, [*others, new])
 
 
-def _save_returns(service: CouncilService, all_of_them: Sequence[ScheduledReturn]) -> None:
-    service.save_fact(_FACT_NAME, encode([list(one) for one in all_of_them]) if all_of_them else None)
+def _save_returns(service: CouncilService, returns: Sequence[ScheduledReturn]) -> None:
+    service.save_fact(_FACT_NAME, encode([list(item) for item in returns]) if returns else None)
 
 
 class ReturnScheduler:
@@ -98,7 +98,7 @@ class ReturnScheduler:
     async def run(self) -> None:
         """Submit the operation that ends a member's absence whenever one is due, until cancelled."""
         while True:
-            # Sleep first: others may know that the member came back while this node was off.
+            # Sleep first, so that a sync can report a member who came back while this node was off.
             await trio.sleep(_CHECK_INTERVAL)
             await self.submit_due()
 
@@ -108,40 +108,40 @@ class ReturnScheduler:
         The operation of a member who has come back early is deleted, even if the member has gone away again since: it
         only ends the absence for which it was signed.
         """
-        before = list_scheduled_returns(self._service)
-        rest = []
-        for one in before:
-            away = self._is_still_absent(one.operation)
-            if away is False:
+        scheduled = list_scheduled_returns(self._service)
+        remaining = []
+        for item in scheduled:
+            is_absent = self._is_still_absent(item.operation)
+            if is_absent is False:
                 continue
-            if away and one.at <= self._clock() and self._doubt() is None:
-                for outcome in await self._service.submit([one.envelope]):
+            if is_absent and item.at <= self._clock() and self._doubt() is None:
+                for outcome in await self._service.submit([item.envelope]):
                     if isinstance(outcome, Rejected):
                         log.warning("The return of a member was refused: %s", outcome.refusal)
             else:
-                rest.append(one)
-        if rest != before:
-            came = [one for one in list_scheduled_returns(self._service) if one not in before]  # added meanwhile
-            _save_returns(self._service, [*rest, *came])
+                remaining.append(item)
+        if remaining != scheduled:
+            # Returns may have been scheduled during the submissions above.
+            added = [item for item in list_scheduled_returns(self._service) if item not in scheduled]
+            _save_returns(self._service, [*remaining, *added])
 
     def _is_still_absent(self, operation: Operation) -> bool | None:
-        """Return whether the member who signed this scheduled `member.return` is still in the absence that it is meant
-        to end.
+        """Return whether the absence that a scheduled `member.return` is meant to end is still going on.
 
         Returns None if that absence has not begun, as far as this node knows.
         """
         council = self._service.councils.get(operation.council)
-        left = operation.deps[0]
-        row = None if council is None else council.dag.rows.get(left)
+        absence_id = operation.deps[0]
+        row = None if council is None else council.dag.rows.get(absence_id)
         if council is None or row is None:
             return None
-        membership = council.membership_of(left)
+        membership = council.membership_of(absence_id)
         member = None if membership is None else council.head.members.get(membership)
-        away = member is not None and member.absent
-        taken = council.dag.absorbed[row]
-        if taken == NOT_ABSORBED or any(act.id == left for act in council.head.acts):
-            # A member who was away already creates no epoch; in a council that is forming, absences wait.
-            return away or None
-        effects = [effect for link in council.branch.links[taken + 1 :] for effect in link.effects]
-        back = any(effect["kind"] == "return" and effect["membership"] == membership for effect in effects)
-        return away and not back
+        is_absent = member is not None and member.absent
+        epoch = council.dag.absorbed[row]
+        if epoch == NOT_ABSORBED or any(act.id == absence_id for act in council.head.acts):
+            # No epoch records the absence if the member was already away, or while the council is forming.
+            return is_absent or None
+        effects = [effect for link in council.branch.links[epoch + 1 :] for effect in link.effects]
+        has_returned = any(effect["kind"] == "return" and effect["membership"] == membership for effect in effects)
+        return is_absent and not has_returned

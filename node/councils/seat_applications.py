@@ -36,8 +36,8 @@ def has_left(parent: Council, child: bytes, since: int = 0) -> bool:
 
     since: ignore epochs of the child up to this number.
     """
-    told = [link for one in parent.fold.seats.carried.values() for link in one.links if link.council == child]
-    last = max(told, key=lambda link: link.number, default=None)
+    links = [link for entry in parent.fold.seats.carried.values() for link in entry.links if link.council == child]
+    last = max(links, key=lambda link: link.number, default=None)
     return last is not None and last.number > since and parent.id not in last.parents
 
 
@@ -51,22 +51,22 @@ class SeatApplications:
     """
 
     def __init__(self, changed: Callable[[], None]) -> None:
-        self._kept: dict[bytes, dict[bytes, ReceivedApplication]] = {}
+        self._applications: dict[bytes, dict[bytes, ReceivedApplication]] = {}
         self._changed = changed
 
-    def add(self, parent: bytes, one: ReceivedApplication) -> None:
-        """Keep the application `one`, by which another council asks to become a member of the council `parent`.
+    def add(self, parent: bytes, application: ReceivedApplication) -> None:
+        """Keep the application `application`, by which another council asks to become a member of the council `parent`.
 
         Of several applications by the same council, only the one with its latest signed state is kept.
         """
-        kept = self._kept.setdefault(parent, {})
-        before = kept.pop(one.link.council, None)
-        if before is not None and before.link.number > one.link.number:
-            one = before
-        kept[one.link.council] = one
-        while len(kept) > _MAX_APPLICATIONS:
-            del kept[next(iter(kept))]
-        if before is None or before.link != one.link:
+        by_child = self._applications.setdefault(parent, {})
+        previous = by_child.pop(application.link.council, None)
+        if previous is not None and previous.link.number > application.link.number:
+            application = previous
+        by_child[application.link.council] = application
+        while len(by_child) > _MAX_APPLICATIONS:
+            del by_child[next(iter(by_child))]
+        if previous is None or previous.link != application.link:
             self._changed()
 
     def list_all(self) -> list[tuple[bytes, ReceivedApplication]]:
@@ -74,22 +74,23 @@ class SeatApplications:
 
         The latest comes first. A seat is a council's place in another council, its parent.
         """
-        kept = [(parent, one) for parent, some in self._kept.items() for one in some.values()]
-        return sorted(kept, key=lambda each: -each[1].time)
+        pairs = [(parent, item) for parent, by_child in self._applications.items() for item in by_child.values()]
+        return sorted(pairs, key=lambda pair: -pair[1].time)
 
     def list_waiting(self, parent: Council) -> list[ReceivedApplication]:
         """Return the applications for a seat in `parent` that no member has entered in its log, the oldest first.
 
         A seat is a council's place in another council.
         """
-        kept = self._kept.get(parent.id)
-        if not kept:
+        by_child = self._applications.get(parent.id)
+        if not by_child:
             return []
-        sitting = {link.council for link in parent.head.seats.values()}
-        asked = {
+        seated = {link.council for link in parent.head.seats.values()}
+        in_log = {
             link.council
             for pool in parent.pending().carried.values()
-            if (link := pool.begin()) is not None and any(parent.id in one.parents for one, _ in pool.links.values())
+            if (link := pool.begin()) is not None
+            and any(parent.id in epoch.parents for epoch, _ in pool.links.values())
         }
-        found = [one for child, one in kept.items() if child not in sitting | asked]
-        return [one for one in found if not has_left(parent, one.link.council, one.link.number)]
+        waiting = [item for child, item in by_child.items() if child not in seated | in_log]
+        return [item for item in waiting if not has_left(parent, item.link.council, item.link.number)]

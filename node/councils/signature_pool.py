@@ -32,13 +32,13 @@ log = logging.getLogger("folkmoot.examining")
 
 JOB_SIZE: Final = 128
 """The number of operations in one job, which takes about ten milliseconds."""
-# Operations that justify starting a process, which takes as long as verifying five hundred.
+# The number of operations that justifies starting a worker. Starting one takes as long as verifying 500.
 _MIN_OPERATIONS: Final = 2_000
-_MIN_WAITING: Final = 500  # of these, so many have to be waiting at that moment
-_MAX_JOBS_EACH: Final = 4  # jobs that a worker has at once, so that it never waits for this process
-_LOOP_STEPS: Final = 2 * _MAX_JOBS_EACH + 1  # how many steps of trio's loop it takes to give a worker this many jobs
+_MIN_WAITING: Final = 500  # At least this many of them have to be queued at that moment.
+_MAX_JOBS_EACH: Final = 4  # A worker holds several jobs, so that it never waits for this process.
+_LOOP_STEPS: Final = 2 * _MAX_JOBS_EACH + 1  # The event loop steps needed to send a worker that many jobs.
 _MAX_PROCESSES: Final = 4
-_PIPE_BYTES: Final = 1 << 20  # bytes; the largest pipe that Linux allows without special rights
+_PIPE_BYTES: Final = 1 << 20  # The largest pipe that Linux allows without privileges.
 _LOST_MESSAGE: Final = "An examiner %s; what it had is verified again."
 _WORKER_PROGRAM: Final = (
     "import sys; sys.path[:] = sys.argv[1:]; from node.councils.signature_worker import main; main()"
@@ -83,7 +83,7 @@ class SignaturePool:
     Jobs can be submitted whether or not `run` is active. If it is not, or if no process can be started,
     `wait_for_result` verifies them in this process.
 
-    most: the maximum number of workers.
+    max_workers: the maximum number of workers.
     idle: the seconds without work after which a worker ends.
     patience: the seconds without an answer after which a worker is stopped.
     worth: a worker is started once this many operations are expected, or have arrived with no pause of `idle` seconds.
@@ -91,7 +91,7 @@ class SignaturePool:
 
     def __init__(
         self,
-        most: int,
+        max_workers: int,
         idle: float = 20.0,
         patience: float = 30.0,
         faults: FaultCounter | None = None,
@@ -99,11 +99,11 @@ class SignaturePool:
         worth: int = _MIN_OPERATIONS,
     ) -> None:
         self._faults = faults or FaultCounter()
-        self._most = most
-        self._idle = idle
-        self._patience = patience
-        self._worth = worth
-        self._recent_count = 0  # operations since the last pause
+        self._max_workers = max_workers
+        self._idle_timeout = idle
+        self._stall_timeout = patience
+        self._min_operations = worth
+        self._recent_count = 0  # The number of operations submitted since the last idle period.
         self._last = -math.inf
         self._nursery: IsolatedNursery | None = None
         self.waiting_jobs: deque[SignatureJob] = deque()
@@ -111,7 +111,7 @@ class SignaturePool:
         self._jobs_changed = trio.lowlevel.ParkingLot()
         self.worker_pids: list[int] = []
         """The ids of the running processes."""
-        self._is_busy = False  # this process is about to do something else, and will verify nothing meanwhile
+        self._is_busy = False  # Whether this process is about to do other work instead of verifying.
         self._starting = 0
 
     @property
@@ -137,16 +137,20 @@ class SignaturePool:
             return job
         self.waiting_jobs.append(job)
         now = trio.current_time()
-        self._recent_count = len(operations) + (self._recent_count if now - self._last < self._idle else 0)
+        self._recent_count = len(operations) + (self._recent_count if now - self._last < self._idle_timeout else 0)
         self._last = now
-        if sum([len(each.operations) for each in self.waiting_jobs]) >= _MIN_WAITING:
+        if sum([len(queued.operations) for queued in self.waiting_jobs]) >= _MIN_WAITING:
             self.expect_operations(self._recent_count)
         self._jobs_changed.unpark_all()
         return job
 
     def expect_operations(self, count: int) -> None:
         """Announce that `count` operations are to be verified soon. Starts another worker if that is worth it."""
-        if self._nursery is not None and count >= self._worth and len(self.worker_pids) + self._starting < self._most:
+        if (
+            self._nursery is not None
+            and count >= self._min_operations
+            and len(self.worker_pids) + self._starting < self._max_workers
+        ):
             self._starting += 1
             self._nursery.start_isolated(self._run_worker)
 
@@ -160,8 +164,8 @@ class SignaturePool:
             if not self.waiting_jobs:
                 await job.done.wait()
                 break
-            mine = self.waiting_jobs.popleft()
-            mine.settle(verify_signatures(mine.operations))
+            oldest = self.waiting_jobs.popleft()
+            oldest.settle(verify_signatures(oldest.operations))
             await trio.lowlevel.checkpoint()
         return verify_signatures(job.operations) if job.signed is None else job.signed
 
@@ -188,9 +192,9 @@ class SignaturePool:
         """Run one process that verifies signatures, from its start to its end."""
         try:
             process = await trio.lowlevel.open_process(_build_worker_command(), stdin=PIPE, stdout=PIPE)
-        except OSError as fault:
-            log.warning("No process for checking signatures could be started (%s). The node checks them itself.", fault)
-            self._most = 0
+        except OSError as error:
+            log.warning("No process for checking signatures could be started (%s). The node checks them itself.", error)
+            self._max_workers = 0
             return
         finally:
             self._starting -= 1
@@ -198,15 +202,15 @@ class SignaturePool:
         assert process.stdout is not None
         _enlarge_pipe(process.stdin)
         _enlarge_pipe(process.stdout)
-        flight: deque[SignatureJob] = deque()
+        in_flight: deque[SignatureJob] = deque()
         self.worker_pids.append(process.pid)
         try:
             async with trio.open_nursery() as nursery:
-                nursery.start_soon(self._read, process, flight, nursery.cancel_scope)
-                await self._feed(process, flight)
+                nursery.start_soon(self._read_results, process, in_flight, nursery.cancel_scope)
+                await self._feed(process, in_flight)
                 nursery.cancel_scope.cancel()
         finally:
-            for job in flight:
+            for job in in_flight:
                 job.settle(None)
             process.kill()
             with trio.CancelScope(shield=True):
@@ -222,17 +226,17 @@ class SignaturePool:
         """
         assert process.stdin is not None
         while True:
-            with trio.move_on_after(self._idle) as patience:
+            with trio.move_on_after(self._idle_timeout) as timeout:
                 while len(unanswered_jobs) >= self._get_job_limit():
                     await self._jobs_changed.park()
-            if patience.cancelled_caught and not unanswered_jobs:
+            if timeout.cancelled_caught and not unanswered_jobs:
                 return
             if len(unanswered_jobs) < self._get_job_limit():
                 job = self.waiting_jobs.popleft()
                 unanswered_jobs.append(job)
                 try:
-                    said = [(each.author, each.header, each.signature) for each in job.operations]
-                    await process.stdin.send_all(encode_job(OPERATION_DOMAIN, said))
+                    signatures = [(op.author, op.header, op.signature) for op in job.operations]
+                    await process.stdin.send_all(encode_job(OPERATION_DOMAIN, signatures))
                 except trio.BrokenResourceError:
                     log.warning(_LOST_MESSAGE, "ended")
                     return
@@ -244,7 +248,9 @@ class SignaturePool:
         """
         return _MAX_JOBS_EACH if self._is_busy and self.waiting_jobs else min(_MAX_JOBS_EACH, len(self.waiting_jobs))
 
-    async def _read(self, process: trio.Process, unanswered_jobs: deque[SignatureJob], scope: trio.CancelScope) -> None:
+    async def _read_results(
+        self, process: trio.Process, unanswered_jobs: deque[SignatureJob], scope: trio.CancelScope
+    ) -> None:
         """Read from a worker process which signatures are valid, until it ends, stalls or sends invalid data.
 
         unanswered_jobs: the batches of signatures that were sent to it, the oldest first. They receive the results.
@@ -255,21 +261,19 @@ class SignaturePool:
         while True:
             oldest = unanswered_jobs[0] if unanswered_jobs else None
             data: bytes | bytearray = b""
-            with trio.move_on_after(self._patience) as patience:
+            with trio.move_on_after(self._stall_timeout) as timeout:
                 data = await process.stdout.receive_some(1 << 20)
-            if patience.cancelled_caught and (
-                oldest is None or not unanswered_jobs or unanswered_jobs[0] is not oldest
-            ):
+            if timeout.cancelled_caught and (oldest is None or not unanswered_jobs or unanswered_jobs[0] is not oldest):
                 continue
             received += data
-            if not data or not self._settle(received, unanswered_jobs):
-                why = "stalled" if patience.cancelled_caught else "failed" if data else "ended"
-                log.warning(_LOST_MESSAGE, why)
+            if not data or not self._store_results(received, unanswered_jobs):
+                reason = "stalled" if timeout.cancelled_caught else "failed" if data else "ended"
+                log.warning(_LOST_MESSAGE, reason)
                 scope.cancel()
                 return
             self._jobs_changed.unpark_all()
 
-    def _settle(self, received: bytearray, unanswered_jobs: deque[SignatureJob]) -> bool:
+    def _store_results(self, received: bytearray, unanswered_jobs: deque[SignatureJob]) -> bool:
         """Store a worker process's results, one byte for each signature, in the batches (jobs) that it was to verify.
 
         Return False if it sent a byte other than 0 (invalid) or 1 (valid), or too many bytes.
@@ -292,11 +296,11 @@ def _enlarge_pipe(pipe: object) -> None:
     """
     if sys.platform == "linux":
         assert isinstance(pipe, trio.lowlevel.FdStream)
-        # A user who has many large pipes gets no more. Then it works too, only slower.
+        # Linux limits the total pipe size per user. With the default size, verification still works, but slower.
         with suppress(OSError):
             fcntl.fcntl(pipe.fileno(), fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
 
 
 def _build_worker_command() -> list[str]:
-    here = str(Path(__file__).resolve().parent.parent.parent)
-    return [sys.executable, "-I", "-c", _WORKER_PROGRAM, *filter(None, sys.path), here]
+    root = str(Path(__file__).resolve().parent.parent.parent)
+    return [sys.executable, "-I", "-c", _WORKER_PROGRAM, *filter(None, sys.path), root]

@@ -17,13 +17,13 @@ from protocol.ed25519 import verify_many
 _LENGTH_BYTES: Final = 4
 
 
-def encode_job(domain: bytes, said: list[tuple[bytes, bytes, bytes]]) -> bytes:
+def encode_job(domain: bytes, signatures: list[tuple[bytes, bytes, bytes]]) -> bytes:
     """Encode a batch of signatures (a job) for the standard input of the process that verifies them.
 
     domain: a prefix of all signed messages.
-    said: (public key, message, signature) for each signature to verify.
+    signatures: (public key, message, signature) for each signature to verify.
     """
-    data = marshal.dumps((domain, said))
+    data = marshal.dumps((domain, signatures))
     return len(data).to_bytes(_LENGTH_BYTES, "big") + data
 
 
@@ -37,5 +37,5 @@ def main() -> None:
     """Verify the signatures on standard input until it ends, and write one byte for each: 1 if valid, otherwise 0."""
     # Ctrl-C in the terminal is for the node, which closes our input when it has stopped.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    gc.disable()  # there are no reference cycles here
+    gc.disable()  # This process creates no reference cycles.
     _process_jobs(sys.stdin.buffer, sys.stdout.buffer)

@@ -52,7 +52,7 @@ _ALLOWED_TYPES: Final = {
     ("fractions", "Fraction"),
     ("functools", "partial"),
     ("msgspec._core", "UNSET"),
-    ("msgspec._utils", "rebuild"),  # for structs whose fields are given by name
+    ("msgspec._utils", "rebuild"),  # Used for structs with keyword-only fields.
     ("sortedcontainers.sortedlist", "SortedList"),
 }
 """The types from outside `protocol/` that the state of a council contains. Loading a state creates no others."""
@@ -83,27 +83,27 @@ def load_states(store: Store) -> Iterator[tuple[int, CachedState]]:
                 _, program, row = file.read(_HASH_BYTES), file.read(_HASH_BYTES), file.read(_ROW_BYTES)
         except FileNotFoundError:
             continue
-        except OSError as fault:
-            log.warning("The saved state is not used, and the log is read from the beginning: %s: %s", path, fault)
+        except OSError as error:
+            log.warning("The saved state is not used, and the log is read from the beginning: %s: %s", path, error)
             continue
         if program != _hash_program(store, council):
             log.info("%s is from another version of this program. The log is read from the beginning.", path)
-        else:  # a file that was cut off fails the hash check below
+        else:  # A truncated file fails the hash check later.
             heads[number] = path, int.from_bytes(row, "big")
-    pasts = store.compute_digests({number: last for number, (_, last) in heads.items()}) if heads else {}
-    for number, (path, until) in heads.items():
-        came = _load_state(path, pasts[number])
-        if came is not None:
-            yield number, CachedState(*came, until)
+    log_hashes = store.compute_digests({number: last for number, (_, last) in heads.items()}) if heads else {}
+    for number, (path, last_row) in heads.items():
+        state = _load_state(path, log_hashes[number])
+        if state is not None:
+            yield number, CachedState(*state, last_row)
 
 
-def save_state(store: Store, stored: StoredCouncil, fresh: int) -> None:
+def save_state(store: Store, stored: StoredCouncil, read_count: int) -> None:
     """Cache a council's state in a file for the next start, unless too few operations are new to make that worthwhile.
 
     stored: the council, with the database rows of its operations.
-    fresh: how many operations had to be read from the log at this start.
+    read_count: how many operations had to be read from the log at this start.
     """
-    if fresh < max(_MIN_OPERATIONS, len(stored.council.dag.ids) // _MIN_FRACTION):
+    if read_count < max(_MIN_OPERATIONS, len(stored.council.dag.ids) // _MIN_FRACTION):
         return
     try:
         state = pack_state(stored.council, stored.rows)
@@ -111,34 +111,34 @@ def save_state(store: Store, stored: StoredCouncil, fresh: int) -> None:
         log.exception("Because of an error in this program, the state could not be saved for the next start.")
         return
     last = max(stored.rows)
-    past = store.compute_digests({stored.number: last})[stored.number]
-    data = _hash_program(store, stored.council.id) + last.to_bytes(_ROW_BYTES, "big") + past + state
+    log_hash = store.compute_digests({stored.number: last})[stored.number]
+    data = _hash_program(store, stored.council.id) + last.to_bytes(_ROW_BYTES, "big") + log_hash + state
     try:
         private_files.write(_get_state_path(store, stored.number), sha256(data).digest() + data)
-    except (OSError, Refused) as fault:
-        # Without it, only the next start takes longer. Important data will fail on the same disk anyway.
-        log.warning("The state could not be saved for the next start: %s", fault)
+    except (OSError, Refused) as error:
+        # A missing cache only slows the next start. If the disk is broken, the next real write reports it.
+        log.warning("The state could not be saved for the next start: %s", error)
 
 
 def _get_state_path(store: Store, number: int) -> Path:
     return store.path.parent / FOLDER / str(number)
 
 
-def _load_state(path: Path, past: bytes) -> tuple[Council, Sequence[int]] | None:
+def _load_state(path: Path, log_hash: bytes) -> tuple[Council, Sequence[int]] | None:
     """Return a council and the database row numbers of its operations from the file in which they are cached.
 
-    None if the file is damaged, or was not made from the log with the hash `past`.
+    None if the file is damaged, or was not made from the log with the hash `log_hash`.
     """
     data = memoryview(path.read_bytes())
-    begin = 2 * _HASH_BYTES + _ROW_BYTES
+    start = 2 * _HASH_BYTES + _ROW_BYTES
     if sha256(data[_HASH_BYTES:]).digest() != data[:_HASH_BYTES]:
         log.warning("%s is damaged. The log is read from the beginning.", path)
-    elif data[begin : begin + _HASH_BYTES] != past:
+    elif data[start : start + _HASH_BYTES] != log_hash:
         log.warning("%s belongs to another log. The log is read from the beginning.", path)
     else:
         try:
-            return unpack_state(data[begin + _HASH_BYTES :])
-        except _PICKLE_ERRORS:  # an error here must not keep anyone from reading their log
+            return unpack_state(data[start + _HASH_BYTES :])
+        except _PICKLE_ERRORS:  # A broken cache must not make the log unreadable.
             log.exception("This program has an error at %s. The log is read from the beginning.", path)
     return None
 
@@ -149,11 +149,9 @@ def pack_state(council: Council, rows: Sequence[int]) -> bytes:
 
 
 def unpack_state(data: bytes | memoryview) -> tuple[Council, Sequence[int]]:
-    """Return what `pack_state` encoded: the council, and the numbers of the rows that its operations have in the node's
-    database.
-    """
-    found: tuple[Council, Sequence[int]] = _StateUnpickler(BytesIO(data)).load()
-    return found
+    """Unpickle what `pack_state` encoded: the council, and the database row number of each of its operations."""
+    state: tuple[Council, Sequence[int]] = _StateUnpickler(BytesIO(data)).load()
+    return state
 
 
 class _StateUnpickler(pickle.Unpickler):
@@ -196,7 +194,7 @@ def _hash_program(store: Store, council: bytes) -> bytes:
 def _hash_rules() -> bytes:
     """Return a hash of everything that determines how a log is interpreted: `protocol/`, Python and some libraries."""
     folder = Path(protocol.__path__[0])
-    found = sha256(repr((sys.version, sys.byteorder, *map(version, _LIBRARIES))).encode())
+    hasher = sha256(repr((sys.version, sys.byteorder, *map(version, _LIBRARIES))).encode())
     for path in sorted(folder.rglob("*.py")):
-        found.update(f"{path.relative_to(folder)}\0{path.stat().st_size}\0".encode() + path.read_bytes())
-    return found.digest()
+        hasher.update(f"{path.relative_to(folder)}\0{path.stat().st_size}\0".encode() + path.read_bytes())
+    return hasher.digest()

@@ -15,8 +15,8 @@ from protocol.council.council import Council
 from protocol.ids import Membership
 from protocol.log.operation import Operation
 
-_REDUCED_SPEED: Final = 16 * 1024  # bytes a second for a member who has reached the limit
-_CHECK_INTERVAL: Final = 64 * 1024  # bytes of one member after which the limit is checked again
+_REDUCED_SPEED: Final = 16 * 1024  # Bytes per second for a member who has reached the limit.
+_CHECK_INTERVAL: Final = 64 * 1024  # A member's limit is checked again after this many new bytes.
 
 
 class StorageQuota:
@@ -26,18 +26,18 @@ class StorageQuota:
     authors once the store is so large that someone could exceed the limit.
 
     sizes: returns `(position in the council's log, bytes)` for each stored operation.
-    taken: returns the total size of the store.
+    total_size: returns the total size of the store.
     """
 
     def __init__(
-        self, council: Council, sizes: Callable[[], Iterable[tuple[int, int]]], taken: Callable[[], int]
+        self, council: Council, sizes: Callable[[], Iterable[tuple[int, int]]], total_size: Callable[[], int]
     ) -> None:
         self._council = council
         self._sizes = sizes
-        self._taken = taken
+        self._total_size = total_size
         self._used: Counter[bytes] = Counter()
-        self._first_new_row: int | None = None  # from this row on, everything was counted as it arrived
-        self._is_complete = False  # whether older rows were counted too
+        self._first_new_row: int | None = None  # Rows from this one on were counted on arrival.
+        self._is_complete = False  # Whether the older rows have been counted too.
         self._new: Counter[bytes] = Counter()
         self._delayed_until: dict[bytes, float] = {}
         """Owner over the limit -> when all of their data would have arrived at the reduced speed."""
@@ -73,7 +73,9 @@ class StorageQuota:
 
         If the result is 0 or less, the caller has to check each author's quota separately.
         """
-        return 0 if self._is_complete else self._council.charter.limits.storage - self._taken() - self._used.total()
+        return (
+            0 if self._is_complete else self._council.charter.limits.storage - self._total_size() - self._used.total()
+        )
 
     def begin(self, row: int) -> None:
         """Record that new operations start at position `row` in the council's log. Only the first call has an effect.
@@ -84,7 +86,7 @@ class StorageQuota:
             self._first_new_row = row
 
     def get_author_room(self, author: bytes) -> float:
-        """Return how many more bytes may be attached by whoever owns the key `author`.
+        """Return how many more bytes the owner of the key `author` may attach.
 
         Returns infinity for a key without the right to write.
         """
@@ -123,10 +125,10 @@ class StorageQuota:
     def _count(self, sizes: Iterable[tuple[int, int]], sums: Counter[bytes]) -> None:
         """Add the sizes of operations, given as `(row, bytes)`, to the sums of their authors."""
         standings = self._council.dag.standing
-        of: Counter[int] = Counter()
+        by_standing: Counter[int] = Counter()
         for row, size in sizes:
-            of[standings[row]] += size
-        for standing, size in of.items():
+            by_standing[standings[row]] += size
+        for standing, size in by_standing.items():
             sums[self._get_owner(standing)] += size
 
     def compute_read_delay(self, peer: bytes, now: float) -> float:
@@ -154,15 +156,18 @@ class StorageQuota:
 
     def _get_owner_room(self, owner: bytes) -> int:
         if not self._is_complete:
-            begun = math.inf if self._first_new_row is None else self._first_new_row
-            self._count(((row, size) for row, size in self._sizes() if row < begun), self._used)
+            first_new = math.inf if self._first_new_row is None else self._first_new_row
+            self._count(((row, size) for row, size in self._sizes() if row < first_new), self._used)
             self._is_complete = True
         return self._council.charter.limits.storage - self._used[owner]
 
     def _list_nodes(self, owner: bytes) -> set[bytes]:
         head = self._council.head
         member = head.members.get(Membership(owner))
-        return {*(() if member is None else member.nodes), *(one.node for one in head.tellers if one.key == owner)}
+        return {
+            *(() if member is None else member.nodes),
+            *(teller.node for teller in head.tellers if teller.key == owner),
+        }
 
     def _get_row_owner(self, row: int) -> bytes:
         return self._get_owner(self._council.dag.standing[row])
@@ -174,5 +179,5 @@ class StorageQuota:
 
         right_number: the index in `council.standings.all` of the author's right to write to the log.
         """
-        of = self._council.standings.all[right_number]
-        return of.membership or of.key
+        standing = self._council.standings.all[right_number]
+        return standing.membership or standing.key

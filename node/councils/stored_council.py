@@ -32,7 +32,7 @@ from protocol.log.operation import (
 )
 
 OVER_QUOTA: Final = Refusal("storage", "its author has used all the space that the charter gives each member.")
-_MAX_MISSING: Final = 100_000  # how many missing attachments to search for those that there is room for
+_MAX_MISSING: Final = 100_000  # The most missing attachments to scan for ones that fit the quota.
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,13 +79,13 @@ class StoredCouncil:
         self.rows = array("q")
         """The row of each operation in the store, in the order in which the council numbers its operations."""
 
-    def set_rows(self, row: int, saved: Sequence[int]) -> None:
+    def set_rows(self, row: int, store_rows: Sequence[int]) -> None:
         """Record in which database rows some consecutive operations of the council's log are stored.
 
         row: the first operation's position in the log.
-        saved: the database row number of each operation.
+        store_rows: the database row number of each operation.
         """
-        self.rows[row:] = array("q", saved)
+        self.rows[row:] = array("q", store_rows)
 
     def _find_row(self, operation: bytes) -> int | None:
         row = self.council.dag.rows.get(operation)
@@ -98,27 +98,29 @@ class StoredCouncil:
 
         Attachments that have not arrived, or are too large for an envelope, are left out.
         """
-        saved = self._find_row(operation)
-        return None if saved is None else self._load_envelope(saved)
+        store_row = self._find_row(operation)
+        return None if store_row is None else self._load_envelope(store_row)
 
     def load_envelopes(self, operations: Sequence[bytes], *, with_texts: bool = True) -> list[bytes]:
         """Return the encoded envelopes of those operations that are on this node, in the given order.
 
         with_texts: whether to include their small attachments.
         """
-        places = self.rows
-        rows = [places[row] for row in map(self.council.dag.rows.get, operations) if row is not None]
+        store_rows = self.rows
+        rows = [store_rows[row] for row in map(self.council.dag.rows.get, operations) if row is not None]
         raws = self._store.load_raws(rows)
         if not with_texts:
             return raws
-        begins = list(map(_find_contents, raws))
-        filled = [saved for saved, raw, begin in zip(rows, raws, begins, strict=True) if raw[begin] != _CBOR_LIST]
-        if not filled:
+        offsets = list(map(_find_contents, raws))
+        with_contents = [
+            store_row for store_row, raw, offset in zip(rows, raws, offsets, strict=True) if raw[offset] != _CBOR_LIST
+        ]
+        if not with_contents:
             return raws
-        small = self._store.load_small_attachments(filled)
+        small = self._store.load_small_attachments(with_contents)
         return [
-            raw if raw[begin] == _CBOR_LIST else _insert_attachments(raw, begin, small.get(saved, {}))
-            for saved, raw, begin in zip(rows, raws, begins, strict=True)
+            raw if raw[offset] == _CBOR_LIST else _insert_attachments(raw, offset, small.get(store_row, {}))
+            for store_row, raw, offset in zip(rows, raws, offsets, strict=True)
         ]
 
     def list_envelopes(self) -> Iterator[Envelope]:
@@ -126,22 +128,24 @@ class StoredCouncil:
         for row in self.council.dag.kept_rows():
             yield self._load_envelope(self.rows[row])
 
-    def _load_envelope(self, saved: int) -> Envelope:
-        return _build_envelope(self._store.load_raw(saved), self._store.load_small_attachments([saved]).get(saved, {}))
+    def _load_envelope(self, store_row: int) -> Envelope:
+        return _build_envelope(
+            self._store.load_raw(store_row), self._store.load_small_attachments([store_row]).get(store_row, {})
+        )
 
     def find_attachment(self, operation: bytes, index: int) -> Content | None:
         """Return an attachment, or None if it is missing."""
         place = self._find_place(operation, index)
         return None if place is None else self._store.find_attachment(place)
 
-    def list_operations_by_prefix(self, mark: str) -> list[OperationId]:
-        """Return the ids of operations with a small attachment whose text begins with `mark`, ignoring leading spaces.
+    def list_operations_by_prefix(self, prefix: str) -> list[OperationId]:
+        """Return the ids of operations with a small attachment that begins with `prefix`, ignoring leading spaces.
 
         Only operations of this council are included.
         """
-        places = {row: bisect_left(self.rows, row) for row in self._store.list_rows_by_prefix(mark)}
-        known, ids = len(self.rows), self.council.dag.ids
-        return [ids[place] for row, place in places.items() if place < known and self.rows[place] == row]
+        positions = {row: bisect_left(self.rows, row) for row in self._store.list_rows_by_prefix(prefix)}
+        count, ids = len(self.rows), self.council.dag.ids
+        return [ids[index] for row, index in positions.items() if index < count and self.rows[index] == row]
 
     def list_texts(self, begin: int, end: int) -> Iterator[tuple[OperationId, int, bytes]]:
         """Yield the small attachments in a part of the council's log, as (operation id, index, bytes).
@@ -163,61 +167,63 @@ class StoredCouncil:
 
         The index may be any number, since it can come from a request.
         """
-        saved = self._find_row(operation)
-        return None if saved is None or not 0 <= index < MAX_CONTENTS else AttachmentPlace(saved, index)
+        store_row = self._find_row(operation)
+        return None if store_row is None or not 0 <= index < MAX_CONTENTS else AttachmentPlace(store_row, index)
 
-    def list_missing_attachments(self, most: int) -> list[MissingAttachment]:
-        """Return up to `most` missing attachments that were not erased and that there is room for, the newest first."""
-        out: list[MissingAttachment] = []
-        looked = 0
+    def list_missing_attachments(self, limit: int) -> list[MissingAttachment]:
+        """Return up to `limit` missing attachments that were not erased and fit the quota, the newest first."""
+        missing: list[MissingAttachment] = []
+        examined = 0
         for place in self._store.list_missing_attachments(self.number, _MAX_MISSING):
             row = bisect_left(self.rows, place.row)
             room = self.quota.get_room(row)
             if room <= 0:
-                continue  # attachments without room must not block others
-            looked += 1
+                continue  # Attachments that exceed a quota must not keep others from being fetched.
+            examined += 1
             reference = decode_envelope(self._store.load_raw(place.row)).operation.contents[place.index]
             if reference.size <= room:
-                out.append(MissingAttachment(self.council.dag.ids[row], place.index, reference))
-            if len(out) >= most or looked >= 4 * most:
+                missing.append(MissingAttachment(self.council.dag.ids[row], place.index, reference))
+            if len(missing) >= limit or examined >= 4 * limit:
                 break
-        return out
+        return missing
 
     # Writing
 
     def add_operations(
-        self, said: Sequence[tuple[Envelope, bytes]], row: int, batch: StoreBatch, *, is_local: bool = False
+        self, envelopes: Sequence[tuple[Envelope, bytes]], row: int, batch: StoreBatch, *, is_local: bool = False
     ) -> bool:
         """Add new operations with their contents to `batch`. Returns whether an attachment still has to be fetched.
 
-        said: the operations, as `(envelope, canonical bytes)`.
+        envelopes: the operations, as `(envelope, canonical bytes)`.
         row: the first one's position in the council's log.
         is_local: whether a local user submitted them; then the council's limit for attachments was checked before.
             Otherwise, attachments of authors who exceed it are left out.
         """
-        saved = self._store.reserve_rows(len(said))
+        store_rows = self._store.reserve_rows(len(envelopes))
         self.quota.begin(row)
-        self.set_rows(row, saved)
-        contents = [envelope.contents for envelope, _ in said]
+        self.set_rows(row, store_rows)
+        contents = [envelope.contents for envelope, _ in envelopes]
         if not any(contents):
             number = self.number
             batch.operations += [
-                (place, number, envelope.operation.id, data)
-                for place, (envelope, data) in zip(saved, said, strict=True)
+                (store_row, number, envelope.operation.id, data)
+                for store_row, (envelope, data) in zip(store_rows, envelopes, strict=True)
             ]
-            self.quota.add_all(row, [len(data) for _, data in said])
+            self.quota.add_all(row, [len(data) for _, data in envelopes])
             return False
-        room = self.quota.has_room(row, [len(data) for _, data in said])
-        if (room or is_local) and self._save_complete(said, row, saved, batch):
+        has_room = self.quota.has_room(row, [len(data) for _, data in envelopes])
+        if (has_room or is_local) and self._save_complete(envelopes, row, store_rows, batch):
             return False
-        lacking = [
-            self._save_operation(envelope, data, at, place, batch, is_local)
-            for at, place, (envelope, data) in zip(range(row, row + len(said)), saved, said, strict=True)
+        incomplete = [
+            self._save_operation(envelope, data, position, store_row, batch, is_local)
+            for position, store_row, (envelope, data) in zip(
+                range(row, row + len(envelopes)), store_rows, envelopes, strict=True
+            )
         ]
-        return any(lacking)
+        return any(incomplete)
 
     def _save_complete(
-        self, envelopes: Sequence[tuple[Envelope, bytes]], row: int, saved: range, batch: StoreBatch
+        self, envelopes: Sequence[tuple[Envelope, bytes]], row: int, store_rows: range, batch: StoreBatch
     ) -> bool:
         """Add operations to `batch` if all their attachments are here, which is the usual case, and return True.
 
@@ -225,57 +231,57 @@ class StoredCouncil:
 
         envelopes: each with its bytes.
         row: the first operation's position in the council's log.
-        saved: the operations' rows in the store.
+        store_rows: the operations' rows in the store.
         """
         number = self.number
         operations, attached, sizes = [], [], []
-        for place, (envelope, data) in zip(saved, envelopes, strict=True):
+        for store_row, (envelope, data) in zip(store_rows, envelopes, strict=True):
             contents = envelope.contents
             size = len(data)
             if contents:
                 if len(contents) >= _SHORT_LIST:
                     return False
-                header = len(envelope.operation.header)
-                data = data[: header + (69 if header < 256 else 70)] + _EMPTY_CONTENTS[len(contents)]
+                header_size = len(envelope.operation.header)
+                data = data[: header_size + (69 if header_size < 256 else 70)] + _EMPTY_CONTENTS[len(contents)]
                 size = len(data)
                 for index, content in enumerate(contents):
                     if content is None or not content.salt:
                         return False
-                    attached.append((AttachmentPlace(place, index), content))
+                    attached.append((AttachmentPlace(store_row, index), content))
                     size += len(content.data)
             sizes.append(size)
-            operations.append((place, number, envelope.operation.id, data))
+            operations.append((store_row, number, envelope.operation.id, data))
         batch.operations += operations
         batch.contents += attached
         self.quota.add_all(row, sizes)
         return True
 
     def _save_operation(
-        self, envelope: Envelope, data: bytes, row: int, saved: int, batch: StoreBatch, ours: bool
+        self, envelope: Envelope, data: bytes, row: int, store_row: int, batch: StoreBatch, is_local: bool
     ) -> bool:
         """Save an operation and its contents. Returns whether an attachment has to be fetched.
 
         row: its position in the council's log.
-        saved: its row in the store.
-        ours: whether a local user submitted it.
+        store_row: its row in the store.
+        is_local: whether a local user submitted it.
         """
         operation, contents = envelope.operation, envelope.contents
-        bare = _strip_attachments(envelope, data) if contents else data
-        batch.operations.append((saved, self.number, operation.id, bare))
-        lacking = False
-        room = before = self.quota.get_room(row) if contents else 0
+        stripped = _strip_attachments(envelope, data) if contents else data
+        batch.operations.append((store_row, self.number, operation.id, stripped))
+        must_fetch = False
+        room = initial_room = self.quota.get_room(row) if contents else 0
         # Attachments of new operations cannot have been erased, since an erasure builds on the operation.
         for index, (reference, content) in enumerate(zip(operation.contents, contents, strict=True)):
             if reference.sort != ATTACHMENT:
                 continue
-            if content is None or (not ours and reference.size > room):
-                batch.missing.append((AttachmentPlace(saved, index), self.number))
-                lacking |= reference.size <= room
+            if content is None or (not is_local and reference.size > room):
+                batch.missing.append((AttachmentPlace(store_row, index), self.number))
+                must_fetch |= reference.size <= room
             else:
                 room -= reference.size
-                batch.contents.append(SavedAttachment(AttachmentPlace(saved, index), content))
-        self.quota.add(row, len(bare) + before - room)
-        return lacking
+                batch.contents.append(SavedAttachment(AttachmentPlace(store_row, index), content))
+        self.quota.add(row, len(stripped) + initial_room - room)
+        return must_fetch
 
     def fill_attachments(self, envelope: Envelope, batch: StoreBatch) -> frozenset[int]:
         """Save the attachments in an envelope that this node lacked, although it had the operation.
@@ -283,15 +289,15 @@ class StoredCouncil:
         Returns their indexes.
         """
         operation = envelope.operation.id
-        saved = self._find_row(operation)
-        if saved is None:
+        store_row = self._find_row(operation)
+        if store_row is None:
             return frozenset()
         filled = set()
         for index, content in enumerate(envelope.contents):
-            if content is None or not content.salt or self._store.has_attachment(AttachmentPlace(saved, index)):
+            if content is None or not content.salt or self._store.has_attachment(AttachmentPlace(store_row, index)):
                 continue
             if index not in self.council.erased(operation) and self._has_room(operation, len(content.data)):
-                batch.contents.append(SavedAttachment(AttachmentPlace(saved, index), content))
+                batch.contents.append(SavedAttachment(AttachmentPlace(store_row, index), content))
                 filled.add(index)
         return frozenset(filled)
 
@@ -300,10 +306,10 @@ class StoredCouncil:
 
         It is refused, for example, if it does not match the signed hash, or was erased.
         """
-        saved = self._find_row(operation)
-        if saved is None:
+        store_row = self._find_row(operation)
+        if store_row is None:
             return Refusal("unknown-operation", "this node does not have that operation.")
-        references = decode_envelope(self._store.load_raw(saved)).operation.contents
+        references = decode_envelope(self._store.load_raw(store_row)).operation.contents
         if not 0 <= index < len(references) or references[index].sort != ATTACHMENT:
             return Refusal("unknown-content", "the operation has no such attachment.")
         if index in self.council.erased(operation):
@@ -312,11 +318,11 @@ class StoredCouncil:
             verify_content(content.data, content.salt, references[index])
         except Malformed as error:
             return Refusal(error.rule, error.message)
-        if self._store.has_attachment(AttachmentPlace(saved, index)):
-            return None  # its sender did not get the confirmation, and sent it again
+        if self._store.has_attachment(AttachmentPlace(store_row, index)):
+            return None  # The sender missed the confirmation, and sent the attachment again.
         if not self._has_room(operation, len(content.data)):
             return OVER_QUOTA
-        batch.contents.append(SavedAttachment(AttachmentPlace(saved, index), content))
+        batch.contents.append(SavedAttachment(AttachmentPlace(store_row, index), content))
         return None
 
     def _has_room(self, operation: bytes, size: int) -> bool:
@@ -331,10 +337,10 @@ class StoredCouncil:
         return True
 
     def _list_sizes(self) -> Iterator[tuple[int, int]]:
-        rows = {saved: row for row, saved in enumerate(self.rows)}
-        for saved, size in self._store.list_sizes(self.number):
-            if saved in rows:
-                yield rows[saved], size
+        rows = {store_row: row for row, store_row in enumerate(self.rows)}
+        for store_row, size in self._store.list_sizes(self.number):
+            if store_row in rows:
+                yield rows[store_row], size
 
     def apply_deletions(self, events: Sequence[operation_outcomes.LogEvent], batch: StoreBatch) -> None:
         """Add to `batch` the deletion of the attachments and operations that `events` report as erased or forgotten.
@@ -343,13 +349,13 @@ class StoredCouncil:
         """
         for event in events:
             if isinstance(event, operation_outcomes.AttachmentsErased):
-                saved = self._find_row(event.operation)
-                if saved is not None:
-                    gone = {AttachmentPlace(saved, index) for index in event.indices} - batch.erased
-                    sizes = self._store.load_attachment_sizes(saved) | batch.get_attachment_sizes(saved)
-                    freed = sum([size for index, size in sizes.items() if AttachmentPlace(saved, index) in gone])
+                store_row = self._find_row(event.operation)
+                if store_row is not None:
+                    erased = {AttachmentPlace(store_row, index) for index in event.indices} - batch.erased
+                    sizes = self._store.load_attachment_sizes(store_row) | batch.get_attachment_sizes(store_row)
+                    freed = sum([size for index, size in sizes.items() if AttachmentPlace(store_row, index) in erased])
                     self.quota.free(self.council.dag.rows[event.operation], freed)
-                    batch.erased |= gone
+                    batch.erased |= erased
             elif isinstance(event, operation_outcomes.OperationsForgotten):
                 forgotten = set(event.operations)
                 self.quota.reset()
@@ -366,17 +372,17 @@ def _build_envelope(raw: bytes, small: dict[int, Content]) -> Envelope:
     return Envelope(bare.operation, select_inline_contents(contents))
 
 
-def _insert_attachments(raw: bytes, begin: int, small: dict[int, Content]) -> bytes:
+def _insert_attachments(raw: bytes, offset: int, small: dict[int, Content]) -> bytes:
     """Return an encoded envelope with the small attachments that are stored separately.
 
-    begin: the offset of the list of contents in `raw`.
+    offset: the offset of the list of contents in `raw`.
     small: the attachments by index.
     """
-    count = raw[begin] - _CBOR_LIST
-    if not 0 < count < _SHORT_LIST or raw[begin + 1 :] != _CBOR_NULL * count:
-        return _build_envelope(raw, small).encode()  # it has parts, or an unusual size
+    count = raw[offset] - _CBOR_LIST
+    if not 0 < count < _SHORT_LIST or raw[offset + 1 :] != _CBOR_NULL * count:
+        return _build_envelope(raw, small).encode()  # The fast path only handles short lists of attachments.
     room = MAX_INLINE
-    pieces = [raw[: begin + 1]]
+    pieces = [raw[: offset + 1]]
     for index in range(count):
         content = small.get(index)
         if content is None or len(content.data) > room:
@@ -390,7 +396,7 @@ def _insert_attachments(raw: bytes, begin: int, small: dict[int, Content]) -> by
 def _strip_attachments(envelope: Envelope, data: bytes) -> bytes:
     """Return an envelope's bytes without the attachments. Contents that are not attachments remain."""
     count = len(envelope.contents)
-    if count < _SHORT_LIST and not any(map(_get_sort, envelope.operation.contents)):  # only attachments
+    if count < _SHORT_LIST and not any(map(_get_sort, envelope.operation.contents)):  # All contents are attachments.
         return data[: _find_contents(data)] + _EMPTY_CONTENTS[count]
     parts = tuple([None if content is None or content.salt else content for content in envelope.contents])
     return Envelope(envelope.operation, parts).encode()

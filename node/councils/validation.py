@@ -74,12 +74,12 @@ class UnsavedChange:
     time_limit: float | None = None
     """The seconds after which the remaining operations are not inserted. None: all are inserted.
 
-    An operation that needs a computation of seconds is not inserted either, unless this is None.
+    An operation that needs a slow computation is not inserted either, unless this is None.
     """
     work: DeferredWork | None = None
-    """A computation of seconds that is needed before the next operation can be inserted."""
+    """A slow computation that is needed before the next operation can be inserted."""
     deferred: list[tuple[Envelope, bytes, bytes | None]] = field(default_factory=list)
-    """Operations that can be inserted now that others have arrived, but first need a computation of seconds.
+    """Operations that can be inserted now that others have arrived, but first need a slow computation.
 
     Each has its envelope, its bytes and its sender, which is None for a local user.
     """
@@ -89,21 +89,21 @@ class OperationValidator:
     """Inserts operations into the councils of this node. Saves nothing: an `UnsavedChange` collects what to save.
 
     councils: the councils on this node.
-    begin: adds a council to them, given its number in the store.
-    expected: returns whether a peer may send this operation, which founds a council.
+    add_council: adds a council to them, given its number in the store.
+    is_expected: returns whether a peer may send this operation, which founds a council.
     """
 
     def __init__(
         self,
         store: Store,
         councils: Mapping[bytes, StoredCouncil],
-        begin: Callable[[Council, int], StoredCouncil],
-        expected: Callable[[Operation], bool],
+        add_council: Callable[[Council, int], StoredCouncil],
+        is_expected: Callable[[Operation], bool],
     ) -> None:
         self._store = store
         self._stored = councils
-        self._begin = begin
-        self._is_expected = expected
+        self._add_council = add_council
+        self._is_expected = is_expected
         self._evidence: dict[bytes, BranchEvidence] = {}
         self.waiting = WaitingQueue()
         """Operations that build on missing ones."""
@@ -120,12 +120,13 @@ class OperationValidator:
         waiting for missing ones.
         """
         self._evidence.pop(council, None)
-        self.waiting = WaitingQueue()  # what the operations wait for may be here afterwards; a sync brings them
+        # Their dependencies may be present after the reload. The next sync fetches the dropped operations again.
+        self.waiting = WaitingQueue()
 
     def insert_operations(
-        self, said: Sequence[IncomingOperation], source: bytes | None, change: UnsavedChange
+        self, operations: Sequence[IncomingOperation], source: bytes | None, change: UnsavedChange
     ) -> list[Outcome]:
-        """Validate the operations in `said`, and add the valid ones to their councils' logs in memory.
+        """Validate the operations in `operations`, and add the valid ones to their councils' logs in memory.
 
         Return an outcome for each, such as accepted or rejected. If `change` has a `time_limit`, this can stop early:
         when the time is up, after at least one operation, or before an operation that needs a slow check of proofs.
@@ -134,25 +135,24 @@ class OperationValidator:
         source: the peer that sent them, or None for a local user.
         change: collects what to save.
         """
-        out: list[Outcome] = []
-        end = inf if change.time_limit is None else monotonic() + change.time_limit
-        while len(out) < len(said) and not (out and monotonic() > end):
-            out += self._insert_simple(said, len(out), source, change)
-            if len(out) < len(said):
-                envelope, data, good = said[len(out)]
+        outcomes: list[Outcome] = []
+        deadline = inf if change.time_limit is None else monotonic() + change.time_limit
+        while len(outcomes) < len(operations) and not (outcomes and monotonic() > deadline):
+            outcomes += self._insert_simple(operations, len(outcomes), source, change)
+            if len(outcomes) < len(operations):
+                envelope, data, is_signed = operations[len(outcomes)]
                 if not isinstance(envelope, Rejected):
-                    if change.time_limit is not None and good is not False:
+                    if change.time_limit is not None and is_signed is not False:
                         change.work = self._find_work(envelope)
                         if change.work is not None:
                             break
-                    out.append(self._insert_one(envelope, data, good, source, change))
+                    outcomes.append(self._insert_one(envelope, data, is_signed, source, change))
                 else:
-                    out.append(envelope)
-        return out
+                    outcomes.append(envelope)
+        return outcomes
 
     def _find_work(self, envelope: Envelope) -> DeferredWork | None:
-        """Return the next check of a secret ballot's proofs that is needed before an operation can be inserted, or
-        None.
+        """Return the next check of a secret ballot's proofs that must precede inserting an operation, or None.
 
         Such a check can take seconds, so the caller runs it in another thread.
         """
@@ -162,7 +162,7 @@ class OperationValidator:
         return find_needed_proof(stored.council.box.ballots, envelope)
 
     def _insert_simple(
-        self, operations: Sequence[IncomingOperation], begin: int, source: bytes | None, change: UnsavedChange
+        self, operations: Sequence[IncomingOperation], start: int, source: bytes | None, change: UnsavedChange
     ) -> list[Outcome]:
         """Insert a run of operations that need few checks, such as comments, and return their outcomes.
 
@@ -172,29 +172,28 @@ class OperationValidator:
         source: the peer that sent them, or None for a local user.
         change: collects what to save.
         """
-        first, _, _ = operations[begin]
+        first, _, _ = operations[start]
         stored = None if isinstance(first, Rejected) else self._stored.get(first.operation.council)
         if stored is None:
             return []
         council = stored.council
-        heard: list[tuple[Envelope, bytes]] = []
-        count = insert_simple_operations(council, _list_simple_operations(operations, begin, stored, source, heard))
+        run: list[tuple[Envelope, bytes]] = []
+        count = insert_simple_operations(council, _list_simple_operations(operations, start, stored, source, run))
         if not count:
             return []
-        del heard[count:]
+        del run[count:]
         epochs = council.dag.epoch[-count:]
-        self._save_operations(stored, heard, len(council.dag.ids) - count, source, change)
+        self._save_operations(stored, run, len(council.dag.ids) - count, source, change)
         if change.has_subscribers:
-            said_here = [envelope.operation for envelope, _ in heard]
+            inserted = [envelope.operation for envelope, _ in run]
             change.events.append(
-                (council.id, [operation_outcomes.OperationAdded(each.id, each.kind, None) for each in said_here])
+                (council.id, [operation_outcomes.OperationAdded(op.id, op.kind, None) for op in inserted])
             )
         if self.waiting:
-            for envelope, _ in heard:
+            for envelope, _ in run:
                 self._insert_waiting(envelope.operation.id, change)
         return [
-            Accepted(envelope.operation.id, council.id, epoch)
-            for (envelope, _), epoch in zip(heard, epochs, strict=True)
+            Accepted(envelope.operation.id, council.id, epoch) for (envelope, _), epoch in zip(run, epochs, strict=True)
         ]
 
     def _insert_one(
@@ -236,15 +235,15 @@ class OperationValidator:
         refusal = _build_quota_refusal(stored.council) if stored.quota.is_exceeded_by(operation) else None
         if refusal is None and _is_unsealed_vote(stored.council, operation):
             refusal = _UNSEALED_VOTE
-        found = stored.council.foresee(envelope)
-        match found:
+        prediction = stored.council.foresee(envelope)
+        match prediction:
             case operation_outcomes.KnownOperation():
                 return AlreadyStored(operation.id, stored.council.id)
             case operation_outcomes.WaitingOperation(missing, rules):
                 return WaitingForDependencies(operation.id, stored.council.id, missing, rules)
             case operation_outcomes.RefusedOperation(refused):
                 return Rejected(operation.id, refused)
-        return found if refusal is None else Rejected(operation.id, refusal)
+        return prediction if refusal is None else Rejected(operation.id, refusal)
 
     def _insert_waiting(self, operation: bytes, change: UnsavedChange) -> None:
         """Insert the operations that were waiting for `operation`, then those that were waiting for them, and so on.
@@ -283,7 +282,7 @@ class OperationValidator:
             events = outcome.events
             self._save_operations(stored, [(envelope, data)], outcome.row, source, change)
             change.events.append((council.id, events))
-            if len(events) > 1:  # more than the event that it was added
+            if len(events) > 1:  # The operation caused other events besides `OperationAdded`.
                 stored.apply_deletions(events, change.batch)
                 change.changed.add(council.id)
             return Accepted(operation.id, council.id, outcome.epoch)
@@ -304,16 +303,16 @@ class OperationValidator:
             case operation_outcomes.RivalEpoch(number, _, _):
                 if self._get_evidence(stored).add(envelope, is_local=source is None):
                     change.batch.rivals.append((stored.number, operation.id, data))
-                words = f"epoch {number} belongs to another branch. This node stays on its own branch, and keeps this as proof."
-                return OnOtherBranch(operation.id, council.id, Refusal("rival", words))
+                message = f"epoch {number} belongs to another branch. This node stays on its own branch, and keeps this as proof."
+                return OnOtherBranch(operation.id, council.id, Refusal("rival", message))
 
     def _get_evidence(self, stored: StoredCouncil) -> BranchEvidence:
         """Return the stored evidence that a council's history has split: signed states that conflict with this node's."""
-        proof = self._evidence.get(stored.council.id)
-        if proof is None:
-            kept = self._store.list_rivals(stored.number)
-            proof = self._evidence[stored.council.id] = BranchEvidence(raw for _, raw in kept)
-        return proof
+        evidence = self._evidence.get(stored.council.id)
+        if evidence is None:
+            rivals = self._store.list_rivals(stored.number)
+            evidence = self._evidence[stored.council.id] = BranchEvidence(raw for _, raw in rivals)
+        return evidence
 
     def _save_operations(
         self,
@@ -337,7 +336,7 @@ class OperationValidator:
                 StoredOperation(council, envelope.operation.id, data, source) for envelope, data in envelopes
             ]
         if self.receipt_timer is not None:
-            # In the same commit, so that all saved operations have a time, and the other way round.
+            # Arrival times go into the same commit, so that an operation and its time are always saved together.
             change.batch.receipts += self.receipt_timer(council, [envelope.operation.id for envelope, _ in envelopes])
 
     def _add_new_council(
@@ -367,7 +366,7 @@ class OperationValidator:
             return WaitingForDependencies(operation.id, operation.id, (), str(rules))
         if not isinstance(council, Council):
             return Rejected(operation.id, council)
-        stored = self._begin(council, self._store.get_council_number(council.id))
+        stored = self._add_council(council, self._store.get_council_number(council.id))
         self._save_operations(stored, [(envelope, data)], 0, source, change)
         added = operation_outcomes.OperationAdded(operation.id, operation.kind, None)
         change.events.append((council.id, (added, operation_outcomes.EpochEntered(0, council.head.digest, ()))))
@@ -391,34 +390,33 @@ def _check_founding(envelope: Envelope) -> Outcome | None:
 
 def _list_simple_operations(
     operations: Sequence[IncomingOperation],
-    begin: int,
+    start: int,
     stored: StoredCouncil,
     source: bytes | None,
-    out: list[tuple[Envelope, bytes]],
+    collected: list[tuple[Envelope, bytes]],
 ) -> Iterator[Operation]:
-    """Yield a run of operations that may be inserted together: of the council `stored`, validly signed, and with room
-    on the disk.
+    """Yield a run of validly signed operations of the council `stored` that fit the quota, to insert together.
 
     The run starts at `operations[begin]` and ends before the first that does not qualify.
 
     source: the peer that sent them, or None for a local user.
-    out: the list to which their envelopes and bytes are appended.
+    collected: the list to which their envelopes and bytes are appended.
     """
     council = stored.council.id
-    attached, ample = 0, stored.quota.get_guaranteed_room()
-    room_of = cache(stored.quota.get_author_room)  # nothing in this run is counted before its end
-    for envelope, data, good in islice(operations, begin, None):
-        if not good or isinstance(envelope, Rejected) or envelope.operation.council != council:
+    attached, guaranteed = 0, stored.quota.get_guaranteed_room()
+    room_of = cache(stored.quota.get_author_room)  # The quota is not updated until this run ends.
+    for envelope, data, is_signed in islice(operations, start, None):
+        if not is_signed or isinstance(envelope, Rejected) or envelope.operation.council != council:
             return
         operation = envelope.operation
         if source is None and operation.contents:
-            # Count all attachments in this run as if they had one author. If that is too much, a separate run shows the
-            # real room.
+            # Count all attachments in this run as if they had one author. If that exceeds the quota, end the run,
+            # so that the operation is checked against up-to-date figures.
             for content in operation.contents:
                 attached += content.size
-            if attached > ample and attached > room_of(operation.author):
+            if attached > guaranteed and attached > room_of(operation.author):
                 return
-        out.append((envelope, data))
+        collected.append((envelope, data))
         yield operation
 
 
@@ -426,8 +424,8 @@ def _is_unsealed_vote(council: Council, operation: Operation) -> bool:
     """Return whether an operation is an unencrypted vote in a secret ballot, which everyone could read."""
     if operation.kind != "ballot.cast" or operation.body.get("choice") is None:
         return False
-    named = operation.body.get("ballot")  # can be any value
-    ballot = council.box.ballots.get(named) if isinstance(named, bytes) else None
+    ballot_id = operation.body.get("ballot")  # The body is not validated yet, so this can have any type.
+    ballot = council.box.ballots.get(ballot_id) if isinstance(ballot_id, bytes) else None
     return ballot is not None and ballot.secret
 
 

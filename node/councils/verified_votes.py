@@ -12,7 +12,7 @@ from node.storage.store import Store
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import OperationAdded
 
-_ENTRY_BYTES: Final = 33  # an id, and whether the vote is valid
+_ENTRY_BYTES: Final = 33  # A 32-byte id, and one byte that says whether the vote is valid.
 
 
 def _get_fact_name(council: bytes) -> str:
@@ -21,9 +21,9 @@ def _get_fact_name(council: bytes) -> str:
 
 def load_verified_votes(store: Store, council: Council) -> None:
     """Load into a council which of its encrypted votes are known to be valid, so that they are not verified again."""
-    noted = store.load_fact(_get_fact_name(council.id)) or b""
-    for at in range(0, len(noted), _ENTRY_BYTES):
-        council.box.checked[noted[at : at + 32]] = noted[at + 32] == 1
+    raw = store.load_fact(_get_fact_name(council.id)) or b""
+    for offset in range(0, len(raw), _ENTRY_BYTES):
+        council.box.checked[raw[offset : offset + 32]] = raw[offset + 32] == 1
 
 
 def save_verified_votes(
@@ -33,7 +33,11 @@ def save_verified_votes(
 
     events: (council id, its new events).
     """
-    for council, several in events:
+    for council, new_events in events:
         checked = councils[council].box.checked
-        if checked and any(isinstance(event, OperationAdded) and event.kind == "teller.certify" for event in several):
-            store.save_fact(_get_fact_name(council), b"".join(id + bytes([holds]) for id, holds in checked.items()))
+        if checked and any(
+            isinstance(event, OperationAdded) and event.kind == "teller.certify" for event in new_events
+        ):
+            store.save_fact(
+                _get_fact_name(council), b"".join(id + bytes([is_valid]) for id, is_valid in checked.items())
+            )

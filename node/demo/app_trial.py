@@ -45,27 +45,27 @@ class AppTrial:
             folder = home.folder / "hall"
             folder.mkdir(exist_ok=True, mode=0o700)
             (folder / "trying.html").symlink_to(app.resolve())
-        self._found()
-        there = OperationBatch(self.village["Ana"].client(), self.council)
-        self._admit_neighbours(there)
-        self._add_app(there, app.stem)
-        self._add_nodes(there)
+        self._found_council()
+        batch = OperationBatch(self.village["Ana"].client(), self.council)
+        self._admit_neighbours(batch)
+        self._add_app(batch, app.stem)
+        self._add_nodes(batch)
 
     def addresses(self) -> dict[str, str]:
         """Return an address for each neighbour: name -> URL.
 
         A browser that opens it can sign for that neighbour from then on, and shows the app.
         """
-        found = {}
+        urls = {}
         for name in _PEOPLE:
-            door = BrowserSignIn(self.village[name].client(), self.council, self.people[name])
-            address = door.address()
-            Thread(target=_enrol_browsers, args=(door, address), daemon=True).start()
-            place = f"{format_operation_id(self.council)}/a/{format_operation_id(self.proposal)}"
-            found[name] = address.replace("#", f"?c={place}#")
-        return found
+            sign_in = BrowserSignIn(self.village[name].client(), self.council, self.people[name])
+            address = sign_in.address()
+            Thread(target=_enrol_browsers, args=(sign_in, address), daemon=True).start()
+            app_path = f"{format_operation_id(self.council)}/a/{format_operation_id(self.proposal)}"
+            urls[name] = address.replace("#", f"?c={app_path}#")
+        return urls
 
-    def _found(self) -> None:
+    def _found_council(self) -> None:
         charter = create_charter(
             "working-group",
             "Mill Street",
@@ -83,19 +83,21 @@ class AppTrial:
         secret, ana, others = secrets.token_bytes(32), self.people["Ana"], [self.people[name] for name in _PEOPLE[1:]]
         batch.load_draft()
         depth = batch.depth
-        letter = batch.sign_operation(ana, "council.invite", {"key": derive_public_key(secret), "uses": len(others)})
-        asked = [one.request(self.council, letter, depth, secret) for one in others]
-        for request in sorted(asked, key=lambda one: one.operation.id):
+        invitation = batch.sign_operation(
+            ana, "council.invite", {"key": derive_public_key(secret), "uses": len(others)}
+        )
+        requests = [person.request(self.council, invitation, depth, secret) for person in others]
+        for request in sorted(requests, key=lambda request: request.operation.id):
             batch.add(request)
         batch.submit()
         batch.load_draft()
-        for request in asked:
-            admitted = Move(Admit(request.operation.id)).data()
-            batch.sign_operation(ana, "motion.move", admitted, needs=[request.operation.id])
+        for request in requests:
+            motion = Move(Admit(request.operation.id)).data()
+            batch.sign_operation(ana, "motion.move", motion, needs=[request.operation.id])
         batch.submit()
-        everybody = len(_PEOPLE)
+        expected = len(_PEOPLE)
         self.village.wait_until(
-            self.village["Ana"], format_operation_id(self.council), lambda: len(batch.memberships()) == everybody
+            self.village["Ana"], format_operation_id(self.council), lambda: len(batch.memberships()) == expected
         )
 
     def _add_app(self, batch: OperationBatch, title: str) -> None:
@@ -111,18 +113,18 @@ class AppTrial:
 
     def _add_nodes(self, batch: OperationBatch) -> None:
         """Add the nodes of the other two people to the council, and let these nodes fetch its log."""
-        who = batch.memberships()
+        memberships = batch.memberships()
         batch.load_draft()
         for name in _PEOPLE[1:]:
-            own = get_node_proofs(self.village[name].client(), who[name])
-            body = EnrolNode(bytes.fromhex(own.node), bytes.fromhex(own.node_possession), own.addresses)
+            proofs = get_node_proofs(self.village[name].client(), memberships[name])
+            body = EnrolNode(bytes.fromhex(proofs.node), bytes.fromhex(proofs.node_possession), proofs.addresses)
             batch.sign_operation(self.people[name], "node.enrol", body.data())
         batch.submit()
         ana = self.village["Ana"].client().get("/v1/node", NodeAnswer)
-        at = JoinNode(peer=ana.peer, addresses=[one.partition("/p2p/")[0] for one in ana.addresses])
+        ana_node = JoinNode(peer=ana.peer, addresses=[address.partition("/p2p/")[0] for address in ana.addresses])
         for name in _PEOPLE[1:]:
-            asked = FollowAsked(council=format_operation_id(self.council), nodes=[at])
-            self.village[name].client().post("/v1/following", asked, JoinAnswer)
+            request = FollowAsked(council=format_operation_id(self.council), nodes=[ana_node])
+            self.village[name].client().post("/v1/following", request, JoinAnswer)
         self.village.wait_until_synced(format_operation_id(self.council))
 
 

@@ -15,7 +15,13 @@ from typing import Final
 
 from node.tls import create_unverified_context
 
-_OWN_HEADERS: Final = {"connection", "content-length", "keep-alive", "strict-transport-security", "transfer-encoding"}
+_DROPPED_HEADERS: Final = {
+    "connection",
+    "content-length",
+    "keep-alive",
+    "strict-transport-security",
+    "transfer-encoding",
+}
 _CHUNK_BYTES: Final = 1 << 16
 _SECURE_COOKIE: Final = "__Host-"
 """The prefix of cookie names that browsers accept only by https."""
@@ -51,19 +57,19 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         """Pass a request on to the server for hosted councils, and return its answer."""
         name, _, port = self.headers["host"].partition(":")
-        trust = create_unverified_context()
-        line = http.client.HTTPSConnection(name, int(port or 80))
-        line.sock = trust.wrap_socket(
+        tls_context = create_unverified_context()
+        upstream = http.client.HTTPSConnection(name, int(port or 80))
+        upstream.sock = tls_context.wrap_socket(
             socket.create_connection((self.server.host_ip, self.server.server_port)), server_hostname=name
         )
         body = self.rfile.read(int(self.headers["content-length"] or 0))
         try:
-            line.request(self.command, self.path, body or None, self._list_request_headers())
-            self._answer(line.getresponse())
+            upstream.request(self.command, self.path, body or None, self._list_request_headers())
+            self._relay_response(upstream.getresponse())
         except (OSError, http.client.HTTPException):
-            self.close_connection = True  # the browser or the host has ended it
+            self.close_connection = True  # The browser or the host has disconnected.
         finally:
-            line.close()
+            upstream.close()
 
     do_POST = do_PUT = do_GET  # noqa: N815  # the names that http.server calls
 
@@ -75,26 +81,26 @@ class _Handler(BaseHTTPRequestHandler):
             headers["cookie"] = re.sub(rf"(^|; ){_PLAIN_COOKIE}", rf"\1{_SECURE_COOKIE}", headers["cookie"])
         return headers
 
-    def _answer(self, answer: http.client.HTTPResponse) -> None:
-        self.send_response(answer.status)
-        for name, value in answer.headers.items():
+    def _relay_response(self, response: http.client.HTTPResponse) -> None:
+        self.send_response(response.status)
+        for name, value in response.headers.items():
             if name.lower() == "set-cookie":
                 value = re.sub("; *secure", "", value.replace(_SECURE_COOKIE, _PLAIN_COOKIE), flags=re.IGNORECASE)
-            if name.lower() not in _OWN_HEADERS:
-                self.send_header(name, self._make_plain(value.encode()).decode())
+            if name.lower() not in _DROPPED_HEADERS:
+                self.send_header(name, self._rewrite_to_http(value.encode()).decode())
         self.send_header("connection", "close")
         self.end_headers()
-        if answer.headers["content-length"]:
-            data = answer.read()
-            if answer.headers["content-encoding"] == "gzip":
+        if response.headers["content-length"]:
+            data = response.read()
+            if response.headers["content-encoding"] == "gzip":
                 data = gzip.compress(_SIGNED_ORIGIN[1].join(gzip.decompress(data).split(_SIGNED_ORIGIN[0])), 1)
-            self.wfile.write(self._make_plain(data))
+            self.wfile.write(self._rewrite_to_http(data))
             return
-        while piece := answer.read1(_CHUNK_BYTES):  # a page may listen for hours
-            self.wfile.write(piece)
+        while chunk := response.read1(_CHUNK_BYTES):  # An event stream can stay open for hours.
+            self.wfile.write(chunk)
             self.wfile.flush()
 
-    def _make_plain(self, text: bytes) -> bytes:
+    def _rewrite_to_http(self, text: bytes) -> bytes:
         return self.server.secure_address.sub(rb"http://\1", text)
 
     def log_message(self, format: str, *args: object) -> None:

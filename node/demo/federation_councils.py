@@ -18,8 +18,8 @@ The second represents it in their parent council, and the third is her substitut
 COALITION: Final = "River Watch"
 _WATCHERS: Final = ("Jo", "Kim")
 VALLEY: Final = "Valley"
-_FEW: Final = ("--reason", "a demonstration")
-_SPANS: Final = ("--notice", "0", "--discussion", "0", "--grace", "1s")
+_SIZE_REASON: Final = ("--reason", "a demonstration")
+_SHORT_DURATIONS: Final = ("--notice", "0", "--discussion", "0", "--grace", "1s")
 
 
 @dataclass(slots=True)
@@ -42,8 +42,8 @@ class Commonwealth:
         self.village.build([*COMMUNES, COALITION])
         people = {**COMMUNES, COALITION: _WATCHERS}
         run_in_parallel(people, lambda name: self._begin(name, people[name]))
-        for name, who in COMMUNES.items():
-            self.telling.say(f"{', '.join(who[:-1])} and {who[-1]} are the council of {name}.")
+        for name, members in COMMUNES.items():
+            self.telling.say(f"{', '.join(members[:-1])} and {members[-1]} are the council of {name}.")
         self.telling.say(
             f"{' and '.join(_WATCHERS)} are {COALITION}, a group of associations that look after the river."
         )
@@ -53,17 +53,17 @@ class Commonwealth:
         """Return the node (its data folder and process) that all members of the demonstration's council `name` use."""
         return self.village[name]
 
-    def decide(self, name: str, *words: str) -> Any:
+    def decide(self, name: str, *arguments: str) -> Any:
         """Let the council `name` decide something: one member runs a command that proposes it, and another agrees.
 
         Return the decided motion, as `--json` prints it.
 
-        words: the arguments of the command.
+        arguments: the arguments of the command.
         """
         hall, (first, second) = self.hall(name), {**COMMUNES, COALITION: _WATCHERS}[name][:2]
-        # The delegate to the valley does not decide in her commune here: the first and the last of its three people do.
+        # In a commune, the first and the third member decide, because the second one is its delegate.
         second = COMMUNES[name][2] if name in COMMUNES else second
-        motion = hall.moot_as(first, *words, "-c", name)["motion"]
+        motion = hall.moot_as(first, *arguments, "-c", name)["motion"]
         return hall.moot_as(second, "assent", motion, "-c", name, "--wait")
 
     def _begin(self, name: str, people: tuple[str, ...]) -> None:
@@ -72,54 +72,64 @@ class Commonwealth:
         for person in people:
             hall.moot("key", "new", person)
         first, *others = people
-        size = ("--template", "working-group", "--min", str(len(people)), *_FEW)
-        self.ids[name] = hall.moot_as(first, "council", "found", "--name", name, *size, *_SPANS)["council"]
+        size = ("--template", "working-group", "--min", str(len(people)), *_SIZE_REASON)
+        self.ids[name] = hall.moot_as(first, "council", "found", "--name", name, *size, *_SHORT_DURATIONS)["council"]
         ticket = hall.moot_as(first, "invite", "--uses", str(len(others)))["ticket"]
-        inside = [first]
+        members = [first]
         for person in others:
             hall.moot_as(person, "join", ticket)
-            for member in inside[1:]:
+            for member in members[1:]:
                 hall.moot_as(member, "admit", person)
             hall.moot_as(first, "admit", person, "--wait")
-            inside.append(person)
+            members.append(person)
 
     def _federate(self) -> None:
         """Let each council decide to join the parent council, and choose its delegate there."""
         self.telling.chapter("A common council")
         mill = self.hall("Mill")
         rules = ("--endorsement", "at_least:2/3", "--endorsement-notice", "0", "--reviewer", self.ids[COALITION])
-        words = ("--template", "federation", "--name", VALLEY, "--min", "2", *_FEW, *_SPANS, *rules)
-        self.ids[VALLEY] = mill.moot_as("Ana", "council", "found", *words)["council"]
-        way = mill.moot_unsigned("seat", "invite", "-c", VALLEY)["way"]
-        began = time.time()  # the clock by which ballots end
-        run_in_parallel(self.village.homes, lambda name: self.decide(name, "seat", "join", way))
+        arguments = (
+            "--template",
+            "federation",
+            "--name",
+            VALLEY,
+            "--min",
+            "2",
+            *_SIZE_REASON,
+            *_SHORT_DURATIONS,
+            *rules,
+        )
+        self.ids[VALLEY] = mill.moot_as("Ana", "council", "found", *arguments)["council"]
+        address = mill.moot_unsigned("seat", "invite", "-c", VALLEY)["way"]
+        began = time.time()  # Ballot deadlines use the wall clock.
+        run_in_parallel(self.village.homes, lambda name: self.decide(name, "seat", "join", address))
         self.pace = time.time() - began
-        run_in_parallel(COMMUNES, self._mandate)
+        run_in_parallel(COMMUNES, self._choose_delegates)
         for name in ("Mill", COALITION, "Barn", "Quay"):
-            paper = self.hall(name).moot_unsigned("seat", "apply", "-c", name)["application"]
-            mill.moot_as("Ana", "seat", "bring", paper, "-c", VALLEY)
+            application = self.hall(name).moot_unsigned("seat", "apply", "-c", name)["application"]
+            mill.moot_as("Ana", "seat", "bring", application, "-c", VALLEY)
             motion = mill.moot_as("Ana", "seat", "grant", name, "-c", VALLEY)["motion"]
-            if name != "Mill":  # which has a say in who comes after it
+            if name != "Mill":  # Once Mill has its seat, its delegate has to agree to the others.
                 mill.moot_as("Ben", "assent", motion, "-c", VALLEY, "--wait")
         mill.moot_as("Ana", "leave", "-c", VALLEY)
         self.village.wait_until_synced(self.ids[VALLEY])
-        speakers = ", ".join(f"{people[1]} for {name}" for name, people in COMMUNES.items())
+        delegates = ", ".join(f"{people[1]} for {name}" for name, people in COMMUNES.items())
         self.telling.say(
-            f"The communes found a common council, the {VALLEY}. Its members are the communes themselves, and each has chosen a delegate: {speakers}."
+            f"The communes found a common council, the {VALLEY}. Its members are the communes themselves, and each has chosen a delegate: {delegates}."
         )
         self.telling.say(f"What the {VALLEY} adopts only comes into force once two thirds of the communes agree.")
         self.telling.say(
             f"{COALITION} reviews these decisions. It has no vote, but it can ask questions, which must be answered."
         )
 
-    def _mandate(self, name: str) -> None:
-        hall, (_, *speakers) = self.hall(name), COMMUNES[name]
-        offers = [hall.moot_as(person, "mandate", "stand", "-c", name)["offer"] for person in speakers]
+    def _choose_delegates(self, name: str) -> None:
+        hall, (_, *candidates) = self.hall(name), COMMUNES[name]
+        offers = [hall.moot_as(person, "mandate", "stand", "-c", name)["offer"] for person in candidates]
         self.decide(name, "mandate", "give", *offers, "--for", "180d")
 
 
 def run_in_parallel(names: Iterable[str], act: Callable[[str], object]) -> None:
     """Call `act` with each of these names of councils, all at once in threads, and wait until all have returned."""
     with ThreadPoolExecutor() as pool:
-        for done in [pool.submit(partial(act, name)) for name in names]:
-            done.result()
+        for future in [pool.submit(partial(act, name)) for name in names]:
+            future.result()

@@ -57,23 +57,28 @@ class FerryStory:
         self.telling.say(
             f"Cleo proposes in Mill: '{TITLE}. {_TEXT}' Mill adopts this, but cannot decide it for the other communes."
         )
-        brought = mill.moot_as("Ben", "propose", TITLE, "--text", _TEXT, "-c", VALLEY)["proposal"]
-        span = self._compute_span(3)
-        words = ("--proposal", brought, "--adopt", "--in", f"{span}s", "--wait", "--seconds", "60")
-        self.ballot = mill.moot_as("Ben", "ballot", "open", "Shall we have a ferry?", *words, "-c", VALLEY)["ballot"]
+        proposal = mill.moot_as("Ben", "propose", TITLE, "--text", _TEXT, "-c", VALLEY)["proposal"]
+        seconds = self._compute_duration(3)
+        arguments = ("--proposal", proposal, "--adopt", "--in", f"{seconds}s", "--wait", "--seconds", "60")
+        self.ballot = mill.moot_as("Ben", "ballot", "open", "Shall we have a ferry?", *arguments, "-c", VALLEY)[
+            "ballot"
+        ]
         self.village.wait_until_synced(self.councils.ids[VALLEY])
-        self.telling.say(f"So Ben, the delegate of Mill, opens a vote in the {VALLEY}. It lasts {span} seconds.")
-        self.facts["proposal"] = brought
+        self.telling.say(f"So Ben, the delegate of Mill, opens a vote in the {VALLEY}. It lasts {seconds} seconds.")
+        self.facts["proposal"] = proposal
 
-    def _compute_span(self, decisions: int) -> int:
+    def _compute_duration(self, decisions: int) -> int:
         """Return how many seconds to allow for this number of decisions of a council. A slow computer needs longer."""
         return math.ceil(10 + decisions * self.councils.pace)
 
     def _vote(self) -> None:
         self.telling.chapter("The communes tell their delegates how to vote")
         barn, quay = self.village["Barn"], self.village["Quay"]
-        told = {"Mill": "yes", "Quay": "no"}
-        run_in_parallel(told, lambda name: self.councils.decide(name, "mandate", "instruct", self.ballot, told[name]))
+        instructions = {"Mill": "yes", "Quay": "no"}
+        run_in_parallel(
+            instructions,
+            lambda name: self.councils.decide(name, "mandate", "instruct", self.ballot, instructions[name]),
+        )
         self.telling.say("Mill decides to vote yes, and Quay decides to vote no. Barn lets its delegate Eva choose.")
         quay.moot_as("Hana", "ballot", "cast", self.ballot, "yes", "-c", VALLEY)
         self.telling.say(
@@ -81,7 +86,7 @@ class FerryStory:
         )
         barn.moot_as("Eva", "ballot", "cast", self.ballot, "no", "-c", VALLEY)
         self.councils.decide("Barn", "mandate", "recall", "Eva", "--reason", "She did not ask us.")
-        self.village.wait_until(barn, self.councils.ids[VALLEY], lambda: self._speaks("Barn", "Finn"))
+        self.village.wait_until(barn, self.councils.ids[VALLEY], lambda: self._is_delegate("Barn", "Finn"))
         self.telling.say(
             "Eva votes no without asking anyone in Barn. Barn recalls her at once. Her vote no longer counts, and Finn takes over."
         )
@@ -118,28 +123,28 @@ class FerryStory:
             for name, seat in checks.items()
         ]
 
-    def _speaks(self, commune: str, person: str) -> bool:
+    def _is_delegate(self, commune: str, person: str) -> bool:
         answer = self.village[commune].client().get(f"/v1/councils/{self.councils.ids[VALLEY]}/seats", SeatsAnswer)
         return any(
             seat.council == self.councils.ids[commune] and seat.delegates[:1] == [person] for seat in answer.seats
         )
 
     def _has_open_question(self) -> bool:
-        """Return whether a member council still waits for an answer to its question about the parent's text."""
+        """Return whether the reviewing council still waits for an answer to its question about the parent's text."""
         path = f"/v1/councils/{self.councils.ids[VALLEY]}/reviews"
-        every = self.village["Mill"].client().get(path, list[ReviewAnswer])
-        return any(question.state == "open" for review in every for question in review.questions)
+        reviews = self.village["Mill"].client().get(path, list[ReviewAnswer])
+        return any(question.state == "open" for review in reviews for question in review.questions)
 
     def _endorse(self) -> None:
         self.telling.chapter("The communes have the last word")
         mill = self.village["Mill"]
-        span = self._compute_span(3)
-        asked = mill.moot_as(
-            "Ben", "endorse", "ask", TITLE, "--in", f"{span}s", "--wait", "--seconds", "60", "-c", VALLEY
+        seconds = self._compute_duration(3)
+        request = mill.moot_as(
+            "Ben", "endorse", "ask", TITLE, "--in", f"{seconds}s", "--wait", "--seconds", "60", "-c", VALLEY
         )
         self.village.wait_until_synced(self.councils.ids[VALLEY])
         self.telling.say(
-            f"The {VALLEY} has adopted the ferry, but this is not in force yet. First, each commune decides whether it agrees. They have {span} seconds."
+            f"The {VALLEY} has adopted the ferry, but this is not in force yet. First, each commune decides whether it agrees. They have {seconds} seconds."
         )
         self.councils.decide(COALITION, "review", "ask", TITLE, _QUESTION)
         self.telling.say(f"{COALITION} asks: '{_QUESTION}' The decision cannot come into force until this is answered.")
@@ -150,7 +155,7 @@ class FerryStory:
         motion = mill.moot_as("Ben", "review", "answer", _QUESTION, _ANSWER, "-c", VALLEY)["motion"]
         self.village["Barn"].moot_as("Finn", "assent", motion, "-c", VALLEY, "--wait")
         self.telling.say(f"Ben and Finn answer for the {VALLEY}: '{_ANSWER}'")
-        mill.moot_unsigned("ballot", "show", asked["ballot"], "--wait", "final", "--seconds", "300", "-c", VALLEY)
+        mill.moot_unsigned("ballot", "show", request["ballot"], "--wait", "final", "--seconds", "300", "-c", VALLEY)
         self.village.wait_until_synced(self.councils.ids[VALLEY])
         self.telling.say("The time is over. Everyone can now see the result:")
         self.telling.show(self.village["Quay"].moot_text("endorse", "show", TITLE, "-c", VALLEY))
@@ -158,12 +163,12 @@ class FerryStory:
     def _trace(self) -> None:
         """Narrate the last chapter: Cleo runs `moot trace` to follow the decision back to the vote that she signed."""
         self.telling.chapter("Can we trust this result?")
-        words = ("--as", "Cleo", "trace", self.ballot)
+        arguments = ("--as", "Cleo", "trace", self.ballot)
         self.telling.say(
             "Cleo does not have to trust anyone. Her computer has the proof, from the decision in the Valley back to her own signature:"
         )
-        self.telling.show(self.village["Mill"].moot_text(*words))
-        trace = self.village["Mill"].moot_unsigned(*words)
+        self.telling.show(self.village["Mill"].moot_text(*arguments))
+        trace = self.village["Mill"].moot_unsigned(*arguments)
         self.facts["trace"] = {"steps": len(trace["steps"]), "bytes": trace["bytes"], "mine": trace["mine"]}
 
     def _collect_results(self) -> dict[str, Any]:
@@ -176,23 +181,23 @@ class FerryStory:
         nodes = []
         for name, home in self.village.homes.items():
             council = home.council(valley)
-            stands = home.moot_unsigned("endorse", "show", TITLE, "-c", VALLEY)
+            endorsement = home.moot_unsigned("endorse", "show", TITLE, "-c", VALLEY)
             nodes.append(
                 {
                     "name": name,
                     "council": valley,
                     "operations": council.operations,
                     "state_digest": council.state_digest,
-                    "state": stands["state"],
+                    "state": endorsement["state"],
                 }
             )
-        alike = len({node["state_digest"] for node in nodes}) == 1
+        in_sync = len({node["state_digest"] for node in nodes}) == 1
         councils = self.village["Mill"].moot_unsigned("endorse", "show", TITLE, "-c", VALLEY)["councils"]
         return {
             "nodes": nodes,
-            "decided": alike and all(node["state"] == "in force" for node in nodes),
+            "decided": in_sync and all(node["state"] == "in force" for node in nodes),
             "seconds": round(self.telling.seconds, 1),
-            "endorsed": [one["name"] for one in councils if one["state"] == "yes"],
-            "refused": [one["name"] for one in councils if one["state"] == "no"],
+            "endorsed": [row["name"] for row in councils if row["state"] == "yes"],
+            "refused": [row["name"] for row in councils if row["state"] == "no"],
             **self.facts,
         }

@@ -32,7 +32,7 @@ This computer's browser uses the same port of 127.0.0.1.
 _FRIENDS: Final = ("Ben", "Cleo", "Dan", "Eva", "Finn", "Gita", "Hal")
 _EVENINGS: Final = (2, 3, 5)
 """The evenings on which the group could meet, in days from now."""
-_PATIENCE: Final = 60.0  # seconds
+_TIMEOUT: Final = 60.0  # seconds
 
 
 @dataclass(slots=True)
@@ -61,24 +61,24 @@ class HostedGroup:
 
     def play(self) -> None:
         """Play the demonstration, from an empty server to a group that has answered its first question."""
-        telling = Narrator(self.tell)
+        narrator = Narrator(self.tell)
         self._start_host()
-        telling.say("A server starts, on which Valley Federation hosts groups that have no computer for it.")
+        narrator.say("A server starts, on which Valley Federation hosts groups that have no computer for it.")
         ana = self._start_group(Neighbour("Ana"))
-        telling.say("Ana opens the federation's link on her phone, types two names, and has a group: Larch House.")
-        digits = ana.invite(11)
-        self.invitation = f"{ana.address}/open#{digits}"
+        narrator.say("Ana opens the federation's link on her phone, types two names, and has a group: Larch House.")
+        code = ana.invite(11)
+        self.invitation = f"{ana.address}/open#{code}"
         self.phones = [ana, *(HostedPhone(Neighbour(name), ana.address, _HOST_IP) for name in _FRIENDS)]
         for friend in self.phones[1:]:
-            friend.join(digits)
+            friend.join(code)
         ana.admit_applicants()
         for friend in self.phones[1:]:
-            friend.wait_until_admitted(_PATIENCE)
-        telling.say(
+            friend.wait_until_admitted(_TIMEOUT)
+        narrator.say(
             f"She sends her link to the group's chat. {len(_FRIENDS)} friends ask to join, and she lets them in."
         )
         self._ask_when_to_meet()
-        telling.say("They vote on when to meet. All eight have answered.")
+        narrator.say("They vote on when to meet. All eight have answered.")
 
     def visit_other_groups(self) -> None:
         """Let demonstration phones join each group that a person has started, and answer its quick questions.
@@ -96,7 +96,7 @@ class HostedGroup:
                 for friend in friends:
                     friend.join(next(iter(json.loads(codes.read_bytes()))))
             for friend, answered in self._guests[label]:
-                with contextlib.suppress(Refused):  # they wait to be admitted
+                with contextlib.suppress(Refused):  # Signing in fails until the group has admitted them.
                     friend.sign_in()
                     friend.answer_questions(answered)
 
@@ -125,10 +125,10 @@ class HostedGroup:
         days = [f"{datetime.now().astimezone() + timedelta(days=days):%Y-%m-%d} 19:00" for days in _EVENINGS]
         until = time.time_ns() // 1_000_000 + 24 * HOUR_MS
         question = {"title": 0, "until": until, "answers": days, "days": True}
-        asked = self.phones[0].say("quick.ask", question, "When do we meet?")
-        for place, phone in enumerate(self.phones):
-            says = [[day, "yes" if (place + day) % 3 else "if need be"] for day in range(len(days))]
-            phone.say("quick.say", {"ask": asked, "says": says}, needs=[asked])
+        question_id = self.phones[0].say("quick.ask", question, "When do we meet?")
+        for index, phone in enumerate(self.phones):
+            answers = [[day, "yes" if (index + day) % 3 else "if need be"] for day in range(len(days))]
+            phone.say("quick.say", {"ask": question_id, "says": answers}, needs=[question_id])
 
 
 def _write_certificate(folder: Path) -> None:
@@ -136,7 +136,7 @@ def _write_certificate(folder: Path) -> None:
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, _DOMAIN)])
     names = x509.SubjectAlternativeName([x509.DNSName(_DOMAIN), x509.DNSName(f"*.{_DOMAIN}")])
-    made = (
+    certificate = (
         x509.CertificateBuilder()
         .subject_name(name)
         .issuer_name(name)
@@ -151,4 +151,4 @@ def _write_certificate(folder: Path) -> None:
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
     private_files.write(folder / "certificate.key", private)
-    private_files.write(folder / "certificate.pem", made.public_bytes(serialization.Encoding.PEM))
+    private_files.write(folder / "certificate.pem", certificate.public_bytes(serialization.Encoding.PEM))

@@ -57,28 +57,33 @@ class HostedPhone:
         body, kind = (data, _CBOR) if isinstance(data, bytes) else (json.dumps(data).encode(), "application/json")
         return json.loads(self._request("POST", path, body, kind))
 
-    def _request(self, method: str, path: str, body: bytes | None, kind: str) -> bytes:
+    def _request(self, method: str, path: str, body: bytes | None, content_type: str) -> bytes:
         name, port = urlsplit(self.address).hostname or "", urlsplit(self.address).port or 443
-        trust = create_unverified_context()  # its certificate was made here
-        line = http.client.HTTPSConnection(name, port)
-        line.sock = trust.wrap_socket(socket.create_connection((self.ip, port)), server_hostname=name)
-        headers = {"cookie": "; ".join(f"{one}={value}" for one, value in self._cookies.items()), "accept": "text/html"}
+        tls_context = create_unverified_context()  # The demonstration's certificate is self-signed.
+        connection = http.client.HTTPSConnection(name, port)
+        connection.sock = tls_context.wrap_socket(socket.create_connection((self.ip, port)), server_hostname=name)
+        headers = {
+            "cookie": "; ".join(f"{cookie_name}={value}" for cookie_name, value in self._cookies.items()),
+            "accept": "text/html",
+        }
         if body is not None:
-            headers |= {"accept": "application/json", "content-type": kind, "origin": self.address}
+            headers |= {"accept": "application/json", "content-type": content_type, "origin": self.address}
         try:
-            line.request(method, path, body, headers)
-            answer = line.getresponse()
-            for cookie in answer.headers.get_all("set-cookie") or ():
-                one, _, value = cookie.partition(";")[0].partition("=")
-                self._cookies[one] = value
-            data = answer.read()
+            connection.request(method, path, body, headers)
+            response = connection.getresponse()
+            for cookie in response.headers.get_all("set-cookie") or ():
+                cookie_name, _, value = cookie.partition(";")[0].partition("=")
+                self._cookies[cookie_name] = value
+            data = response.read()
         finally:
-            line.close()
-        if answer.status >= 400:
+            connection.close()
+        if response.status >= 400:
             rule = (
-                json.loads(data).get("rule", "demo-phone") if "json" in answer.headers["content-type"] else "demo-phone"
+                json.loads(data).get("rule", "demo-phone")
+                if "json" in response.headers["content-type"]
+                else "demo-phone"
             )
-            raise Refused(rule, f"{self.who.name}'s phone got {answer.status} for {path}: {data[:200].decode()}")
+            raise Refused(rule, f"{self.who.name}'s phone got {response.status} for {path}: {data[:200].decode()}")
         return data
 
     def sign_in(self) -> None:
@@ -93,12 +98,12 @@ class HostedPhone:
 
         Raise `Refused` if that takes longer than `seconds`.
         """
-        until = time.monotonic() + seconds
+        deadline = time.monotonic() + seconds
         while True:
             try:
                 return self.sign_in()
             except Refused as refused:
-                if refused.rule != "asked" or time.monotonic() > until:
+                if refused.rule != "asked" or time.monotonic() > deadline:
                     raise
             time.sleep(_PAUSE)
 
@@ -123,8 +128,8 @@ class HostedPhone:
         seed = secrets.token_bytes(32)
         body = {"key": derive_public_key(seed), "uses": people, "expires": _read_clock() + 86_400_000}
         invitation = self.say("council.invite", body)
-        asked = {"invitation": format_operation_id(invitation), "seed": seed.hex()}
-        return str(self.send(f"{self.path}/letters", asked)["digits"])
+        payload = {"invitation": format_operation_id(invitation), "seed": seed.hex()}
+        return str(self.send(f"{self.path}/letters", payload)["digits"])
 
     def join(self, digits: str) -> None:
         """Ask to join the council with the code of an invitation.
@@ -134,10 +139,10 @@ class HostedPhone:
         self.send("/open", {"text": digits})
         form = re.search(r'<form[^>]* id="join"([^>]*)>', self.open_page("/hello"))
         assert form is not None
-        given = {name: unescape(value) for name, value in re.findall(r'data-([a-z]+)="([^"]*)"', form[1])}
-        self.council = parse_operation_id(given["council"])
+        fields = {name: unescape(value) for name, value in re.findall(r'data-([a-z]+)="([^"]*)"', form[1])}
+        self.council = parse_operation_id(fields["council"])
         request = self.who.request(
-            self.council, parse_operation_id(given["invitation"]), int(given["depth"]), bytes.fromhex(given["seed"])
+            self.council, parse_operation_id(fields["invitation"]), int(fields["depth"]), bytes.fromhex(fields["seed"])
         )
         self.send("/operations", request.encode())
 
@@ -147,21 +152,21 @@ class HostedPhone:
         texts: its attachments.
         needs: the ids of the operations to which the body refers.
         """
-        place = self.send(f"{self.path}/draft", {"needs": [format_operation_id(need) for need in needs]})
+        position = self.send(f"{self.path}/draft", {"needs": [format_operation_id(need) for need in needs]})
         draft = Draft(
             self.council,
             derive_public_key(self.who.phone),
-            place["depth"],
-            tuple(parse_operation_id(dep) for dep in place["deps"]),
-            place["now"],
+            position["depth"],
+            tuple(parse_operation_id(dep) for dep in position["deps"]),
+            position["now"],
             kind,
             dict(body),
             tuple(map(_build_text, texts)),
         )
         signed = draft.signed(self.who.phone)
-        came = self.send("/operations", signed.encode())
-        if came["state"] != "accepted" or came["without_effect"]:
-            raise Refused("demo-phone", f"{self.who.name}: {came['message'] or came['without_effect']}")
+        outcome = self.send("/operations", signed.encode())
+        if outcome["state"] != "accepted" or outcome["without_effect"]:
+            raise Refused("demo-phone", f"{self.who.name}: {outcome['message'] or outcome['without_effect']}")
         return signed.operation.id
 
     def answer_questions(self, answered: set[str]) -> None:
@@ -169,22 +174,22 @@ class HostedPhone:
 
         answered: the ids of the questions to skip. The ids of all others are added to this set.
         """
-        asked = set(re.findall(r'/quick/([a-z0-9]+)"', self.open_page(f"{self.path}/quick")))
-        for ask in asked - answered:
-            page = self.open_page(f"{self.path}/quick/{ask}")
-            offered = sorted({int(place) for place in re.findall(r'data-places="(\d+)" data-says="yes"', page)})
+        question_ids = set(re.findall(r'/quick/([a-z0-9]+)"', self.open_page(f"{self.path}/quick")))
+        for id in question_ids - answered:
+            page = self.open_page(f"{self.path}/quick/{id}")
+            offered = sorted({int(index) for index in re.findall(r'data-places="(\d+)" data-says="yes"', page)})
             if offered:
-                # People say for each day whether they can come, and choose one of other answers.
+                # In a poll about days, people answer for each day. In other polls, they choose one answer.
                 chosen = offered if "data-several" in page else [secrets.choice(offered)]
-                says = [[place, "yes" if len(chosen) == 1 else secrets.choice(_DAY_ANSWERS)] for place in chosen]
-                question = parse_operation_id(ask)
-                self.say("quick.say", {"ask": question, "says": says}, needs=[question])
-            answered.add(ask)
+                answers = [[index, "yes" if len(chosen) == 1 else secrets.choice(_DAY_ANSWERS)] for index in chosen]
+                question = parse_operation_id(id)
+                self.say("quick.say", {"ask": question, "says": answers}, needs=[question])
+            answered.add(id)
 
     def admit_applicants(self) -> int:
         """Sign a motion to admit each applicant whom the council's home page lists, and return their number."""
-        found = re.search(r'data-requests="([^"]+)"', self.open_page(self.path))
-        requests = [] if found is None else [parse_operation_id(one) for one in found[1].split()]
+        match = re.search(r'data-requests="([^"]+)"', self.open_page(self.path))
+        requests = [] if match is None else [parse_operation_id(id) for id in match[1].split()]
         for request in requests:
             self.say("motion.move", {"effect": Admit(request).data()}, needs=[request])
         return len(requests)

@@ -16,24 +16,24 @@ _HELPED: Final = (
     ("Nina", "Nina", "Grace", 45, "shopping", 75, "Grace"),
     ("Jan", "Jan", "", 180, "The hall’s windows are clean", 30, "Sara"),
     ("Tom", "Tom", "Priya", 120, "shelves", 26, None),
-    ("Nina", "Nina", "", 60, "snow", 6, None),  # of the others, any three are asked to confirm it
+    ("Nina", "Nina", "", 60, "snow", 6, None),  # Any three other members are asked to confirm this one.
 )
 """Entries: the author, who gave help, who received it (empty: all), minutes, subject, hours ago, who confirmed it."""
 
 
-def record_demo_hours(there: OperationBatch, people: Mapping[str, Neighbour], who: Mapping[str, bytes]) -> None:
+def record_demo_hours(batch: OperationBatch, people: Mapping[str, Neighbour], memberships: Mapping[str, bytes]) -> None:
     """Add sample entries about neighbours helping each other to the demonstration's time bank.
 
     Two entries are left unconfirmed: Priya has yet to confirm one, and other members one that Nina recorded.
 
-    there: the batch that collects the signed operations.
+    batch: the batch that collects the signed operations.
     people: the neighbours by name.
-    who: their membership ids by name.
+    memberships: their membership ids by name.
     """
-    for wrote, gave, had, minutes, what, ago, confirmed in _HELPED:
+    for author, giver, receiver, minutes, subject, ago, confirmer in _HELPED:
         day = (datetime.now(UTC).astimezone() - timedelta(hours=ago)).date().isoformat()
-        down = (MEMBER_ACCOUNT, who[had], -minutes) if had else (COMMON_ACCOUNT, b"", -minutes)
-        body = Entry(day, MINUTES, sorted([(MEMBER_ACCOUNT, who[gave], minutes), down]), 0)
-        entry = there.sign_operation(people[wrote], "book.entry", body.data(), what, ago=ago)
-        if confirmed is not None:
-            there.sign_operation(people[confirmed], "book.sign", Sign([entry]).data(), needs=[entry], ago=ago - 1)
+        debit = (MEMBER_ACCOUNT, memberships[receiver], -minutes) if receiver else (COMMON_ACCOUNT, b"", -minutes)
+        body = Entry(day, MINUTES, sorted([(MEMBER_ACCOUNT, memberships[giver], minutes), debit]), 0)
+        entry = batch.sign_operation(people[author], "book.entry", body.data(), subject, ago=ago)
+        if confirmer is not None:
+            batch.sign_operation(people[confirmer], "book.sign", Sign([entry]).data(), needs=[entry], ago=ago - 1)

@@ -34,7 +34,7 @@ _LARCH: Final = (
     "The wood costs 180 euros. Finn and I build it on Saturday 6 March; whoever likes to saw is welcome."
 )
 _PATIENCE: Final = 60.0  # seconds
-_EVENING: Final = 20
+_EVENING_HOUR: Final = 20
 
 
 @dataclass(slots=True)
@@ -59,29 +59,29 @@ class MillStreet:
 
         Return the URL of the council's pages.
         """
-        telling = Narrator(self.tell)
-        telling.say(
+        narrator = Narrator(self.tell)
+        narrator.say(
             "Two nodes start: one for the computer in the hall, and one for Ana's at home, which stores a copy."
         )
         self.village.build(["Hall", "Ana"])
-        self._found()
-        there = OperationBatch(self.hall.client(), self.council)
-        self._admit_founding_group(there)
-        telling.say("Ana founds the council 'Mill Street', and lets in the 22 neighbours who asked to join.")
-        supper = self._ask_about_supper(there)
-        self._admit_kofi(there)
-        self._decide(there)
-        telling.say("Kofi joins too. The neighbours decide to buy a stove, and who keeps the keys to the hall.")
-        self._vote(there)
-        self._talk(there)
-        telling.say(
+        self._found_council()
+        batch = OperationBatch(self.hall.client(), self.council)
+        self._admit_founding_group(batch)
+        narrator.say("Ana founds the council 'Mill Street', and lets in the 22 neighbours who asked to join.")
+        supper = self._ask_about_supper(batch)
+        self._admit_kofi(batch)
+        self._add_decisions(batch)
+        narrator.say("Kofi joins too. The neighbours decide to buy a stove, and who keeps the keys to the hall.")
+        self._add_ballots(batch)
+        self._talk(batch)
+        narrator.say(
             "They vote on who looks after the money, and discuss a bench. There is a meeting this evening, and Hana has asked to join."
         )
         self.village.wait_until(
-            self.hall, format_operation_id(self.council), lambda: self._ballot(supper).state == "certified"
+            self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(supper).state == "certified"
         )
         self.village.wait_until_synced(format_operation_id(self.council))
-        telling.say(
+        narrator.say(
             "The first vote has ended: supper is on Fridays. The hall's node has counted the votes, and Ana's has checked the result."
         )
         return self.hall.client().get("/v1/hall", HallAnswer).url
@@ -92,7 +92,7 @@ class MillStreet:
 
     # Members
 
-    def _found(self) -> None:
+    def _found_council(self) -> None:
         size = {"min": 5, "max": 50, "reason": "one street with 16 flats"}
         charter = create_charter(
             "commune",
@@ -116,7 +116,7 @@ class MillStreet:
         for request in requests:
             batch.sign_operation(self.people["Ana"], "motion.move", Move(Admit(request)).data(), needs=[request])
         batch.submit()
-        self._until_in(batch, len(_FOUNDERS))
+        self._wait_for_members(batch, len(_FOUNDERS))
 
     def _create_join_requests(self, batch: OperationBatch, neighbours: list[Neighbour]) -> list[bytes]:
         """Create an invitation by Ana, and requests by these neighbours to join with it.
@@ -129,13 +129,13 @@ class MillStreet:
         invitation = batch.sign_operation(
             self.people["Ana"], "council.invite", {"key": derive_public_key(secret), "uses": len(neighbours)}
         )
-        asked = [one.request(self.council, invitation, depth, secret) for one in neighbours]
-        for request in sorted(asked, key=lambda one: one.operation.id):
+        requests = [person.request(self.council, invitation, depth, secret) for person in neighbours]
+        for request in sorted(requests, key=lambda request: request.operation.id):
             batch.add(request)
         batch.submit()
-        return [request.operation.id for request in asked]
+        return [request.operation.id for request in requests]
 
-    def _until_in(self, batch: OperationBatch, number: int) -> None:
+    def _wait_for_members(self, batch: OperationBatch, number: int) -> None:
         self.village.wait_until(
             self.hall, format_operation_id(self.council), lambda: len(batch.memberships()) == number
         )
@@ -145,11 +145,11 @@ class MillStreet:
         self.people["Kofi"] = Neighbour("Kofi")
         (request,) = self._create_join_requests(batch, [self.people["Kofi"]])
         batch.load_draft(request)
-        self._agree(batch, Move(Admit(request)).data(), [request], _FOUNDERS[:12], hours_ago=80)
+        self._sign_motion(batch, Move(Admit(request)).data(), [request], _FOUNDERS[:12], hours_ago=80)
         batch.submit()
-        self._until_in(batch, len(_FOUNDERS) + 1)
+        self._wait_for_members(batch, len(_FOUNDERS) + 1)
 
-    def _agree(
+    def _sign_motion(
         self,
         batch: OperationBatch,
         motion_body: dict[str, Any],
@@ -168,13 +168,15 @@ class MillStreet:
 
     # Decisions
 
-    def _decide(self, batch: OperationBatch) -> None:
-        who = batch.memberships()
+    def _add_decisions(self, batch: OperationBatch) -> None:
+        memberships = batch.memberships()
         batch.load_draft()
         for office, holder in (("treasurer", "Tom"), ("keys to the hall", "Sara")):
-            self._agree(batch, Move(Office(office, [who[holder]])).data(), [], _FOUNDERS[3:16], hours_ago=90)
+            self._sign_motion(
+                batch, Move(Office(office, [memberships[holder]])).data(), [], _FOUNDERS[3:16], hours_ago=90
+            )
         batch.submit()
-        self.village.wait_until(self.hall, format_operation_id(self.council), lambda: self._offices() == 2)
+        self.village.wait_until(self.hall, format_operation_id(self.council), lambda: self._count_offices() == 2)
         batch.load_draft()
         text = "We buy a wood stove for the hall. It costs 900 euros, and Omar knows how to put it in."
         stove = batch.sign_operation(
@@ -197,10 +199,10 @@ class MillStreet:
             needs=[stove],
             ago=147,
         )
-        self._agree(batch, Move(Adopt(stove, stove)).data(), [stove], _FOUNDERS[:15], hours_ago=100)
+        self._sign_motion(batch, Move(Adopt(stove, stove)).data(), [stove], _FOUNDERS[:15], hours_ago=100)
         batch.submit()
 
-    def _offices(self) -> int:
+    def _count_offices(self) -> int:
         return len(self.hall.council(format_operation_id(self.council)).offices)
 
     # Ballots
@@ -213,28 +215,28 @@ class MillStreet:
         question: BallotQuestion,
         deadline: int,
         text: str = "",
-        **more: Any,
+        **fields: Any,
     ) -> bytes:
         """Let the member with the name `opener` open a ballot. Return its id once people can vote.
 
         deadline: in ms since 1970.
-        more: other fields of the operation.
+        fields: other fields of the operation.
         """
         batch.load_draft()
-        body = OpenBallot(batch.epoch, question, 0, deadline, text=1 if text else None, **more)
+        body = OpenBallot(batch.epoch, question, 0, deadline, text=1 if text else None, **fields)
         ballot = batch.sign_operation(
             self.people[opener], "ballot.open", body.data(), title, *filter(None, [text]), ago=30
         )
         batch.submit()
         self.village.wait_until(
-            self.hall, format_operation_id(self.council), lambda: self._ballot(ballot).state == "open"
+            self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(ballot).state == "open"
         )
         batch.load_draft(ballot)
         return ballot
 
-    def _ballot(self, ballot: bytes) -> BallotAnswer:
-        place = f"/v1/councils/{format_operation_id(self.council)}/ballots/{format_operation_id(ballot)}"
-        return self.hall.client().get(place, BallotAnswer)
+    def _fetch_ballot(self, ballot: bytes) -> BallotAnswer:
+        path = f"/v1/councils/{format_operation_id(self.council)}/ballots/{format_operation_id(ballot)}"
+        return self.hall.client().get(path, BallotAnswer)
 
     def _cast(self, batch: OperationBatch, ballot: bytes, name: str, choice: Any, ago: float) -> None:
         body = {"ballot": ballot, "revision": 0, "choice": choice}
@@ -245,20 +247,20 @@ class MillStreet:
 
         Let people vote, and return its id.
         """
-        begun = time.monotonic()
+        started = time.monotonic()
         batch.memberships()
-        patience = 6 + round(40 * (time.monotonic() - begun))  # a slow computer needs longer to vote
+        seconds = 6 + round(40 * (time.monotonic() - started))  # A slow computer needs longer to vote.
         question = BallotQuestion("approval/1", ["Wednesday", "Friday", "Sunday"])
-        deadline = time.time_ns() // 1_000_000 + 1000 * patience
+        deadline = time.time_ns() // 1_000_000 + 1000 * seconds
         ballot = self._open_ballot(batch, "Mei", "When do we eat together?", question, deadline)
-        for place, name in enumerate(_FOUNDERS[:21]):
-            self._cast(batch, ballot, name, [[1], [0, 1], [1, 2], [2]][place % 4], ago=0)
+        for index, name in enumerate(_FOUNDERS[:21]):
+            self._cast(batch, ballot, name, [[1], [0, 1], [1, 2], [2]][index % 4], ago=0)
         batch.submit()
         return ballot
 
-    def _vote(self, batch: OperationBatch) -> None:
+    def _add_ballots(self, batch: OperationBatch) -> None:
         names = ["Ali", "Mei", "Rosa", "Tom", "None of them"]
-        who = batch.memberships()
+        memberships = batch.memberships()
         question = BallotQuestion("schulze-winning/1", names, 1, {"status_quo": 4})
         money = self._open_ballot(
             batch,
@@ -269,14 +271,14 @@ class MillStreet:
             "Four neighbours would do it. Put them in the order you like.\n\n"
             "- Ali did the books of the choir for six years\n- Mei would put every bill on the board\n"
             "- Rosa works at a bank, and has Mondays free\n- Tom does it now, and would go on",
-            effect=Elect("treasurer", [*(who[name] for name in names[:4]), None]).data(),
+            effect=Elect("treasurer", [*(memberships[name] for name in names[:4]), None]).data(),
         )
         orders = [[[0], [1]], [[3]], [[1], [2], [0]], [[0], [2]], [[0], [3], [1]]]
         voters = [name for name in _FOUNDERS if name != "Nina"][:17]
-        for place, name in enumerate(voters):
-            order = orders[place % 5]
-            rest = sorted(set(range(5)) - {one for tier in order for one in tier})
-            self._cast(batch, money, name, [*order, rest], ago=1 + place / 2)
+        for index, name in enumerate(voters):
+            order = orders[index % 5]
+            rest = sorted(set(range(5)) - {option for tier in order for option in tier})
+            self._cast(batch, money, name, [*order, rest], ago=1 + index / 2)
         batch.submit()
         door = self._open_ballot(
             batch,
@@ -285,8 +287,8 @@ class MillStreet:
             BallotQuestion("approval/1", ["Green", "Blue", "As it is"]),
             get_next_evening(datetime.now().astimezone(), days=5),
         )
-        for place, name in enumerate(("Nina", "Priya", "Ben", "Lena", "Ivo", "Noor", "Jan")):
-            self._cast(batch, door, name, [[0], [0, 1], [2]][place % 3], ago=place + 2)
+        for index, name in enumerate(("Nina", "Priya", "Ben", "Lena", "Ivo", "Noor", "Jan")):
+            self._cast(batch, door, name, [[0], [0, 1], [2]][index % 3], ago=index + 2)
         batch.submit()
 
     # Discussions
@@ -297,7 +299,7 @@ class MillStreet:
         bench = batch.sign_operation(
             people["Ben"], "proposal.open", {"title": 0, "text": 1}, "A bench in the square", _OAK, ago=170
         )
-        self._agree(batch, Move(Adopt(bench, bench)).data(), [bench], ("Finn", "Nina", "Tom"), hours_ago=160)
+        self._sign_motion(batch, Move(Adopt(bench, bench)).data(), [bench], ("Finn", "Nina", "Tom"), hours_ago=160)
 
         def remark(who: str, on: bytes, text: str, ago: float) -> bytes:
             return batch.sign_operation(people[who], "comment.write", {"on": on, "text": 0}, text, needs=[on], ago=ago)
@@ -323,12 +325,14 @@ class MillStreet:
             48,
         )
         names = ("Ana", "Ben", "Eva", "Finn", "Ines", "Mei", "Omar", "Priya", "Tom")
-        self._agree(batch, Move(Adopt(bench, larch)).data(), [bench, larch], names, hours_ago=40)
+        self._sign_motion(batch, Move(Adopt(bench, larch)).data(), [bench, larch], names, hours_ago=40)
         swing = batch.sign_operation(
             people["Lena"], "proposal.open", {"title": 0, "text": 1}, "A swing in the yard",
             "There is a strong branch on the walnut tree. I have the rope, and I would look after it.", ago=45,
         )  # fmt: skip
-        self._agree(batch, Move(Adopt(swing, swing)).data(), [swing], ("Lena", "Nina", "Jan", "Sara"), hours_ago=20)
+        self._sign_motion(
+            batch, Move(Adopt(swing, swing)).data(), [swing], ("Lena", "Nina", "Jan", "Sara"), hours_ago=20
+        )
         meeting = {"at": get_next_evening(datetime.now().astimezone()), "title": 0}
         batch.sign_operation(people["Ana"], "meet.call", meeting, "In the hall. Bring a cup.", ago=26)
         batch.sign_operation(people["Yusuf"], "meet.point", {"title": 0}, "Who closes the yard at night?", ago=25)
@@ -342,7 +346,7 @@ def get_next_evening(now: datetime, days: int = 0) -> int:
 
     days: extra days to add. With 0, the ballot ends within a day, and so counts as urgent.
     """
-    end = now.replace(hour=_EVENING, minute=0, second=0, microsecond=0)
+    end = now.replace(hour=_EVENING_HOUR, minute=0, second=0, microsecond=0)
     if end <= now:
         end += timedelta(days=1)
     elif end - now < timedelta(milliseconds=HOUR_MS):

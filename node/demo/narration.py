@@ -28,11 +28,11 @@ class Narrator:
 
     def say(self, text: str) -> None:
         """Print one thing that has just happened."""
-        first = f"{self.seconds:5.0f} s  "
-        for line in textwrap.wrap(text, _WIDTH, initial_indent=first, subsequent_indent=_MARGIN):
+        prefix = f"{self.seconds:5.0f} s  "
+        for line in textwrap.wrap(text, _WIDTH, initial_indent=prefix, subsequent_indent=_MARGIN):
             self.tell(line)
 
-    def show(self, shown: str) -> None:
+    def show(self, output: str) -> None:
         """Print the output of a command unchanged."""
-        for line in shown.splitlines():
+        for line in output.splitlines():
             self.tell(f"{_MARGIN}| {line}".rstrip())

@@ -76,7 +76,7 @@ def _build_answers(
 ) -> list[TouchAnswer]:
     """Convert the annotations in which members say that something strongly affects them into API types.
 
-    current: the ids of the versions and the ballot that are open now. Annotations on anything else are marked as earlier.
+    current: the ids of the versions and the ballot that are open. Annotations on anything else are marked as earlier.
     """
     return [
         TouchAnswer(
