@@ -18,7 +18,7 @@ from protocol.ids import format_did_key, format_operation_id, parse_did_key, par
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Content, Draft, Envelope
 
-HOUR_MS: Final = 3_600_000  # ms
+HOUR_MS: Final = 3_600_000
 
 
 @dataclass(frozen=True)
@@ -75,28 +75,28 @@ def get_node_proofs(node: Client, context: bytes) -> OfferAnswer:
     return node.post("/v1/node/proofs", ContextAsked(context=context.hex()), OfferAnswer)
 
 
-def found_council(who: Neighbour, charter: Charter, home: Client, hall: Client) -> bytes:
-    """Found a council with the phone of the person `who`, and return its id.
+def found_council(founder: Neighbour, charter: Charter, home: Client, hall: Client) -> bytes:
+    """Found a council with an operation that the founder's phone signs, and return the council's id.
 
-    home: this person's own node.
+    home: the founder's own node.
     hall: the node that counts the votes, which may be the same.
     """
-    nonce, device = secrets.token_bytes(32), derive_public_key(who.phone)
-    own, counts = get_node_proofs(home, nonce), get_node_proofs(hall, nonce)
-    key, node, possession = map(bytes.fromhex, (counts.teller, counts.node, counts.teller_possession))
+    nonce, device = secrets.token_bytes(32), derive_public_key(founder.phone)
+    home_proofs, hall_proofs = get_node_proofs(home, nonce), get_node_proofs(hall, nonce)
+    key, node, possession = map(bytes.fromhex, (hall_proofs.teller, hall_proofs.node, hall_proofs.teller_possession))
     body = Found(
         nonce=nonce,
         charter=charter.data(),
-        person=derive_public_key(who.seed),
-        grant=who.grant(nonce, device),
-        tellers=[TellerKeys(key, node, possession, counts.addresses)],
-        node=bytes.fromhex(own.node),
-        node_possession=bytes.fromhex(own.node_possession),
-        addresses=own.addresses,
+        person=derive_public_key(founder.seed),
+        grant=founder.grant(nonce, device),
+        tellers=[TellerKeys(key, node, possession, hall_proofs.addresses)],
+        node=bytes.fromhex(home_proofs.node),
+        node_possession=bytes.fromhex(home_proofs.node_possession),
+        addresses=home_proofs.addresses,
         name=0,
     )
-    now, name = time.time_ns() // 1_000_000, (_build_text_content(who.name),)
-    founding = Draft(b"", device, 0, (), now, "council.found", body.data(), name).signed(who.phone)
+    now, name = time.time_ns() // 1_000_000, (_build_text_content(founder.name),)
+    founding = Draft(b"", device, 0, (), now, "council.found", body.data(), name).signed(founder.phone)
     home.send("/v1/operations", founding.encode(), Outcome)
     return founding.operation.id
 
@@ -128,31 +128,33 @@ class OperationBatch:
 
         needs: the ids of earlier operations to which the next ones will refer.
         """
-        asked = DraftAsked(needs=[format_operation_id(need) for need in needs])
-        draft = self.client.post(f"{self.path}/draft", asked, DraftAnswer)
+        request = DraftAsked(needs=[format_operation_id(need) for need in needs])
+        draft = self.client.post(f"{self.path}/draft", request, DraftAnswer)
         self._last = tuple(parse_operation_id(dep) for dep in draft.deps)
         self.depth, self.epoch = draft.depth, bytes.fromhex(draft.epoch_digest)
 
     def sign_operation(
         self,
-        who: Neighbour,
+        author: Neighbour,
         kind: str,
         body: Mapping[str, Any],
         *texts: str,
         needs: Sequence[bytes] = (),
         ago: float = 0,
     ) -> bytes:
-        """Sign an operation as the person `who`, add it to the batch, and return its id.
+        """Sign an operation as `author`, add it to the batch, and return its id.
 
         texts: its attachments.
         needs: the ids of the operations to which the body refers.
         ago: by how many hours to backdate it.
         """
-        when = time.time_ns() // 1_000_000 - round(ago * HOUR_MS)
+        time_ms = time.time_ns() // 1_000_000 - round(ago * HOUR_MS)
         deps = tuple(sorted({*self._last, *needs}))
         contents = tuple(_build_text_content(text) for text in texts)
-        draft = Draft(self.council, derive_public_key(who.phone), self.depth, deps, when, kind, dict(body), contents)
-        self.add(draft.signed(who.phone))
+        draft = Draft(
+            self.council, derive_public_key(author.phone), self.depth, deps, time_ms, kind, dict(body), contents
+        )
+        self.add(draft.signed(author.phone))
         return self._last[0]
 
     def add(self, envelope: Envelope) -> None:
@@ -166,20 +168,21 @@ class OperationBatch:
         They are sent at once, so that the node accepts them before its teller acts on the first one.
         """
         signed, self._signed = self._signed, []
-        taken = self.client.send(f"{self.path}/operations", encode(signed), BundleTaken)
-        if taken.accepted != len(signed):
-            why = next(
-                (one.message for one in taken.refused if one.message), "some of them depend on others that are missing"
+        result = self.client.send(f"{self.path}/operations", encode(signed), BundleTaken)
+        if result.accepted != len(signed):
+            reason = next(
+                (refusal.message for refusal in result.refused if refusal.message),
+                "some of them depend on others that are missing",
             )
-            raise Refused("demo-said", f"The hall's node did not accept what the neighbours signed: {why}")
+            raise Refused("demo-said", f"The hall's node did not accept what the neighbours signed: {reason}")
 
     def memberships(self) -> dict[str, bytes]:
         """Return the membership id of each member, by the member's name."""
-        return {one.name: parse_operation_id(one.membership) for one in self._roll()}
+        return {member.name: parse_operation_id(member.membership) for member in self._roll()}
 
     def devices(self, name: str) -> list[bytes]:
         """Return the public keys of a member's devices."""
-        return [parse_did_key(device) for one in self._roll() if one.name == name for device in one.devices]
+        return [parse_did_key(device) for member in self._roll() if member.name == name for device in member.devices]
 
     def _roll(self) -> list[MemberAnswer]:
         return self.client.get(f"{self.path}/roll", list[MemberAnswer])
@@ -196,14 +199,14 @@ class BrowserSignIn:
     council: bytes
     who: Neighbour
 
-    def address(self, again: str | None = None) -> str:
+    def address(self, previous_url: str | None = None) -> str:
         """Return the sign-in URL that a browser has to open to become a device of the neighbour.
 
-        again: a URL from an earlier call, to renew it. A URL has to be renewed for each further browser, and to last
-            longer than a quarter of an hour.
+        previous_url: a URL from an earlier call, to renew it. A URL has to be renewed for each further browser, and to
+            last longer than a quarter of an hour.
         """
-        asked = DoorAsked(person=self.who.person, name=self.who.name, again=again)
-        return self.client.post("/v1/hall/doors", asked, DoorAnswer).url
+        request = DoorAsked(person=self.who.person, name=self.who.name, again=previous_url)
+        return self.client.post("/v1/hall/doors", request, DoorAnswer).url
 
     def enrol_browser(self, address: str) -> bool:
         """Wait some seconds for a browser to open a sign-in address, and add that browser to the neighbour's devices.
@@ -212,15 +215,15 @@ class BrowserSignIn:
 
         address: what `BrowserSignIn.address` returned.
         """
-        came = self.client.post("/v1/hall/knocks", KnockAsked(url=address), KnockAnswer)
-        if came.device is None:
+        knock = self.client.post("/v1/hall/knocks", KnockAsked(url=address), KnockAnswer)
+        if knock.device is None:
             return False
-        there, name = OperationBatch(self.client, self.council), self.who.name
-        membership, device = there.memberships()[name], parse_did_key(came.device)
-        possession = came.proofs.get(format_operation_id(membership))
-        if possession is not None and device not in there.devices(name):
+        batch, name = OperationBatch(self.client, self.council), self.who.name
+        membership, device = batch.memberships()[name], parse_did_key(knock.device)
+        possession = knock.proofs.get(format_operation_id(membership))
+        if possession is not None and device not in batch.devices(name):
             body = EnrolDevice(membership, device, self.who.grant(membership, device), bytes.fromhex(possession))
-            there.load_draft()
-            there.sign_operation(self.who, "device.enrol", body.data())
-            there.submit()
+            batch.load_draft()
+            batch.sign_operation(self.who, "device.enrol", body.data())
+            batch.submit()
         return True

@@ -14,7 +14,7 @@ HALL = "Hall"
 PEOPLE = ("Ana", "Ben", "Cleo", "Dan")
 TITLE = "Heat the workshop"
 QUESTION = "Who saws the wood?"
-_LONG = "300"
+_WAIT_SECONDS = "300"
 """The seconds to wait for steps that take long on a slow computer, as an argument for `moot`."""
 
 
@@ -31,7 +31,7 @@ class StreetStory:
     facts: dict[str, Any] = field(default_factory=dict)
     council: str = ""
 
-    def _say(self, line: str) -> None:
+    def _narrate(self, line: str) -> None:
         self.tell(f"{time.monotonic() - self.began:6.1f} s  {line}")
 
     def play(self) -> dict[str, Any]:
@@ -40,110 +40,112 @@ class StreetStory:
         Return its results as plain data, such as `decided` and `verified`. `_collect_results` describes the keys.
         """
         village = self.village
-        self._say(
+        self._narrate(
             "Five nodes start, as separate programs: one for the hall's computer, and one for each of four neighbours."
         )
         village.build_with_hall(PEOPLE, HALL)
-        self._found()
-        self._join()
-        self._cut()
-        self._decide()
-        self._vote()
+        self._found_council()
+        self._admit_members()
+        self._split_network()
+        self._adopt_proposal()
+        self._hold_ballot()
         return self._collect_results()
 
-    def _found(self) -> None:
+    def _found_council(self) -> None:
         hall, ana = self.village[HALL], self.village["Ana"]
         nonce = ana.moot("council", "nonce")["nonce"]
         offer = hall.moot("node", "teller", nonce)["offer"]
-        words = ("--template", "working-group", "--min", "4", "--max", "24", "--reason", "a demonstration")
+        options = ("--template", "working-group", "--min", "4", "--max", "24", "--reason", "a demonstration")
         terms = ("--notice", "0", "--discussion", "0", "--grace", "1s")
         founded = ana.moot(
-            "council", "found", "--name", "Mill Street", "--purpose", "Our street decides together", *words, *terms,
+            "council", "found", "--name", "Mill Street", "--purpose", "Our street decides together", *options, *terms,
             "--nonce", nonce, "--teller", offer,
         )  # fmt: skip
         self.council = founded["council"]
-        self._say("Ana founds the council 'Mill Street'. The hall's node counts its votes, but has no one's keys.")
+        self._narrate("Ana founds the council 'Mill Street'. The hall's node counts its votes, but has no one's keys.")
 
-    def _join(self) -> None:
+    def _admit_members(self) -> None:
         village = self.village
         for name in PEOPLE[1:]:
-            inside = PEOPLE[: PEOPLE.index(name)]
+            members = PEOPLE[: PEOPLE.index(name)]
             ticket = village["Ana"].moot("invite")["ticket"]
             village[name].moot("join", ticket)
-            for member in inside[: len(inside) // 2 + 1]:  # more than half of the council admits
-                self._until(member, partial(self._asks, village[member], name))
+            for member in members[: len(members) // 2 + 1]:  # Admission needs more than half of the members.
+                self._wait_until(member, partial(self._has_join_request, village[member], name))
                 village[member].moot("admit", name.lower())
-            village.wait_until_synced(self.council, [HALL, *inside, name])
-            self._say(f"{name} asks to join with an invitation, and more than half of the members agree.")
+            village.wait_until_synced(self.council, [HALL, *members, name])
+            self._narrate(f"{name} asks to join with an invitation, and more than half of the members agree.")
         self.facts["members"] = village[HALL].council(self.council).members
 
-    def _asks(self, home: Home, name: str) -> bool:
+    def _has_join_request(self, home: Home, name: str) -> bool:
         requests = home.client().get(f"/v1/councils/{self.council}/requests", list[RequestAnswer])
         return any(request.name == name.lower() for request in requests)
 
-    def _until(self, name: str, true: Callable[[], bool]) -> None:
-        self.village.wait_until(self.village[name], self.council, true)
+    def _wait_until(self, name: str, condition: Callable[[], bool]) -> None:
+        self.village.wait_until(self.village[name], self.council, condition)
 
-    def _cut(self) -> None:
+    def _split_network(self) -> None:
         village = self.village
         proposal = village["Ben"].moot("propose", TITLE, "--text", "Let us buy an oil stove for the workshop.")[
             "proposal"
         ]
         village.wait_until_synced(self.council)
-        self._say(f"Ben proposes '{TITLE}'. All five nodes have received it.")
+        self._narrate(f"Ben proposes '{TITLE}'. All five nodes have received it.")
         with village.disconnect([HALL, "Ana"], ["Ben", "Cleo", "Dan"]):
-            self._say(
+            self._narrate(
                 "The network breaks in two: the hall and Ana are on one side, and Ben, Cleo and Dan on the other."
             )
             village["Ana"].moot(
                 "amend", proposal, "--text", "Let us buy a wood stove for the workshop.", "--note", "no oil"
             )
             village["Dan"].moot("comment", proposal, "--text", "Oil is dear, and it smells.")
-            self._say("Ana changes the text, and Dan writes a comment. Neither can see what the other did.")
-            self._pull_the_plug(proposal)
+            self._narrate("Ana changes the text, and Dan writes a comment. Neither can see what the other did.")
+            self._kill_and_restart(proposal)
             village["Ben"].moot("comment", proposal, "--text", "Wood would do as well. Who saws it?")
             sides = [village.wait_until_synced(self.council, side) for side in ([HALL, "Ana"], ["Ben", "Cleo", "Dan"])]
             self.facts["digests_while_cut"] = sides
-            self._say(
+            self._narrate(
                 "On each side, all nodes have the same data, but the two sides differ." if sides[0] != sides[1] else ""
             )
         digest = village.wait_until_synced(self.council)
-        self._say(f"The network is back, and all five nodes have the same data again (fingerprint {digest[:12]}...).")
+        self._narrate(
+            f"The network is back, and all five nodes have the same data again (fingerprint {digest[:12]}...)."
+        )
         self.facts["proposal"] = proposal
 
-    def _pull_the_plug(self, proposal: str) -> None:
+    def _kill_and_restart(self, proposal: str) -> None:
         """Kill Cleo's node right after she comments on `proposal`, and check that the comment survives the restart."""
         cleo = self.village["Cleo"]
-        said = cleo.moot("comment", proposal, "--text", "I can saw on Saturdays.")["comment"]
+        comment = cleo.moot("comment", proposal, "--text", "I can saw on Saturdays.")["comment"]
         cleo.kill()
-        self._say("Cleo writes a comment. Her node is killed the moment it has accepted it, as in a power cut ...")
+        self._narrate("Cleo writes a comment. Her node is killed the moment it has accepted it, as in a power cut ...")
         cleo.start()
         cleo.wait_until_ready()
-        kept = cleo.moot("show", said)
-        self.facts["killed"] = {"node": "Cleo", "operation": said, "kept": kept is not None}
-        self._say("... and starts again. Her comment is still there.")
+        kept = cleo.moot("show", comment)
+        self.facts["killed"] = {"node": "Cleo", "operation": comment, "kept": kept is not None}
+        self._narrate("... and starts again. Her comment is still there.")
 
-    def _decide(self) -> None:
+    def _adopt_proposal(self) -> None:
         village = self.village
         for name in ("Ana", "Cleo"):
             village[name].moot("assent", TITLE)
-        self._say(
+        self._narrate(
             "Ana and Cleo agree with the latest version. Two of four are not enough: the rules require more than half."
         )
-        motion = village["Dan"].moot("assent", TITLE, "--wait", "--seconds", _LONG)
-        self._say(
+        motion = village["Dan"].moot("assent", TITLE, "--wait", "--seconds", _WAIT_SECONDS)
+        self._narrate(
             "Dan agrees too. The hall's node confirms the decision, and every other node checks that it follows the rules."
         )
         village.wait_until_synced(self.council)
         self.facts["motion"] = motion["motion"]
 
-    def _vote(self) -> None:
+    def _hold_ballot(self) -> None:
         """Play the chapter in which the neighbours vote in a ballot, and Ben verifies the signed result offline."""
         village = self.village
         cleo = village["Cleo"]
-        begun = time.time()  # the clock by which ballots end
+        started = time.time()  # Ballot deadlines use the wall clock.
         cleo.moot("remind")
-        patience = math.ceil(10 + 15 * (time.time() - begun))  # a slow computer needs longer to vote
+        seconds = math.ceil(10 + 15 * (time.time() - started))  # A slow computer needs longer to vote.
         options = [word for name in PEOPLE for word in ("--option", name)]
         opened = cleo.moot(
             "ballot",
@@ -153,31 +155,31 @@ class StreetStory:
             "approval",
             *options,
             "--in",
-            f"{patience}s",
+            f"{seconds}s",
             "--wait",
             "--seconds",
-            _LONG,
+            _WAIT_SECONDS,
         )
         ballot = opened["ballot"]
-        self._say(
-            f"Cleo opens a vote: '{QUESTION}' Everyone can choose several people. The vote lasts {patience} seconds."
+        self._narrate(
+            f"Cleo opens a vote: '{QUESTION}' Everyone can choose several people. The vote lasts {seconds} seconds."
         )
         village.wait_until_synced(self.council)
         for name, choice in (("Ana", "cleo, dan"), ("Ben", "cleo, ben"), ("Cleo", "dan"), ("Dan", "dan")):
             village[name].moot("ballot", "cast", ballot, choice)
-        again = village["Dan"].moot("ballot", "cast", ballot, "cleo")
-        self._say("All four vote. Then Dan changes his mind, and votes again. Only his latest vote counts.")
-        answer = cleo.moot("ballot", "show", ballot, "--wait", "final", "--seconds", _LONG)
+        recast = village["Dan"].moot("ballot", "cast", ballot, "cleo")
+        self._narrate("All four vote. Then Dan changes his mind, and votes again. Only his latest vote counts.")
+        answer = cleo.moot("ballot", "show", ballot, "--wait", "final", "--seconds", _WAIT_SECONDS)
         village.wait_until_synced(self.council)
         result = answer["result"]
-        self._say(f"The vote has ended. The hall's node counts the votes, and signs the result: {result['words']}")
+        self._narrate(f"The vote has ended. The hall's node counts the votes, and signs the result: {result['words']}")
         for line in (*result["explanation"], *result["ties"]):
-            self._say(f"   {line}")
+            self._narrate(f"   {line}")
         proof = village.folder / "wood.certificate"
         cleo.moot("certificate", "get", ballot, "--with-casts", "-o", str(proof))
         key = answer["tellers"][0]["key"]
-        checked = village["Ben"].moot("certificate", "verify", str(proof), "--tellers", key)
-        self._say(
+        verification = village["Ben"].moot("certificate", "verify", str(proof), "--tellers", key)
+        self._narrate(
             "Ben checks the certificate of the result, a single file. Without a network, all votes are counted again from it."
         )
         self.facts["ballot"] = {
@@ -186,14 +188,14 @@ class StreetStory:
             "words": result["words"],
             "elected": result["elected"],
             "voted": result["voted"],
-            "revision": again["revision"],
+            "revision": recast["revision"],
             "round": result["round"],
             "signatures": len(result["signatures"]),
             "tellers": len(answer["tellers"]),
             "record": result["record"],
             "beyond_recall": result["beyond_recall"],
-            "verified": checked["ok"],
-            "seconds": patience,
+            "verified": verification["ok"],
+            "seconds": seconds,
         }
 
     def _collect_results(self) -> dict[str, Any]:
@@ -215,16 +217,16 @@ class StreetStory:
                     "state_digest": council.state_digest,
                 }
             )
-        shown = village[HALL].moot("show", self.facts["proposal"])
-        checked = village[HALL].moot("verify")
-        decided = shown["state"] == "adopted" and len({node["state_digest"] for node in nodes}) == 1
+        proposal = village[HALL].moot("show", self.facts["proposal"])
+        verification = village[HALL].moot("verify")
+        decided = proposal["state"] == "adopted" and len({node["state_digest"] for node in nodes}) == 1
         return {
             "nodes": nodes,
             "decided": decided,
             "seconds": round(time.monotonic() - self.began, 1),
             "council": self.council,
             "epoch": village[HALL].council(self.council).epoch,
-            "adopted": shown["adopted"],
-            "verified": checked["ok"],
+            "adopted": proposal["adopted"],
+            "verified": verification["ok"],
             **self.facts,
         }
