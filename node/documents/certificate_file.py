@@ -55,15 +55,15 @@ def read_certificate_file(data: bytes) -> Certificate:
     if not isinstance(value, dict) or value.get("format") != _FORMAT or not isinstance(value.get("cbor"), str):
         raise Malformed("certificate-json", "This JSON file is not a Folkmoot certificate.")
     try:
-        inner = b64decode(value["cbor"], validate=True)
+        encoded = b64decode(value["cbor"], validate=True)
     except ValueError as error:
         raise Malformed("certificate-json", "The certificate in this JSON file is damaged.") from error
-    certificate = read_certificate(inner)
+    certificate = read_certificate(encoded)
     try:
-        reads = describe_certificate(certificate)
+        description = describe_certificate(certificate)
     except UnknownRules:
         return certificate
-    if not say_the_same(value.get("reads"), json.loads(json.dumps(reads))):
+    if not say_the_same(value.get("reads"), json.loads(json.dumps(description))):
         raise Malformed("certificate-reads", "The readable part of this file does not match the certificate in it.")
     return certificate
 
@@ -95,23 +95,26 @@ def get_title_and_text(certificate: Certificate) -> tuple[str | None, str | None
     Both are as their author signed them. For an agenda item of an assembly, the title is read from the invitation.
     """
     envelope, body = decode_envelope(certificate.opening), _read_opening(certificate)
-    place: int | None = body.title
+    title_index: int | None = body.title
     if isinstance(body, OpenItem) and certificate.assembly is not None:
         envelope = decode_envelope(certificate.assembly.call)
         call = parse_body(envelope.operation)
-        place = call.titles[body.item] if isinstance(call, CallAssembly) and body.item < len(call.titles) else None
+        title_index = (
+            call.titles[body.item] if isinstance(call, CallAssembly) and body.item < len(call.titles) else None
+        )
 
-    def written(index: int | None) -> str | None:
+    def read_attachment(index: int | None) -> str | None:
         content = None if index is None or index >= len(envelope.contents) else envelope.contents[index]
         return None if content is None else content.data.decode("utf-8", "replace")
 
-    title = written(place)
-    return None if title is None else " ".join(title.split()), written(body.text)
+    title = read_attachment(title_index)
+    return None if title is None else " ".join(title.split()), read_attachment(body.text)
 
 
 def describe_certificate(certificate: Certificate) -> dict[str, Any]:
-    """Return the content of a certificate in readable form. Raises `Malformed` if it breaks a format, and
-    `UnknownRules` if its council has newer rules.
+    """Return the content of a certificate in readable form.
+
+    Raises `Malformed` if it breaks a format, and `UnknownRules` if its council has newer rules.
 
     Keys: council, ballot, title, text, question, terms, deadline, weights (sentences on the weight of votes), hidden,
     drawn (by lot), committee and remit (null if the council decided), epoch, people, voted, outcome, words, figures,
@@ -135,22 +138,22 @@ def _build_description(certificate: Certificate) -> dict[str, Any]:
     classes = fields.get("classes", [])
     if fields["outcome"] == "decided":
         result, equal = fields["result"], fields.get("equal")
-        told = {
+        summary = {
             "words": describe_outcome(question, result, classes, get_required_result_by_heads(fields)),
             "figures": format_result(question, result),
             "equal": None if equal is None else format_result(question, equal),
-            "classes": [describe_class_result(question, one) for one in classes],
+            "classes": [describe_class_result(question, tally) for tally in classes],
             "explanation": explain_rounds(question, result),
             "ties": describe_ties(question, result, profile.f),
             "elected": list_winners(question, result),
         }
     else:
-        words = {
+        sentences = {
             "no quorum": "Without effect: too few voted.",
             "lapsed": "There is no result: too few tellers were on.",
         }
-        told = {
-            "words": words[fields["outcome"]],
+        summary = {
+            "words": sentences[fields["outcome"]],
             "figures": fields["outcome"],
             "equal": None,
             "classes": [],
@@ -180,7 +183,7 @@ def _build_description(certificate: Certificate) -> dict[str, Any]:
         "people": fields["people"],
         "voted": fields["voted"],
         "outcome": fields["outcome"],
-        **told,
+        **summary,
         "round": certificate.round,
         "tellers": [{"key": format_did_key(key), "signed": key in signed} for key in certificate.tellers],
         "needed": profile.q,
@@ -198,8 +201,8 @@ def _describe_secret_votes(certificate: Certificate, body: OpenBallot, question:
     if not body.secret:
         return {}
     choices = [decode_secret_choice(question, vote) for vote in certificate.votes or []]
-    told = [{"choice": choice, "words": format_choice(question, choice)} for choice in choices]
-    return {"secret": True, "votes": told}
+    votes = [{"choice": choice, "words": format_choice(question, choice)} for choice in choices]
+    return {"secret": True, "votes": votes}
 
 
 def _describe_casts(certificate: Certificate, question: BallotQuestion) -> list[dict[str, Any]] | None:
@@ -212,21 +215,21 @@ def _describe_casts(certificate: Certificate, question: BallotQuestion) -> list[
         return None
     people = {device: person for _, person, _, devices, _, _ in certificate.roll for device in devices}
     members = {membership: person for membership, person, *_ in certificate.roll}
-    out = []
+    casts = []
     for data in certificate.casts:
         operation = decode_envelope(data).operation
         cast = parse_body(operation)
         if not isinstance(cast, CastBody):
             raise Malformed("certificate-cast", "One of the votes in the certificate is not a vote.")
         owner = members.get(cast.owner) if isinstance(cast, CastProxy) else None
-        shown = cast.commitment is None and isinstance(cast.sealed, UnsetType)
-        out.append(
+        is_public = cast.commitment is None and isinstance(cast.sealed, UnsetType)
+        casts.append(
             {
                 "voter": format_did_key(people[operation.author]) if operation.author in people else None,
                 "revision": cast.revision,
-                "choice": cast.choice if shown else None,
-                "words": format_choice(question, cast.choice) if shown else None,
+                "choice": cast.choice if is_public else None,
+                "words": format_choice(question, cast.choice) if is_public else None,
                 **({} if owner is None else {"owner": format_did_key(owner)}),
             }
         )
-    return out
+    return casts

@@ -30,10 +30,10 @@ def describe_mandate_limits(mandates: Mapping[str, Any] | None) -> list[str]:
     """
     if mandates is None:
         return []
-    often = "and not twice" if mandates["terms"] == 1 else f"and at most {mandates['terms']} times"
+    term_limit = "and not twice" if mandates["terms"] == 1 else f"and at most {mandates['terms']} times"
     notice = f"with {format_duration(mandates['notice'])} of notice" if mandates["notice"] else "at once"
     return [
-        f"a delegate represents the council in another one for at most {format_duration(mandates['term'])}, {often} in a row",
+        f"a delegate represents the council in another one for at most {format_duration(mandates['term'])}, {term_limit} in a row",
         f"a petition by {format_threshold(mandates['petition'])} of the members is enough for a ballot on recalling a delegate, {notice}",
     ]
 
@@ -61,11 +61,11 @@ def describe_review(check: Mapping[str, Any] | None, reviewer: str) -> list[str]
     """
     if check is None:
         return []
-    number = check["questions"]
-    many = "one question about each text has" if number == 1 else f"{number or 'no'} questions about each text have"
+    count = check["questions"]
+    questions = "one question about each text has" if count == 1 else f"{count or 'no'} questions about each text have"
     time = f", for which the councils have at least {format_duration(check['stay'])}" if check["stay"] else ""
     return [
-        f"{reviewer} reviews decisions before they come into force: {many} to be answered, "
+        f"{reviewer} reviews decisions before they come into force: {questions} to be answered, "
         f"and it can request one second reading of each{time}"
     ]
 
@@ -83,7 +83,7 @@ def describe_assemblies(assembly: Mapping[str, Any] | None) -> list[str]:
     if assembly is None:
         return []
     notice = f"{format_duration(assembly['notice'])} before" if assembly["notice"] else "before"
-    majorities = [f"{name} ({format_threshold(each['threshold'])})" for name, each in assembly["majorities"]]
+    majorities = [f"{name} ({format_threshold(majority['threshold'])})" for name, majority in assembly["majorities"]]
     proxies = assembly["proxies"]
     return [
         f"general assemblies can decide what was on an agenda that everyone had {notice}",

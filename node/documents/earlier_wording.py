@@ -6,7 +6,7 @@ Old sentences, such as `The middle marks: ...`, are replaced with today's before
 import re
 from typing import Any, Final
 
-_CHANGES: Final = tuple(
+_REPLACEMENTS: Final = tuple(
     (re.compile(earlier), current)
     for earlier, current in (
         # How the votes are counted
@@ -96,18 +96,18 @@ _CHANGES: Final = tuple(
 """Sentences of earlier versions, and what this version writes instead, in the order in which they are replaced."""
 
 
-def say_the_same(one: Any, other: Any) -> bool:
+def say_the_same(first: Any, second: Any) -> bool:
     """Return whether two JSON values are equal, apart from sentences that earlier versions wrote in other words."""
-    return bool(_replace_earlier_wording(one) == _replace_earlier_wording(other))
+    return bool(_replace_earlier_wording(first) == _replace_earlier_wording(second))
 
 
 def _replace_earlier_wording(value: Any) -> Any:
-    # Both sides go through this, so it makes no difference whether members used such words themselves.
+    # Both compared values get the same replacements, so it does no harm if a member's own text matches a pattern.
     if isinstance(value, dict):
-        return {key: _replace_earlier_wording(inner) for key, inner in value.items()}
+        return {key: _replace_earlier_wording(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [_replace_earlier_wording(inner) for inner in value]
+        return [_replace_earlier_wording(item) for item in value]
     if isinstance(value, str):
-        for earlier, current in _CHANGES:
+        for earlier, current in _REPLACEMENTS:
             value = earlier.sub(current, value)
     return value

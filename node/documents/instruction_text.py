@@ -9,14 +9,14 @@ from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_question import BallotQuestion, check_choice
 
 
-def describe_instruction(question: BallotQuestion, told: Instruction) -> str:
-    """Describe how a council has told its delegate to vote (the instruction `told`).
+def describe_instruction(question: BallotQuestion, instruction: Instruction) -> str:
+    """Describe how a council has told its delegate to vote.
 
     Examples: `yes`, `70 % yes and 30 % no`, or `yes or abstain` if the delegate may choose.
     """
-    if told.allowed:
-        return " or ".join(_describe_choice(question, choice) for choice in told.allowed)
-    return describe_split(question, told.split)
+    if instruction.allowed:
+        return " or ".join(_describe_choice(question, choice) for choice in instruction.allowed)
+    return describe_split(question, instruction.split)
 
 
 def describe_split(question: BallotQuestion, parts: Sequence[tuple[Fraction, Any]]) -> str:
@@ -34,8 +34,8 @@ def _format_share(share: Fraction) -> str:
 
 
 def _describe_choice(question: BallotQuestion, choice: Any) -> str:
-    fault = check_choice(question, choice)
-    return quote_choice(format_choice(question, choice)) if fault is None else "an invalid answer"
+    error = check_choice(question, choice)
+    return quote_choice(format_choice(question, choice)) if error is None else "an invalid answer"
 
 
 def quote_choice(choice: str) -> str:

@@ -52,21 +52,21 @@ class MeetingSheet:
 
 def format_sheet_text(sheet: MeetingSheet) -> str:
     """Format a printable document, such as a meeting's agenda or minutes, as plain text, 78 columns wide."""
-    out = [sheet.council.upper(), *([wrap_text(sheet.purpose, "", "")] if sheet.purpose else [])]
-    out += ["", "=" * _WIDTH, wrap_text(sheet.title, "", "")]
-    out += [*([wrap_text(sheet.headline, "", "")] if sheet.headline else []), "=" * _WIDTH, ""]
-    out += [*(wrap_text(line, "", "") for line in sheet.words), *([""] if sheet.words else [])]
+    lines = [sheet.council.upper(), *([wrap_text(sheet.purpose, "", "")] if sheet.purpose else [])]
+    lines += ["", "=" * _WIDTH, wrap_text(sheet.title, "", "")]
+    lines += [*([wrap_text(sheet.headline, "", "")] if sheet.headline else []), "=" * _WIDTH, ""]
+    lines += [*(wrap_text(line, "", "") for line in sheet.words), *([""] if sheet.words else [])]
     for part in sheet.parts:
-        out += [format_heading(part.heading)]
+        lines += [format_heading(part.heading)]
         for number, entry in enumerate(part.entries, 1):
-            mark = f"{number}. " if part.numbered else ""
+            prefix = f"{number}. " if part.numbered else ""
             if entry.title:
-                out += [wrap_text(f"{mark}{entry.title}", "", " " * len(mark))]
-            out += [wrap_text(line, "    ", "    ") for words in entry.words for line in words.splitlines() or [""]]
-        out += [""]
-    for one in sheet.signed:
-        out += ["", "_" * 40, one]
-    return "\n".join(out) + "\n"
+                lines += [wrap_text(f"{prefix}{entry.title}", "", " " * len(prefix))]
+            lines += [wrap_text(line, "    ", "    ") for text in entry.words for line in text.splitlines() or [""]]
+        lines += [""]
+    for signer in sheet.signed:
+        lines += ["", "_" * 40, signer]
+    return "\n".join(lines) + "\n"
 
 
 def format_sheet_html(sheet: MeetingSheet) -> str:

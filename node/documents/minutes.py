@@ -129,10 +129,10 @@ class Minutes:
     @property
     def counted_by(self) -> str:
         """The sheet's line on how many tellers signed, such as `3 of the 4 counting computers signed this result`."""
-        signed, all_of_them = sum(one.signature is not None for one in self.signatures), len(self.signatures)
-        if all_of_them == 1:
+        signed, total = sum(teller.signature is not None for teller in self.signatures), len(self.signatures)
+        if total == 1:
             return "The council's counting computer has signed this result."
-        return f"{signed} of the {all_of_them} counting computers signed this result. {self.needed} had to agree."
+        return f"{signed} of the {total} counting computers signed this result. {self.needed} had to agree."
 
     @property
     def whose(self) -> str:
@@ -147,7 +147,7 @@ class Minutes:
 
 def _format_decimals(figures: str) -> str:
     """Replace fractions in vote counts with decimals, which are easier to read: `15/2-6` becomes `7.5-6`."""
-    return re.sub(r"\d+/\d+", lambda found: f"{float(Fraction(found[0])):.2f}".rstrip("0").rstrip("."), figures)
+    return re.sub(r"\d+/\d+", lambda match: f"{float(Fraction(match[0])):.2f}".rstrip("0").rstrip("."), figures)
 
 
 def format_long_time(milliseconds: int) -> str:
@@ -165,8 +165,8 @@ def _flatten_text(text: str) -> str:
     return " ".join(text.split())
 
 
-def _add_full_stops(words: tuple[str, ...]) -> list[str]:
-    return [f"{one}." for one in words]
+def _add_full_stops(sentences: tuple[str, ...]) -> list[str]:
+    return [f"{sentence}." for sentence in sentences]
 
 
 def wrap_text(text: str, first: str = "  ", rest: str = "  ") -> str:
@@ -179,7 +179,7 @@ def wrap_text(text: str, first: str = "  ", rest: str = "  ") -> str:
 
 def format_minutes_text(minutes: Minutes) -> str:
     """Format the minutes of a ballot as plain text, 78 columns wide."""
-    out = [
+    lines = [
         f"{minutes.council.upper()}",
         *([wrap_text(minutes.purpose, "", "")] if minutes.purpose else []),
         "",
@@ -192,19 +192,21 @@ def format_minutes_text(minutes: Minutes) -> str:
         format_heading("What was asked"),
     ]
     if minutes.text:
-        out += [wrap_text(line, "    ", "    ") if line.strip() else "" for line in minutes.text.splitlines()]
-    for words, id, written in minutes.pinned:
-        out.append(
-            wrap_text(f"On {words}" + (f" ({id})" if minutes.details else "") + (":" if written else ""), "  ", "    ")
+        lines += [wrap_text(line, "    ", "    ") if line.strip() else "" for line in minutes.text.splitlines()]
+    for description, id, text in minutes.pinned:
+        lines.append(
+            wrap_text(
+                f"On {description}" + (f" ({id})" if minutes.details else "") + (":" if text else ""), "  ", "    "
+            )
         )
-        out += [wrap_text(line, "    ", "    ") for line in (written or "").splitlines() if line.strip()]
-    out += [f"  {number:>3}. {_flatten_text(option)}" for number, option in enumerate(minutes.options, 1)]
-    out.append(
+        lines += [wrap_text(line, "    ", "    ") for line in (text or "").splitlines() if line.strip()]
+    lines += [f"  {number:>3}. {_flatten_text(option)}" for number, option in enumerate(minutes.options, 1)]
+    lines.append(
         wrap_text(
             f"Asked by {minutes.opener}, {format_long_time(minutes.opened)}; votes until {format_long_time(minutes.closed)}."
         )
     )
-    out += ["", format_heading("Who could vote")]
+    lines += ["", format_heading("Who could vote")]
     hidden = " The votes were hidden until the end." if minutes.hidden else ""
     if minutes.secret:
         hidden = " The vote was secret: no one can find out who voted how."
@@ -215,42 +217,44 @@ def format_minutes_text(minutes: Minutes) -> str:
         else f"{minutes.voted} voted. The charter requires {minutes.quorum}."
     )
     if minutes.councils:
-        out.append(wrap_text(f"{roll} Each answer counts by the number of people in that council:"))
-        out += [wrap_text(one, "    ", "      ") for one in minutes.councils]
+        lines.append(wrap_text(f"{roll} Each answer counts by the number of people in that council:"))
+        lines += [wrap_text(line, "    ", "      ") for line in minutes.councils]
     else:
-        out.append(wrap_text(f"{roll} No one voted: lots were drawn." if minutes.drawn else f"{roll} {voted}{hidden}"))
-    if minutes.remit:
-        out.append(wrap_text(f"{minutes.remit_intro}:"))
-        out += [wrap_text(line, "    ", "    ") for line in minutes.remit.splitlines() if line.strip()]
-    out += ["", format_heading("The result")]
-    out.append(wrap_text(f"Counted: {'; '.join(minutes.terms)}."))
-    wide = max((measure_width(_flatten_text(bar.name)) for bar in minutes.bars), default=0)
-    high = max((len(_format_decimals(bar.figure)) for bar in minutes.bars), default=0)
-    for bar in minutes.bars:
-        out.append(
-            f"  {pad_text(_flatten_text(bar.name), wide)}  {_format_decimals(bar.figure).rjust(high)}  {'#' * round(bar.share * 30)}".rstrip()
+        lines.append(
+            wrap_text(f"{roll} No one voted: lots were drawn." if minutes.drawn else f"{roll} {voted}{hidden}")
         )
-    out += [
+    if minutes.remit:
+        lines.append(wrap_text(f"{minutes.remit_intro}:"))
+        lines += [wrap_text(line, "    ", "    ") for line in minutes.remit.splitlines() if line.strip()]
+    lines += ["", format_heading("The result")]
+    lines.append(wrap_text(f"Counted: {'; '.join(minutes.terms)}."))
+    name_width = max((measure_width(_flatten_text(bar.name)) for bar in minutes.bars), default=0)
+    figure_width = max((len(_format_decimals(bar.figure)) for bar in minutes.bars), default=0)
+    for bar in minutes.bars:
+        lines.append(
+            f"  {pad_text(_flatten_text(bar.name), name_width)}  {_format_decimals(bar.figure).rjust(figure_width)}  {'#' * round(bar.share * 30)}".rstrip()
+        )
+    lines += [
         wrap_text(line, "  ", "    ") for line in (*minutes.rounds, *_add_full_stops(minutes.classes), *minutes.ties)
     ]
-    out += [wrap_text(line) for line in (minutes.equal, minutes.effect, minutes.finality) if line]
-    out += [wrap_text(line) for line in minutes.said]
-    out += [wrap_text(line, "  ! ", "    ") for line in minutes.warnings]
-    out += ["", format_heading("How to check it"), wrap_text(minutes.counted_by)]
+    lines += [wrap_text(line) for line in (minutes.equal, minutes.effect, minutes.finality) if line]
+    lines += [wrap_text(line) for line in minutes.said]
+    lines += [wrap_text(line, "  ! ", "    ") for line in minutes.warnings]
+    lines += ["", format_heading("How to check it"), wrap_text(minutes.counted_by)]
     if not minutes.details:
-        out.append("  Any member can give you the proof, a file. To check it on your computer:")
-        out.append("    moot certificate verify FILE")
-        return "\n".join(out) + "\n"
-    for one in minutes.signatures:
-        out.append(f"  {one.key}")
-        out.append(f"    {one.signature[:64]}..." if one.signature else "    did not sign")
-    out.append(wrap_text(f"Checked when this was printed: {' '.join(minutes.checked)}"))
-    out.append("  Record  " + minutes.record)
-    out.append("  Ballot  " + minutes.ballot)
-    out.append("  Any member can give you the certificate, a file. To check it on your computer:")
-    out.append("    moot certificate verify FILE --tellers KEY,KEY...")
-    out.append("  Use the keys above, after comparing them with a charter that you trust.")
-    return "\n".join(out) + "\n"
+        lines.append("  Any member can give you the proof, a file. To check it on your computer:")
+        lines.append("    moot certificate verify FILE")
+        return "\n".join(lines) + "\n"
+    for teller in minutes.signatures:
+        lines.append(f"  {teller.key}")
+        lines.append(f"    {teller.signature[:64]}..." if teller.signature else "    did not sign")
+    lines.append(wrap_text(f"Checked when this was printed: {' '.join(minutes.checked)}"))
+    lines.append("  Record  " + minutes.record)
+    lines.append("  Ballot  " + minutes.ballot)
+    lines.append("  Any member can give you the certificate, a file. To check it on your computer:")
+    lines.append("    moot certificate verify FILE --tellers KEY,KEY...")
+    lines.append("  Use the keys above, after comparing them with a charter that you trust.")
+    return "\n".join(lines) + "\n"
 
 
 def format_minutes_html(minutes: Minutes) -> str:
@@ -273,8 +277,8 @@ def _get_environment() -> "Environment":
     from jinja2 import Environment, FileSystemLoader, StrictUndefined
     from markupsafe import Markup, escape
 
-    def apart(value: object) -> object:
-        # Beside a right-to-left name a browser shows 2-1 as 1-2, unless the name is isolated.
+    def isolate_rtl_text(value: object) -> object:
+        # Next to a right-to-left name, a browser shows 2-1 as 1-2, unless the name is isolated.
         if not isinstance(value, str) or isinstance(value, Markup):
             return value
         return Markup(_RIGHT_TO_LEFT_WORDS.sub(r"&#8296;\g<0>&#8297;", str(escape(value))))
@@ -282,14 +286,14 @@ def _get_environment() -> "Environment":
     environment = Environment(
         loader=FileSystemLoader(_TEMPLATE_FOLDER),
         autoescape=True,
-        finalize=apart,
+        finalize=isolate_rtl_text,
         undefined=StrictUndefined,
         trim_blocks=True,
         lstrip_blocks=True,
     )
     environment.filters["when"] = format_long_time
     environment.filters["plain"] = _format_decimals
-    # Typography requires the longer dash between two figures.
+    # By typographic convention, two numbers are separated by an en dash.
     environment.filters["dashed"] = lambda text: re.sub(r"(?<=\d)-(?=\d)", "\u2013", text)
     return environment
 
@@ -309,30 +313,30 @@ def print_pdf(html: str, target: Path) -> None:
             "--html FILE and print it from any browser.",
         )
     with tempfile.TemporaryDirectory(prefix="folkmoot-minutes-") as folder:
-        source, made = Path(folder, "minutes.html"), Path(folder, "minutes.pdf")
+        source, pdf = Path(folder, "minutes.html"), Path(folder, "minutes.pdf")
         source.write_text(html, encoding="utf-8")
-        done = _run_browser(program, folder, source, made)
-        if not made.exists():
-            last = done.strip().splitlines()[-1:] or ["it gave no reason"]
+        stderr = _run_browser(program, folder, source, pdf)
+        if not pdf.exists():
+            last_line = stderr.strip().splitlines()[-1:] or ["it gave no reason"]
             raise Refused(
-                "minutes-browser", f"{program} could not print the page ({last[0]}). Use --html FILE instead."
+                "minutes-browser", f"{program} could not print the page ({last_line[0]}). Use --html FILE instead."
             )
         try:
-            shutil.copyfile(made, target)
-        except OSError as fault:
-            raise Refused("file", f"Could not write {target} ({fault.strerror}).") from fault
+            shutil.copyfile(pdf, target)
+        except OSError as error:
+            raise Refused("file", f"Could not write {target} ({error.strerror}).") from error
 
 
-def _run_browser(program: str, folder: str, source: Path, made: Path) -> str:
-    """Let the browser `program` print the page `source` to the PDF `made`, and return its error output.
+def _run_browser(program: str, folder: str, source: Path, pdf: Path) -> str:
+    """Print the page `source` to the file `pdf` with the browser `program`, and return its error output.
 
     folder: a temporary folder for the browser's own files.
     """
-    # The page is ours and contains no script. As root in a container, Chromium does not start otherwise.
-    words: list[Any] = [program, "--headless", "--no-sandbox", "--disable-gpu", f"--user-data-dir={folder}/profile"]
-    words += ["--no-pdf-header-footer", f"--print-to-pdf={made}", source.as_uri()]
+    # Chromium needs --no-sandbox to start as root in a container. That is safe: the page is ours and has no script.
+    command: list[Any] = [program, "--headless", "--no-sandbox", "--disable-gpu", f"--user-data-dir={folder}/profile"]
+    command += ["--no-pdf-header-footer", f"--print-to-pdf={pdf}", source.as_uri()]
     try:
-        done = subprocess.run(words, capture_output=True, text=True, timeout=_PRINT_TIMEOUT, check=False)
+        result = subprocess.run(command, capture_output=True, text=True, timeout=_PRINT_TIMEOUT, check=False)
     except subprocess.TimeoutExpired:
         return "it took too long"
-    return done.stderr
+    return result.stderr

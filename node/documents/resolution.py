@@ -77,19 +77,19 @@ class Resolution:
 
 def format_resolution_text(sheet: Resolution) -> str:
     """Format the minutes of a decision as plain text, 78 columns wide."""
-    out = [sheet.council.upper(), *([wrap_text(sheet.purpose, "", "")] if sheet.purpose else [])]
-    out += ["", "=" * 78, wrap_text(sheet.title, "", ""), wrap_text(sheet.headline, "", ""), "=" * 78, ""]
+    lines = [sheet.council.upper(), *([wrap_text(sheet.purpose, "", "")] if sheet.purpose else [])]
+    lines += ["", "=" * 78, wrap_text(sheet.title, "", ""), wrap_text(sheet.headline, "", ""), "=" * 78, ""]
     if sheet.text:
-        out += [format_heading("What was adopted")]
-        out += [wrap_text(line, "    ", "    ") if line.strip() else "" for line in sheet.text.splitlines()]
-        out += [""]
-    out += [
+        lines += [format_heading("What was adopted")]
+        lines += [wrap_text(line, "    ", "    ") if line.strip() else "" for line in sheet.text.splitlines()]
+        lines += [""]
+    lines += [
         format_heading("How it was decided"),
         wrap_text(f"First proposed by {sheet.mover}, {format_long_time(sheet.moved)}."),
     ]
     if sheet.reason:
-        out += [wrap_text(f'"{sheet.reason}"', "  ", "  ")]
-    out += [
+        lines += [wrap_text(f'"{sheet.reason}"', "  ", "  ")]
+    lines += [
         wrap_text(f"{sheet.many} agreed. The charter requires {sheet.threshold}:"),
         wrap_text(", ".join(sheet.assents), "    ", "    "),
         wrap_text(f"{sheet.since} {format_long_time(sheet.entered)}."),
@@ -102,8 +102,8 @@ def format_resolution_text(sheet: Resolution) -> str:
         ),
     ]
     if sheet.details:
-        out += [f"  Epoch   {sheet.epoch}, {sheet.epoch_digest}", f"  Motion  {sheet.motion}"]
-    return "\n".join(out) + "\n"
+        lines += [f"  Epoch   {sheet.epoch}, {sheet.epoch_digest}", f"  Motion  {sheet.motion}"]
+    return "\n".join(lines) + "\n"
 
 
 def _format_endorsement(sheet: Resolution) -> list[str]:
@@ -112,8 +112,8 @@ def _format_endorsement(sheet: Resolution) -> list[str]:
     return [
         format_heading("Member councils that agree"),
         wrap_text(sheet.endorsement),
-        *(wrap_text(one, "    ", "      ") for one in sheet.councils),
-        *(wrap_text(one) for one in sheet.review),
+        *(wrap_text(line, "    ", "      ") for line in sheet.councils),
+        *(wrap_text(line) for line in sheet.review),
         "",
     ]
 

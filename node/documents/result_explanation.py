@@ -75,20 +75,20 @@ def format_result(question: BallotQuestion, result: Data) -> str:
         if "yes" in answers:
             return f"{answers['yes']}-{answers['no']}"
         blocks = answers["block"]
-        said = f", {blocks} block{'' if blocks == 1 else 's'}" if blocks else ""
-        return f"{answers['agree']}-{answers['disagree']}{said}"
-    if came := sum_pledges(question, result):
-        return ", ".join(f"{one.counted_sum} of {one.need}" for one in came)
-    marked = [f"{name} {mark}" for name, mark in get_median_marks(question, result).items()]
-    return ", ".join(marked or list_winners(question, result)) or "no one"
+        suffix = f", {blocks} block{'' if blocks == 1 else 's'}" if blocks else ""
+        return f"{answers['agree']}-{answers['disagree']}{suffix}"
+    if totals := sum_pledges(question, result):
+        return ", ".join(f"{total.counted_sum} of {total.need}" for total in totals)
+    grades = [f"{name} {mark}" for name, mark in get_median_marks(question, result).items()]
+    return ", ".join(grades or list_winners(question, result)) or "no one"
 
 
-def describe_class_result(question: BallotQuestion, one: Sequence[Any]) -> str:
+def describe_class_result(question: BallotQuestion, item: Sequence[Any]) -> str:
     """Describe the result in one class of voters, such as `workers: 4-1 of 7, adopted`.
 
-    one: the class's item in `classes` of the signed result.
+    item: the class's item in `classes` of the signed result.
     """
-    name, people, _, result = one
+    name, people, _, result = item
     outcome = result["rounds"][0]["outcome"] if "rounds" in result else "not countable"
     return f"{name}: {format_result(question, result)} of {people}, {outcome}"
 
@@ -103,13 +103,13 @@ def describe_outcome(
         separately. The question is rejected if one of them is against it.
     heads: the result with one vote for each person, if the question also needs a majority there.
     """
-    against = [name for name, _, _, theirs in classes if not theirs["elected"]]
+    against = [name for name, _, _, class_result in classes if not class_result["elected"]]
     if result["elected"] and against:
         return f"Rejected: there is a majority, but not among {' or '.join(against)}."
     if result["elected"] and heads is not None and not heads["elected"]:
         return "Rejected: there is a majority of the shares, but not of the people."
-    if came := sum_pledges(question, result):
-        return describe_totals(came)
+    if totals := sum_pledges(question, result):
+        return describe_totals(totals)
     if "refused" in result:
         return f"It could not be counted ({result['refused']})."
     if get_rule(question).takes is QuestionElection:
@@ -150,25 +150,28 @@ def list_bars(question: BallotQuestion, result: Data) -> list[ResultBar]:
     rounds = result.get("rounds") or []
     if not rounds or _is_digest(rounds):
         return []
-    if came := sum_pledges(question, result):
+    if totals := sum_pledges(question, result):
         return [
             ResultBar(
-                f"{one.name and f'{one.name}: '}{name}", f"{has:,}", has / (one.counted_sum or 1), place == one.enough
+                f"{total.name and f'{total.name}: '}{name}",
+                f"{amount:,}",
+                amount / (total.counted_sum or 1),
+                index == total.enough,
             )
-            for one in came
-            for place, (name, has) in enumerate(zip(AMOUNT_NAMES, one.shown_sums, strict=False))
+            for total in totals
+            for index, (name, amount) in enumerate(zip(AMOUNT_NAMES, total.shown_sums, strict=False))
         ]
     first = rounds[0]
-    takes = get_rule(question).takes
-    if takes is QuestionElection:
+    election_type = get_rule(question).takes
+    if election_type is QuestionElection:
         rows = [(str(name), value, name in ("yes", "agree")) for name, value in first["answers"]]
     elif "sums" in first:
         order = [number for tier in result["ranking"] for number in tier]
         rows = [(question.options[n], first["sums"][n], n in result["elected"]) for n in order]
     else:
         return []
-    most = max([Fraction(value) for _, value, _ in rows], default=Fraction(0)) or Fraction(1)
-    return [ResultBar(name, str(value), float(Fraction(value) / most), won) for name, value, won in rows]
+    highest = max([Fraction(value) for _, value, _ in rows], default=Fraction(0)) or Fraction(1)
+    return [ResultBar(name, str(value), float(Fraction(value) / highest), won) for name, value, won in rows]
 
 
 def explain_rounds(question: BallotQuestion, result: Data) -> list[str]:
@@ -180,32 +183,32 @@ def explain_rounds(question: BallotQuestion, result: Data) -> list[str]:
         return [
             "The rounds are too long for the record, which only has their digest. Count the votes again to see them."
         ]
-    if came := sum_pledges(question, result):
+    if totals := sum_pledges(question, result):
         lines = [
-            ", ".join(f"{name}: {has:,}" for name, has in zip(AMOUNT_NAMES, one.shown_sums, strict=False))
-            for one in came
+            ", ".join(f"{name}: {amount:,}" for name, amount in zip(AMOUNT_NAMES, total.shown_sums, strict=False))
+            for total in totals
         ]
         return [
-            *(f"{one.name and f'{one.name}. '}{line}." for one, line in zip(came, lines, strict=True)),
+            *(f"{total.name and f'{total.name}. '}{line}." for total, line in zip(totals, lines, strict=True)),
             f"{rounds[0]['cast']} voted.",
         ]
-    takes = get_rule(question).takes
-    if takes is QuestionElection:
+    election_type = get_rule(question).takes
+    if election_type is QuestionElection:
         lines = _explain_answers(rounds[0])
-    elif takes in (ApprovalElection, ScoreElection):
+    elif election_type in (ApprovalElection, ScoreElection):
         lines = _explain_sums(question, rounds[0]) if "sums" in rounds[0] else _explain_medians(question, rounds[0])
-    elif takes is RankedElection:
+    elif election_type is RankedElection:
         lines = _explain_ranking(question, rounds)
-    elif takes is Pool:
+    elif election_type is Pool:
         lines = [_explain_draw(question, round) for round in rounds]
     else:
-        assert takes is BudgetElection
+        assert election_type is BudgetElection
         lines = [_explain_purchase(question, round) for round in rounds]
     if len(result["ranking"]) > 1:
         lines.append(f"Order: {_format_ranking(question, result['ranking'])}.")
     for tier in result["ranking"]:
         # The first winner may become the spokesperson, so the order must not look like the voters' choice.
-        if len(tier) > 1 and takes is not Pool and set(tier) <= set(result["elected"]):
+        if len(tier) > 1 and election_type is not Pool and set(tier) <= set(result["elected"]):
             lines.append(
                 f"{_format_names(question, tier)} are tied, and all are chosen. They are listed in the order of the options."
             )
@@ -260,8 +263,8 @@ def _explain_sums(question: BallotQuestion, round: Data) -> list[str]:
 def _explain_medians(question: BallotQuestion, round: Data) -> list[str]:
     lines = []
     for name, median, profile in zip(question.options, round["medians"], round["grades"], strict=True):
-        given = ", ".join(f"{weight} x {grade}" for grade, weight in reversed(list(enumerate(profile))) if weight)
-        lines.append(f"{name}: the majority's grade is {median} ({given}).")
+        counts = ", ".join(f"{weight} x {grade}" for grade, weight in reversed(list(enumerate(profile))) if weight)
+        lines.append(f"{name}: the majority's grade is {median} ({counts}).")
     return lines
 
 
@@ -271,32 +274,36 @@ def _explain_ranking(question: BallotQuestion, rounds: Sequence[Data]) -> list[s
     if "action" in rounds[0]:
         return [_explain_stage(question, number, rounds) for number in range(len(rounds))]
     lines = []
-    gone_before: set[int] = set()
+    eliminated: set[int] = set()
     for number, round in enumerate(rounds, 1):
-        left = [(name, votes) for name, votes in zip(question.options, round["votes"], strict=True) if Fraction(votes)]
-        said = ", ".join(f"{name} {votes}" for name, votes in left) or "no votes"
-        gone = f", no further choice {round['exhausted']}" if Fraction(round["exhausted"]) else ""
-        out = ""
+        remaining = [
+            (name, votes) for name, votes in zip(question.options, round["votes"], strict=True) if Fraction(votes)
+        ]
+        counts = ", ".join(f"{name} {votes}" for name, votes in remaining) or "no votes"
+        exhausted = f", no further choice {round['exhausted']}" if Fraction(round["exhausted"]) else ""
+        elimination = ""
         if (weakest := round["excluded"]) is not None:
-            out = f"; {question.options[weakest]} is eliminated{_explain_exclusion(question, weakest, rounds[:number], gone_before)}"
-            gone_before.add(weakest)
-        lines.append(f"Round {number}: {said}{gone}{out}.")
+            elimination = f"; {question.options[weakest]} is eliminated{_explain_exclusion(question, weakest, rounds[:number], eliminated)}"
+            eliminated.add(weakest)
+        lines.append(f"Round {number}: {counts}{exhausted}{elimination}.")
     return lines
 
 
-def _explain_exclusion(question: BallotQuestion, weakest: int, rounds: Sequence[Data], gone: Container[int]) -> str:
+def _explain_exclusion(
+    question: BallotQuestion, weakest: int, rounds: Sequence[Data], eliminated: Container[int]
+) -> str:
     """Explain why a ranked count eliminated the option `weakest`, although others had equally few votes.
 
     Returns a remark in parentheses if the votes in earlier rounds broke the tie, and otherwise an empty string. Ties
     that were broken by lot are explained separately.
 
-    gone: the options that were eliminated before.
+    eliminated: the options that were eliminated before.
     """
     *earlier, last = [round["votes"] for round in rounds]
     spared = [
         number
         for number in range(len(question.options))
-        if number not in gone
+        if number not in eliminated
         and last[number] == last[weakest]
         and any(votes[number] != votes[weakest] for votes in earlier)
     ]
@@ -313,9 +320,9 @@ def _explain_schulze(question: BallotQuestion, round: Data) -> list[str]:
     if len(pairs) > 2 * _MAX_LINES:
         lines.append(f"... and {len(pairs) - 2 * _MAX_LINES} more pairs.")
     if round["status_quo"] is not None:
-        gone = ", ".join(names[number] for number in round["dropped"]) or "none"
+        dropped = ", ".join(names[number] for number in round["dropped"]) or "none"
         lines.append(
-            f"Excluded, because they do not beat '{names[round['status_quo']]}' by {_format_share(round['threshold'])}: {gone}."
+            f"Excluded, because they do not beat '{names[round['status_quo']]}' by {_format_share(round['threshold'])}: {dropped}."
         )
     chains = [
         f"{names[a]} to {names[b]} {paths[a][b]} (the other way round {paths[b][a]})"
@@ -332,28 +339,28 @@ def _explain_schulze(question: BallotQuestion, round: Data) -> list[str]:
 def _explain_stage(question: BallotQuestion, number: int, stages: Sequence[Data]) -> str:
     names, stage = question.options, stages[number]
     votes = ", ".join(f"{name} {format_votes(int(v))}" for name, v in zip(names, stage["votes"], strict=True) if int(v))
-    gone = f", no further choice {format_votes(int(stage['exhausted']))}" if int(stage["exhausted"]) else ""
+    exhausted = f", no further choice {format_votes(int(stage['exhausted']))}" if int(stage["exhausted"]) else ""
     lost = f", {format_votes(int(stage['lost']))} lost in rounding" if int(stage["lost"]) else ""
-    who = "" if stage["candidate"] is None else f" of {names[stage['candidate']]}"
+    subject = "" if stage["candidate"] is None else f" of {names[stage['candidate']]}"
     if stage["action"] == "exclusion":
-        done = {winner for earlier in stages[:number] for winner in earlier["elected"]}
-        done |= {earlier["candidate"] for earlier in stages[:number]}
-        who += _explain_exclusion(question, stage["candidate"], stages[:number], done)
-    full = [winner for winner in stage["elected"] if int(stage["votes"][winner]) >= int(stage["quota"])]
-    short = [winner for winner in stage["elected"] if winner not in full]
-    won = f" Elected: {', '.join(names[winner] for winner in full)}." if full else ""
-    if short:
-        won += f" Elected without reaching the quota, because there are only as many candidates left as seats: {_format_names(question, short)}."
+        settled = {winner for earlier in stages[:number] for winner in earlier["elected"]}
+        settled |= {earlier["candidate"] for earlier in stages[:number]}
+        subject += _explain_exclusion(question, stage["candidate"], stages[:number], settled)
+    with_quota = [winner for winner in stage["elected"] if int(stage["votes"][winner]) >= int(stage["quota"])]
+    below_quota = [winner for winner in stage["elected"] if winner not in with_quota]
+    winners = f" Elected: {', '.join(names[winner] for winner in with_quota)}." if with_quota else ""
+    if below_quota:
+        winners += f" Elected without reaching the quota, because there are only as many candidates left as seats: {_format_names(question, below_quota)}."
     quota = f" The quota is {format_votes(int(stage['quota']))}." if number == 0 else ""
-    return f"Stage {number + 1}, {stage['action']}{who}: {votes}{gone}{lost}.{quota}{won}"
+    return f"Stage {number + 1}, {stage['action']}{subject}: {votes}{exhausted}{lost}.{quota}{winners}"
 
 
 def _explain_draw(question: BallotQuestion, draw: Data) -> str:
     names = [question.options[number] for number in draw["order"]]
-    sit, others = names[: draw["seats"]], names[draw["seats"] :]
+    seated, others = names[: draw["seats"]], names[draw["seats"] :]
     rest = f"; after them {', '.join(others)}" if others else ""
-    whose = f"{draw['name']}, {draw['share']} of the seats: " if draw["name"] else ""
-    return f"{whose}{', '.join(sit) or 'no one'}{rest}."
+    prefix = f"{draw['name']}, {draw['share']} of the seats: " if draw["name"] else ""
+    return f"{prefix}{', '.join(seated) or 'no one'}{rest}."
 
 
 def _explain_purchase(question: BallotQuestion, round: Data) -> str:
@@ -383,14 +390,14 @@ _LOT_SENTENCES: Final[dict[str, Callable[[str, str, int], str]]] = {
 
 
 def _explain_lot(question: BallotQuestion, lot: Data) -> str:
-    among = _format_names(question, lot["among"])
+    tied = _format_names(question, lot["among"])
     name, round = question.options[lot["chosen"]], lot["round"] + 1
     if get_rule(question).takes is BudgetElection:
-        return f"{among} were tied. {name} was bought first, by lot."
-    told = _LOT_SENTENCES.get(lot["purpose"])
-    if told is not None:
-        return told(among, name, round)
-    return f"{among} were tied in round {round} ({lot['purpose']}). {name} was chosen by lot."
+        return f"{tied} were tied. {name} was bought first, by lot."
+    template = _LOT_SENTENCES.get(lot["purpose"])
+    if template is not None:
+        return template(tied, name, round)
+    return f"{tied} were tied in round {round} ({lot['purpose']}). {name} was chosen by lot."
 
 
 def describe_ties(question: BallotQuestion, result: Data, f: int = 0) -> list[str]:
@@ -416,8 +423,8 @@ def describe_ties(question: BallotQuestion, result: Data, f: int = 0) -> list[st
         "certificate can repeat the draw."
     )
     if f:
-        liars = "One dishonest counting computer" if f == 1 else f"{f} dishonest counting computers"
-        lines.append(f"{liars} could at most have withheld a number after seeing the others.")
+        subject = "One dishonest counting computer" if f == 1 else f"{f} dishonest counting computers"
+        lines.append(f"{subject} could at most have withheld a number after seeing the others.")
     else:
         lines.append(
             "The counting computers here could choose numbers that lead to the lot they want: you have to trust them."

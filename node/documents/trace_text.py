@@ -67,23 +67,23 @@ class TraceSummary(msgspec.Struct, frozen=True):
     device: str | None
 
 
-def summarize_trace(found: VerifiedTrace) -> TraceSummary:
+def summarize_trace(trace: VerifiedTrace) -> TraceSummary:
     """Summarize a trace, which proves how councils came to a decision, down to one vote.
 
     Raises `Malformed` if a ballot in it cannot be read.
     """
-    out: list[TraceSummaryStep] = []
+    steps: list[TraceSummaryStep] = []
     question: BallotQuestion | None = None
     try:
-        for step in found.steps:
-            line = _summarize_step(step, question)
+        for step in trace.steps:
+            summary = _summarize_step(step, question)
             question = None if step.opening is None else _read_opening(step).question
-            out.append(line)
-        own = found.own
-        choice = None if own is None else _format_choices(question, [(Fraction(1), own.body.get("choice"))])
+            steps.append(summary)
+        own_vote = trace.own
+        choice = None if own_vote is None else _format_choices(question, [(Fraction(1), own_vote.body.get("choice"))])
     except (KeyError, TypeError, IndexError, ValueError, AttributeError) as error:
         raise Malformed("trace-record", "A ballot in the trace is malformed.") from error
-    return TraceSummary(out, choice, None if own is None else format_did_key(own.author))
+    return TraceSummary(steps, choice, None if own_vote is None else format_did_key(own_vote.author))
 
 
 def _read_opening(step: TraceStep) -> OpenBallot:
@@ -94,8 +94,8 @@ def _read_opening(step: TraceStep) -> OpenBallot:
     return body
 
 
-def _summarize_step(step: TraceStep, above: BallotQuestion | None) -> TraceSummaryStep:
-    word, link = step.word, step.line.links[-1]
+def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> TraceSummaryStep:
+    vote, link = step.word, step.line.links[-1]
     title = words = figure = None
     answers: list[tuple[str, str]] = []
     if step.shown is not None and step.opening is not None:
@@ -124,12 +124,12 @@ def _summarize_step(step: TraceStep, above: BallotQuestion | None) -> TraceSumma
         voted=len(step.voices),
         people=None if step.decided is None else step.decided.people,
         answers=answers,
-        said=None if word is None else _format_choices(above, word.parts),
-        delegate=None if word is None or word.delegate is None else format_did_key(word.delegate),
+        said=None if vote is None else _format_choices(parent_question, vote.parts),
+        delegate=None if vote is None or vote.delegate is None else format_did_key(vote.delegate),
         signed=step.signed,
         tellers=TELLER_PROFILES[link.profile].n,
-        sole=any(one.sole for one in step.line.links),
-        replaced=any(one.by_members for one in step.line.links),
+        sole=any(link.sole for link in step.line.links),
+        replaced=any(link.by_members for link in step.line.links),
     )
 
 
@@ -146,59 +146,59 @@ def _format_choices(question: BallotQuestion | None, parts: Sequence[tuple[Fract
     return ", ".join(f"{share} {format_choice(question, choice)}" for share, choice in parts)
 
 
-def describe_trace(told: TraceSummary, mine: bool, names: Mapping[str, str] | None = None) -> list[str]:
+def describe_trace(summary: TraceSummary, mine: bool, names: Mapping[str, str] | None = None) -> list[str]:
     """Describe how a decision came about: one sentence for each council, and one about the vote at the end.
 
     mine: whether it is the reader's vote.
     names: `did:key` -> name, for the people that this node knows.
-    told: the trace, which leads from the decision down to a vote.
+    summary: the trace, which leads from the decision down to a vote.
     """
-    out = [_describe_step(step, above) for step, above in zip(told.steps, [None, *told.steps], strict=False)]
-    if told.choice is None:
-        return [*out, f"None of the votes that counted in {told.steps[-1].name} is yours."]
-    who = "You" if mine else "The owner of this trace"
-    last = told.steps[-1]
+    lines = [_describe_step(step, parent) for step, parent in zip(summary.steps, [None, *summary.steps], strict=False)]
+    if summary.choice is None:
+        return [*lines, f"None of the votes that counted in {summary.steps[-1].name} is yours."]
+    subject = "You" if mine else "The owner of this trace"
+    last = summary.steps[-1]
     if last.people is None and last.delegate is not None:
-        speaks = (names or {}).get(last.delegate, f"{last.name}'s delegate")
-        return [*out, f"{who} agreed that {speaks} should represent {last.name}, and this was counted."]
+        delegate = (names or {}).get(last.delegate, f"{last.name}'s delegate")
+        return [*lines, f"{subject} agreed that {delegate} should represent {last.name}, and this was counted."]
     if last.people is None:
-        return [*out, f"{who} agreed, and this was counted."]
-    return [*out, f"{who} voted {told.choice}, and this was counted."]
+        return [*lines, f"{subject} agreed, and this was counted."]
+    return [*lines, f"{subject} voted {summary.choice}, and this was counted."]
 
 
-def _describe_step(step: TraceSummaryStep, above: TraceSummaryStep | None) -> str:
-    asked = "something" if step.title is None else f"“{step.title}”"
+def _describe_step(step: TraceSummaryStep, parent: TraceSummaryStep | None) -> str:
+    title = "something" if step.title is None else f"“{step.title}”"
     if step.people is None:
         count = f"{step.voted} agreed to a motion"
     else:
-        shown = "" if step.figures is None else f"{step.figures}, "
-        count = f"{shown}{step.voted} of {step.people} voted"
+        figures = "" if step.figures is None else f"{step.figures}, "
+        count = f"{figures}{step.voted} of {step.people} voted"
     if step.said is None:
-        return f"{step.name} decided {asked}: {step.words} {count[0].upper()}{count[1:]}."
+        return f"{step.name} decided {title}: {step.words} {count[0].upper()}{count[1:]}."
     if step.delegate is None:
-        beside = "" if step.people is None else f" (asked {asked})"
-        return f"{step.name} voted {step.said} there, because its members had decided that: {count}{beside}."
+        suffix = "" if step.people is None else f" (asked {title})"
+        return f"{step.name} voted {step.said} there, because its members had decided that: {count}{suffix}."
     # The parent council may have said no to its own parent.
-    did = "agreed to that" if above is not None and above.people is None else f"voted {step.said} there"
-    return f"The delegate of {step.name} {did}, with a mandate from its members: {count}."
+    action = "agreed to that" if parent is not None and parent.people is None else f"voted {step.said} there"
+    return f"The delegate of {step.name} {action}, with a mandate from its members: {count}."
 
 
-def list_unproven_claims(told: TraceSummary) -> list[str]:
+def list_unproven_claims(summary: TraceSummary) -> list[str]:
     """Return warnings about the councils in a trace whose signatures do not fully prove their decision.
 
     A council gets a warning if it has had only one teller (computer that counts and signs results), or if its members
     replaced the tellers without the tellers' signatures.
 
-    told: the trace, which shows how a decision came about, council by council.
+    summary: the trace, which shows how a decision came about, council by council.
     """
-    out = [
+    warnings = [
         f"{step.name} has, or had, only one teller. Anyone with its key could sign false results in its name."
-        for step in told.steps
+        for step in summary.steps
         if step.sole
     ]
-    out += [
+    warnings += [
         f"The members of {step.name} once replaced its tellers without their signatures. Two thirds of the members signed this."
-        for step in told.steps
+        for step in summary.steps
         if step.replaced
     ]
-    return out
+    return warnings
