@@ -48,7 +48,7 @@ SUFFIXES = (
 )
 """The file extensions that can be read."""
 
-_TABLE_OPTIONS = "--question and --ballots are only for spreadsheets. Leave them out."
+_TABLE_OPTIONS_ERROR = "--question and --ballots are only for spreadsheets. Leave them out."
 
 
 def read_election(path: Path, *, question: str | None = None, ballots: BallotKind | None = None) -> ElectionFile:
@@ -77,7 +77,7 @@ def read_election(path: Path, *, question: str | None = None, ballots: BallotKin
 
         file = read_table(parse_rows(lines), question=question, ballots=ballots)
     elif question is not None or ballots is not None:
-        raise Malformed("file.options", _TABLE_OPTIONS)
+        raise Malformed("file.options", _TABLE_OPTIONS_ERROR)
     else:
         file = _read_text_format(suffix, lines)
     return replace(file, notes=(*notes, *file.notes))
@@ -118,18 +118,18 @@ def _read_workbook(data: bytes, question: str | None, ballots: BallotKind | None
     from .tables.election import read_table
 
     sheets = read_sheets(data)
-    faults: list[Malformed] = []
+    errors: list[Malformed] = []
     for name, rows in sheets:
-        budget = [";".join('"' + cell.replace('"', '""') + '"' if cell else "" for cell in row) for _, row in rows]
+        lines = [";".join('"' + cell.replace('"', '""') + '"' if cell else "" for cell in row) for _, row in rows]
         try:
-            file = read_pabulib(budget) if is_pabulib(budget) else read_table(rows, question=question, ballots=ballots)
-        except Malformed as fault:
+            file = read_pabulib(lines) if is_pabulib(lines) else read_table(rows, question=question, ballots=ballots)
+        except Malformed as error:
             # Another sheet may have the votes if this one has none.
-            if fault.rule not in ("table.columns", "table.question"):
+            if error.rule not in ("table.columns", "table.question"):
                 raise
-            faults.append(fault)
+            errors.append(error)
             continue
         if len(sheets) == 1:
             return file
         return replace(file, notes=(f"The sheet '{name}' was read, of {len(sheets)}.", *file.notes))
-    raise faults[0]
+    raise errors[0]

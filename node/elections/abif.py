@@ -53,17 +53,17 @@ def is_abif(lines: Sequence[str]) -> bool:
 
 def read_abif(lines: list[str]) -> ElectionFile:
     """Return the election in an ``.abif`` file. Raises `Malformed` with the line that cannot be read."""
-    about: dict[str, str] = {}
-    called: dict[str, str] = {}
+    metadata: dict[str, str] = {}
+    full_names: dict[str, str] = {}
     votes: list[tuple[int, int, list[_RankedName]]] = []
     for number, line in enumerate(lines, 1):
         line = line.strip()
         if not line or line.startswith("#"):
             continue
         if line.startswith("{") and (match := _METADATA_LINE.fullmatch(line)):
-            about[match[1].casefold()] = _unquote(match[2])
+            metadata[match[1].casefold()] = _unquote(match[2])
         elif line.startswith("=") and (match := _CANDIDATE_LINE.fullmatch(line)):
-            _add_candidate(number, called, (match[1] or match[2] or match[3] or "").strip(), match[4])
+            _add_candidate(number, full_names, (match[1] or match[2] or match[3] or "").strip(), match[4])
         elif match := _VOTE_LINE.fullmatch(line):
             votes.append((number, int(match[1]), _parse_vote(number, match[2].partition("#")[0])))
         else:
@@ -74,7 +74,7 @@ def read_abif(lines: list[str]) -> ElectionFile:
             )
     if not votes:
         raise Malformed("abif.votes", "The file has no votes. Write one on each line, such as 27:Ann>Bo=Cy.")
-    return _build_election_file(about.get("title", ""), about, called, votes)
+    return _build_election_file(metadata.get("title", ""), metadata, full_names, votes)
 
 
 def _unquote(text: str) -> str:
@@ -85,28 +85,28 @@ def _unquote(text: str) -> str:
         return text.strip('"')
 
 
-def _add_candidate(number: int, called: dict[str, str], token: str, text: str) -> None:
+def _add_candidate(number: int, full_names: dict[str, str], token: str, text: str) -> None:
     name = text.strip().removeprefix("[").removesuffix("]").strip() or token
-    if not token or called.get(token, name) != name:
+    if not token or full_names.get(token, name) != name:
         raise_file_error(
             number,
             "abif.candidate",
             f"'{shorten_text(token)}' is defined twice, or has no name. Write each one once: =ann:[Ann].",
         )
-    called[token] = name
+    full_names[token] = name
 
 
 def _parse_vote(number: int, text: str) -> list[_RankedName]:
-    said: list[_RankedName] = []
-    place = 0
-    while text[place:].strip():
-        match = _RANKED_NAME.match(text, place)
+    entries: list[_RankedName] = []
+    position = 0
+    while text[position:].strip():
+        match = _RANKED_NAME.match(text, position)
         sign = text[match.end() : match.end() + 1] if match else ""
         if match is None or sign not in ("", ">", "=", ","):
             raise_file_error(
                 number,
                 "abif.vote",
-                f"'{shorten_text(text[place:].strip())}' is not a name. Put names with special characters in brackets, such as [Ann, the elder].",
+                f"'{shorten_text(text[position:].strip())}' is not a name. Put names with special characters in brackets, such as [Ann, the elder].",
             )
         grade = parse_number(match[4]) if match[4] else None
         if match[4] and grade is None:
@@ -115,64 +115,66 @@ def _parse_vote(number: int, text: str) -> list[_RankedName]:
                 "abif.grade",
                 f"'{shorten_text(match[4])}' is not a grade. Write a number of 0 or more, such as Ann/5.",
             )
-        said.append(_RankedName(next(name for name in match.groups()[:3] if name is not None).strip(), grade, sign))
-        place = match.end() + len(sign)
-        if sign and not text[place:].strip():
+        entries.append(_RankedName(next(name for name in match.groups()[:3] if name is not None).strip(), grade, sign))
+        position = match.end() + len(sign)
+        if sign and not text[position:].strip():
             raise_file_error(
                 number, "abif.vote", f"a name is missing after the last {sign}; add it, or leave out the sign."
             )
-    signs = {one.sign for one in said[:-1]}
-    if "," in signs and not any(one.grade is not None for one in said):
+    signs = {entry.sign for entry in entries[:-1]}
+    if "," in signs and not any(entry.grade is not None for entry in entries):
         raise_file_error(
             number, "abif.comma", "commas do not show who is preferred. Write > between places and = between equals."
         )
     if "," in signs and len(signs) > 1:
         raise_file_error(number, "abif.comma", "there are commas and other signs between the names. Use only > and =.")
-    return said
+    return entries
 
 
 def _build_election_file(
-    title: str, about: dict[str, str], called: dict[str, str], votes: list[tuple[int, int, list[_RankedName]]]
+    title: str, metadata: dict[str, str], full_names: dict[str, str], votes: list[tuple[int, int, list[_RankedName]]]
 ) -> ElectionFile:
-    tokens = [*called]
-    index = {token: place for place, token in enumerate(tokens)}
+    tokens = [*full_names]
+    index = {token: candidate for candidate, token in enumerate(tokens)}
     # Some files use the full name in a vote although there is a short one.
-    whole = {name: index[token] for token, name in called.items() if [*called.values()].count(name) == 1}
-    for number, _, said in votes:
-        for one in said:
-            if one.name not in index:
-                index[one.name] = whole.get(one.name, len(tokens))
-                if index[one.name] == len(tokens):
-                    tokens.append(one.name)
+    by_full_name = {name: index[token] for token, name in full_names.items() if [*full_names.values()].count(name) == 1}
+    for number, _, entries in votes:
+        for entry in entries:
+            if entry.name not in index:
+                index[entry.name] = by_full_name.get(entry.name, len(tokens))
+                if index[entry.name] == len(tokens):
+                    tokens.append(entry.name)
             if len(tokens) > MAX_CANDIDATES:
                 raise_file_error(
                     number, "abif.candidates", f"more than {MAX_CANDIDATES} names; check that this is an election."
                 )
     if not tokens:
         raise Malformed("abif.candidates", "The votes name no one. Check that the file is complete.")
-    names = tuple(called.get(token, token) for token in tokens)
+    names = tuple(full_names.get(token, token) for token in tokens)
     ranked: list[tuple[Weight, Ranking]] = []
     graded: list[tuple[Weight, tuple[Weight | None, ...]]] = []
-    for number, many, said in votes:
-        places = [index[one.name] for one in said]
-        if len(set(places)) < len(places):
+    for number, count, entries in votes:
+        candidates = [index[entry.name] for entry in entries]
+        if len(set(candidates)) < len(candidates):
             raise_file_error(number, "abif.twice", "the vote names someone twice. Name each candidate at most once.")
-        ranked.append((many, _build_ranking(places, said)))
+        ranked.append((count, _build_ranking(candidates, entries)))
         grades: list[Weight | None] = [None] * len(names)
-        for place, one in zip(places, said, strict=True):
-            grades[place] = one.grade
-        graded.append((many, tuple(grades)))
+        for candidate, entry in zip(candidates, entries, strict=True):
+            grades[candidate] = entry.grade
+        graded.append((count, tuple(grades)))
     elections: list[Election] = [RankedElection(names, tuple(ranked), title=title)]
-    given = [grade for _, grades in graded for grade in grades if grade is not None]
-    if given:
-        most = parse_number(about.get("max_rating", ""))
-        score = ScoreElection(names, tuple(graded), max(1, ceil(max(given)), ceil(most or 0)), title=title)
-        # A voter who wants the separators to decide writes > and =. Otherwise the grades are the vote.
-        ordered = any(one.sign in (">", "=") for _, _, said in votes for one in said)
-        elections.insert(len(elections) if ordered else 0, score)
-        if set(given) <= {0, 1} and (most or 1) == 1:
-            ticked = tuple((many, frozenset(c for c, grade in enumerate(grades) if grade)) for many, grades in graded)
-            elections.insert(0, ApprovalElection(names, ticked, title=title))
+    all_grades = [grade for _, grades in graded for grade in grades if grade is not None]
+    if all_grades:
+        max_rating = parse_number(metadata.get("max_rating", ""))
+        score = ScoreElection(names, tuple(graded), max(1, ceil(max(all_grades)), ceil(max_rating or 0)), title=title)
+        # A file with > or = is primarily a ranking. Otherwise the grades are the vote, so that election comes first.
+        is_ranked = any(entry.sign in (">", "=") for _, _, entries in votes for entry in entries)
+        elections.insert(len(elections) if is_ranked else 0, score)
+        if set(all_grades) <= {0, 1} and (max_rating or 1) == 1:
+            approvals = tuple(
+                (count, frozenset(c for c, grade in enumerate(grades) if grade)) for count, grades in graded
+            )
+            elections.insert(0, ApprovalElection(names, approvals, title=title))
     return ElectionFile("abif", tuple(elections))
 
 
@@ -184,14 +186,15 @@ def _build_ranking(numbers: list[int], names: list[_RankedName]) -> Ranking:
 
     numbers: the candidate's number for each of ``names``.
     """
-    if any(one.sign == "," for one in names):
-        steps = sorted({one.grade for one in names if one.grade is not None}, reverse=True)
+    if any(entry.sign == "," for entry in names):
+        grades = sorted({entry.grade for entry in names if entry.grade is not None}, reverse=True)
         return tuple(
-            tuple(place for place, one in zip(numbers, names, strict=True) if one.grade == step) for step in steps
+            tuple(number for number, entry in zip(numbers, names, strict=True) if entry.grade == grade)
+            for grade in grades
         )
     tiers: list[list[int]] = [[]]
-    for place, one in zip(numbers, names, strict=True):
-        tiers[-1].append(place)
-        if one.sign == ">":
+    for number, entry in zip(numbers, names, strict=True):
+        tiers[-1].append(number)
+        if entry.sign == ">":
             tiers.append([])
     return tuple(tuple(tier) for tier in tiers if tier)

@@ -41,16 +41,16 @@ def read_blt(lines: list[str]) -> ElectionFile:
     start, count, seats = _read_header(lines)
     ballots: list[tuple[Weight, Ranking]] = []
     withdrawn: set[int] = set()
-    known: dict[str, Ranking] = {}
+    cache: dict[str, Ranking] = {}
     end = None
     for number in range(start, len(lines) + 1):
         line = lines[number - 1].strip()
-        # Nine lines in ten are plain, and most repeat the ranking of another one, which is not parsed again.
+        # This is the fast path: nine lines in ten are plain, and most repeat an earlier ranking, which is cached.
         if _PLAIN_BALLOT.fullmatch(line):
             weight, _, ranks = line.partition(" ")
-            ranking = known.get(ranks)
+            ranking = cache.get(ranks)
             if ranking is None:
-                ranking = known[ranks] = _parse_ranking(number, ranks.split()[:-1], count)
+                ranking = cache[ranks] = _parse_ranking(number, ranks.split()[:-1], count)
             ballots.append((int(weight), ranking))
             continue
         tokens = _split_tokens(line)
@@ -116,16 +116,16 @@ def _read_withdrawals(number: int, tokens: list[str], count: int, withdrawn: set
 
 
 def _parse_ballot(number: int, line: str, count: int) -> tuple[Weight, Ranking]:
-    if unclear := _AMBIGUOUS_WEIGHT.match(line):
+    if ambiguous := _AMBIGUOUS_WEIGHT.match(line):
         # Commas can separate the numbers, so 1,5 could be a weight and a candidate.
-        written = unclear[1]
-        decimal = f"{written.replace(',', '.')}, or a space after the comma if these are two numbers"
-        advice = suggest_readings(written) if is_ambiguous(written) else decimal
+        raw_weight = ambiguous[1]
+        decimal = f"{raw_weight.replace(',', '.')}, or a space after the comma if these are two numbers"
+        advice = suggest_readings(raw_weight) if is_ambiguous(raw_weight) else decimal
         raise_file_error(
-            number, "blt.weight", f"the weight {shorten_text(written)} can be read in two ways; write {advice}."
+            number, "blt.weight", f"the weight {shorten_text(raw_weight)} can be read in two ways; write {advice}."
         )
-    identified = _BALLOT_WITH_ID.match(line)
-    tokens = _split_tokens(identified[2] if identified else line)
+    id_match = _BALLOT_WITH_ID.match(line)
+    tokens = _split_tokens(id_match[2] if id_match else line)
     weight = parse_number(tokens[0]) if tokens else None
     if weight is None:
         raise_file_error(
@@ -134,7 +134,7 @@ def _parse_ballot(number: int, line: str, count: int) -> tuple[Weight, Ranking]:
             "expected a ballot, such as 12 3 1 0 (its weight, the candidates in order, 0), "
             "or a line with only 0 after the last ballot.",
         )
-    if identified and weight != 1:
+    if id_match and weight != 1:
         # Another dialect leaves out the weight after an identifier, so counting this would be a guess.
         raise_file_error(
             number, "blt.identifier", "a ballot with an identifier must have weight 1 after it, such as (ann) 1 3 2 0."

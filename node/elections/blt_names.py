@@ -38,16 +38,16 @@ def read_names(lines: list[str], start: int, count: int) -> tuple[tuple[str, ...
     """
     rows: list[_Row] = []
     numbered: dict[int, str] = {}
-    hashed = 0
+    comment_line = 0
     blank = 0
     notes: list[str] = []
     for number in range(start, len(lines) + 1):
         line = lines[number - 1].strip()
-        if named := _NUMBERED.fullmatch(line):
-            numbered[int(named[1])] = named[2].strip()
+        if match := _NUMBERED.fullmatch(line):
+            numbered[int(match[1])] = match[2].strip()
         elif line.startswith("#"):
             if len(rows) < count and re.match(r"#+\w", line):
-                hashed = hashed or number
+                comment_line = comment_line or number
         elif line:
             rows.append(_Row(number, _split_strings(number, line, notes), blank))
             blank = 0
@@ -56,13 +56,15 @@ def read_names(lines: list[str], start: int, count: int) -> tuple[tuple[str, ...
     if numbered:
         rows = [_Row(start, [numbered[c]]) for c in range(1, count + 1) if c in numbered] + rows
     elif rows:
-        _check_blank(rows, count)
+        _check_blank_lines(rows, count)
     # A second string on a line is a party, unless there are too few lines, or only the title is missing.
     if len(rows) < count or (count == 2 and [len(row.strings) for row in rows] == [2, 1]):
         rows = [_Row(row.line, [text]) for row in rows for text in row.strings]
-    if hashed and len(rows) <= count:
+    if comment_line and len(rows) <= count:
         raise_file_error(
-            hashed, "blt.names", "a line that begins with # is a comment. If it is a name, put it in quotation marks."
+            comment_line,
+            "blt.names",
+            "a line that begins with # is a comment. If it is a name, put it in quotation marks.",
         )
     if len(rows) < count:
         raise_file_error(
@@ -87,28 +89,28 @@ def read_names(lines: list[str], start: int, count: int) -> tuple[tuple[str, ...
     return names, " ".join(rows[count].strings), tuple(notes)
 
 
-def _check_blank(rows: list[_Row], count: int) -> None:
+def _check_blank_lines(rows: list[_Row], count: int) -> None:
     """Raise `Malformed` for a blank line that may be in place of a candidate's name.
 
     If there are equally many blank lines between all names, they are only spacing.
 
     count: the number of candidates.
     """
-    within = [row.blank for row in rows[1:count]]
+    gaps = [row.blank for row in rows[1:count]]
     if rows[0].blank and len(rows) == count:
         raise_file_error(
             rows[0].line - 1, "blt.names", "the line is blank; write the name of candidate 1, or delete the line."
         )
-    if not any(within):
+    if not any(gaps):
         return
-    even = len(rows) > count and len({*within, rows[count].blank}) == 1
-    if not even:
-        place = within.index(max(within)) + 1
-        row = rows[place]
+    evenly_spaced = len(rows) > count and len({*gaps, rows[count].blank}) == 1
+    if not evenly_spaced:
+        index = gaps.index(max(gaps)) + 1
+        row = rows[index]
         raise_file_error(
             row.line - row.blank,
             "blt.names",
-            f"the line is blank; if candidate {place + 1} belongs there, write the name; otherwise, delete the line.",
+            f"the line is blank; if candidate {index + 1} belongs there, write the name; otherwise, delete the line.",
         )
 
 
@@ -120,13 +122,13 @@ def _join_party(strings: list[str]) -> str:
 def _split_strings(number: int, line: str, notes: list[str]) -> list[str]:
     if not line.startswith('"'):
         return [_read_unquoted_name(number, line, notes)]
-    found: list[str] = []
+    strings: list[str] = []
     position = 0
     while position < len(line) and line[position] == '"':
         match = _QUOTED.match(line, position)
         if match is None:
             raise_file_error(number, "blt.quotes", "a quotation mark is not closed. Close it.")
-        found.append(re.sub(r'\\(.)|"(")', lambda m: m[1] or m[2], match[1]).strip())
+        strings.append(re.sub(r'\\(.)|"(")', lambda m: m[1] or m[2], match[1]).strip())
         position = match.end()
         while position < len(line) and line[position] in " \t,":
             position += 1
@@ -136,7 +138,7 @@ def _split_strings(number: int, line: str, notes: list[str]) -> list[str]:
             "blt.quotes",
             f"'{shorten_text(line[position:])}' comes after the closing quotation mark. Put it inside.",
         )
-    return found
+    return strings
 
 
 def _read_unquoted_name(number: int, line: str, notes: list[str]) -> str:

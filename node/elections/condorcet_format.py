@@ -33,15 +33,15 @@ _EMPTY_RANKING = "/EMPTY_RANKING/"
 _COUNT_FIRST = re.compile(r"(\d{1,15})\s*:\s*(?=\S)", re.ASCII)
 _DEFAULT_SEATS = 100
 """The number of seats that CondorcetVote writes if none was chosen."""
-_SIGNS = frozenset(">=<*^|")
+_RESERVED_CHARS = frozenset(">=<*^|")
 
 
 def read_cvotes(lines: list[str]) -> ElectionFile:
     """Return the election in a ``.cvotes`` file. Raises `Malformed` with the line that cannot be read."""
-    head = _Parameters()
+    parameters = _Parameters()
     votes: list[tuple[int, int, list[list[str]]]] = []
-    known: dict[str, list[list[str]]] = {}
-    unweighed: list[int] = []
+    cache: dict[str, list[list[str]]] = {}
+    ignored_weights: list[int] = []
     for number, line in enumerate(lines, 1):
         line = line.strip()
         if line.startswith("#/"):
@@ -49,35 +49,35 @@ def read_cvotes(lines: list[str]) -> ElectionFile:
                 raise_file_error(
                     number, "cvotes.parameter", "there is a parameter after the first vote. Move it above the votes."
                 )
-            head.read(number, line)
+            parameters.read(number, line)
             continue
-        line = _remove_remark(number, line, listed=bool(head.candidates))
+        line = _remove_remark(number, line, listed=bool(parameters.candidates))
         if line:
-            weight, text = _split_weight(number, line, head)
-            if not head.weighed and "^" in line.rpartition("||")[2]:
-                unweighed.append(number)
-            names = known.get(text)
+            weight, text = _split_weight(number, line, parameters)
+            if not parameters.weighed and "^" in line.rpartition("||")[2]:
+                ignored_weights.append(number)
+            names = cache.get(text)
             if names is None:
-                names = known[text] = _split_tiers(number, text)
+                names = cache[text] = _split_tiers(number, text)
             votes.append((number, weight, names))
     if not votes:
         raise Malformed("cvotes.votes", "The file has no votes. Write one on each line, such as: Ann > Bo = Cyd * 3.")
-    if not head.candidates:
+    if not parameters.candidates:
         _check_names(votes)
-    candidates = head.candidates or _list_named_candidates(votes)
+    candidates = parameters.candidates or _list_named_candidates(votes)
     index = {name: number for number, name in enumerate(candidates)}
     ballots: list[tuple[Weight, Ranking]] = []
     for number, weight, names in votes:
         ballots.append((weight, _build_ranking(number, names, index)))
-    notes = _list_notes(votes, index, unweighed)
-    seats = head.seats
+    notes = _list_notes(votes, index, ignored_weights)
+    seats = parameters.seats
     if seats == _DEFAULT_SEATS and len(candidates) < seats:
         seats = 1
         notes += (
             f"CondorcetVote writes {_DEFAULT_SEATS} seats if no number was chosen, so 1 seat was assumed, unless you added --seats.",
         )
     election = RankedElection(candidates, tuple(ballots), seats or 1)
-    return ElectionFile("cvotes", (election,), seats, head.implicit, notes)
+    return ElectionFile("cvotes", (election,), seats, parameters.implicit, notes)
 
 
 def _remove_remark(number: int, line: str, *, listed: bool) -> str:
@@ -88,8 +88,8 @@ def _remove_remark(number: int, line: str, *, listed: bool) -> str:
     listed: whether the file has listed its candidates.
     """
     vote, _, remark = line.partition("#")
-    close, signs = re.match(r"[^\s#]", remark), set(remark) & set(">=")
-    if vote.strip() and ((close and signs) if listed else (close or signs)):
+    no_space, signs = re.match(r"[^\s#]", remark), set(remark) & set(">=")
+    if vote.strip() and ((no_space and signs) if listed else (no_space or signs)):
         raise_file_error(
             number,
             "cvotes.remark",
@@ -158,16 +158,18 @@ def _parse_candidates(number: int, value: str) -> tuple[str, ...]:
     for name in names:
         if not name:
             raise_file_error(number, "cvotes.candidates", "a candidate has no name; write one between the semicolons.")
-        if _SIGNS.intersection(name):
+        if _RESERVED_CHARS.intersection(name):
             raise_file_error(
                 number,
                 "cvotes.candidates",
                 f"'{shorten_text(name)}' contains a sign with a special meaning in votes. Leave it out.",
             )
     if len(set(names)) != len(names):
-        twice = next(name for place, name in enumerate(names) if name in names[:place])
+        duplicate = next(name for index, name in enumerate(names) if name in names[:index])
         raise_file_error(
-            number, "cvotes.candidates", f"{shorten_text(twice)} is listed twice. Give each candidate a different name."
+            number,
+            "cvotes.candidates",
+            f"{shorten_text(duplicate)} is listed twice. Give each candidate a different name.",
         )
     return names
 
@@ -187,32 +189,32 @@ def _split_weight(line_number: int, line: str, parameters: _Parameters) -> tuple
     The number is the weight, if the file allows weights, times the quantity: `Ann > Bo ^7 * 2` gives 14.
     """
     ranking = line.rpartition("||")[2].strip()
-    first = _COUNT_FIRST.match(ranking)
+    prefix = _COUNT_FIRST.match(ranking)
     # A candidate's name can be "2: Electric".
-    if first and not any(ranking.startswith(name) for name in parameters.candidates):
-        ranking = ranking[first.end() :]
+    if prefix and not any(ranking.startswith(name) for name in parameters.candidates):
+        ranking = ranking[prefix.end() :]
     else:
-        first = None
-    cut = min((place for place in (ranking.find("^"), ranking.find("*")) if place >= 0), default=len(ranking))
-    tail = _WEIGHT_AND_QUANTITY.fullmatch(ranking, cut)
-    if tail is None:
+        prefix = None
+    end = min((index for index in (ranking.find("^"), ranking.find("*")) if index >= 0), default=len(ranking))
+    suffix = _WEIGHT_AND_QUANTITY.fullmatch(ranking, end)
+    if suffix is None:
         raise_file_error(
             line_number,
             "cvotes.quantity",
             "write a weight before a quantity, both whole numbers, such as: Ann > Bo ^7 * 42.",
         )
-    text = ranking[:cut].strip()
+    text = ranking[:end].strip()
     if not text:
         raise_file_error(line_number, "cvotes.vote", f"the vote ranks no one. Write {_EMPTY_RANKING} for a blank one.")
-    weight = int(tail[1]) if tail[1] is not None and parameters.weighed else 1
-    if first and tail[2] is not None:
+    weight = int(suffix[1]) if suffix[1] is not None and parameters.weighed else 1
+    if prefix and suffix[2] is not None:
         raise_file_error(
             line_number,
             "cvotes.quantity",
-            f"the vote has a number before it and one after it; keep {first[1]}: or *{tail[2]}.",
+            f"the vote has a number before it and one after it; keep {prefix[1]}: or *{suffix[2]}.",
         )
-    many = first[1] if first else tail[2]
-    return weight * (int(many) if many is not None else 1), text
+    quantity = prefix[1] if prefix else suffix[2]
+    return weight * (int(quantity) if quantity is not None else 1), text
 
 
 def _split_tiers(number: int, text: str) -> list[list[str]]:
@@ -249,15 +251,15 @@ def _check_names(votes: list[tuple[int, int, list[list[str]]]]) -> None:
                     f"'{shorten_text(tiers[0][0])}' would be one candidate; write > between several, or list the candidates "
                     "above the votes: #/Candidates: Ann ; Bo ; Cyd.",
                 )
-    known: dict[str, str] = {}
+    spellings: dict[str, str] = {}
     for number, _, tiers in votes:
         for name in (name for tier in tiers for name in tier):
-            same = known.setdefault(name.casefold(), name)
-            if same != name:
+            earlier = spellings.setdefault(name.casefold(), name)
+            if earlier != name:
                 raise_file_error(
                     number,
                     "cvotes.names",
-                    f"{shorten_text(same)} and {shorten_text(name)} would be two candidates; write both alike, or list the candidates "
+                    f"{shorten_text(earlier)} and {shorten_text(name)} would be two candidates; write both alike, or list the candidates "
                     "above the votes: #/Candidates: Ann ; Bo ; Cyd.",
                 )
 
@@ -309,23 +311,23 @@ def _build_ranking(number: int, names: list[list[str]], index: dict[str, int]) -
 
 
 def _list_notes(
-    votes: list[tuple[int, int, list[list[str]]]], index: dict[str, int], unweighed: list[int]
+    votes: list[tuple[int, int, list[list[str]]]], index: dict[str, int], ignored_weights: list[int]
 ) -> tuple[str, ...]:
     """Return notes for the user about names and weights that the format tells us to ignore.
 
     votes: the line number, the weight and the tiers of names of each vote.
     index: the candidates' numbers by name.
-    unweighed: the lines whose weights were ignored.
+    ignored_weights: the lines whose weights were ignored.
     """
     notes: list[str] = []
-    if unweighed:
+    if ignored_weights:
         notes.append(
-            f"Line {unweighed[0]}: the weights after ^ were ignored, because they only count if #/Weight Allowed: true is "
+            f"Line {ignored_weights[0]}: the weights after ^ were ignored, because they only count if #/Weight Allowed: true is "
             "above the votes."
         )
-    strangers = sorted({name for _, _, tiers in votes for tier in tiers for name in tier} - index.keys())
-    if strangers:
-        shown = ", ".join(shorten_text(name) for name in strangers[:5])
-        more = f" and {len(strangers) - 5} others" if len(strangers) > 5 else ""
+    unknown = sorted({name for _, _, tiers in votes for tier in tiers for name in tier} - index.keys())
+    if unknown:
+        shown = ", ".join(shorten_text(name) for name in unknown[:5])
+        more = f" and {len(unknown) - 5} others" if len(unknown) > 5 else ""
         notes.append(f"These names in the votes are not candidates, and were ignored: {shown}{more}.")
     return tuple(notes)

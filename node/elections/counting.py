@@ -132,13 +132,11 @@ class CountedElection:
             return None
         sets = ties.outcomes if ties is not None else (self.result.elected,)
         outcomes: list[PlainData] = [_sort_ids([self.get_id(number) for number in outcome]) for outcome in sets]
-        decided: list[PlainData] = []
+        lots: list[PlainData] = []
         for lot in ties.lots if ties is not None else ():
             among: list[PlainData] = [self.get_id(number) for number in lot.among]
-            decided.append(
-                {"round": lot.round, "purpose": lot.purpose, "among": among, "chosen": self.get_id(lot.chosen)}
-            )
-        return {"outcomes": outcomes, "complete": ties is None or ties.complete, "decided": decided}
+            lots.append({"round": lot.round, "purpose": lot.purpose, "among": among, "chosen": self.get_id(lot.chosen)})
+        return {"outcomes": outcomes, "complete": ties is None or ties.complete, "decided": lots}
 
 
 def _sort_ids(ids: list[int | str]) -> list[PlainData]:
@@ -153,16 +151,16 @@ def find_rule(name: str) -> CountingRule:
     """
     if rule := COUNTING_RULES.get(name):
         return rule
-    same = [rule for full, rule in COUNTING_RULES.items() if full.partition("/")[0] == name]
-    if len(same) == 1:
-        return same[0]
-    meant = [full for full in COUNTING_RULES if name and full.startswith(name)] or get_close_matches(
-        name, COUNTING_RULES, n=3
-    )
-    if len(meant) > 1:
-        raise Refused("count.rule", f"{name!r} can mean {_join_names(meant)}. Write the full name.")
-    if meant:
-        raise Refused("count.rule", f"There is no counting rule {name!r}; did you mean {meant[0]}?")
+    versions = [rule for full_name, rule in COUNTING_RULES.items() if full_name.partition("/")[0] == name]
+    if len(versions) == 1:
+        return versions[0]
+    suggestions = [
+        full_name for full_name in COUNTING_RULES if name and full_name.startswith(name)
+    ] or get_close_matches(name, COUNTING_RULES, n=3)
+    if len(suggestions) > 1:
+        raise Refused("count.rule", f"{name!r} can mean {_join_names(suggestions)}. Write the full name.")
+    if suggestions:
+        raise Refused("count.rule", f"There is no counting rule {name!r}; did you mean {suggestions[0]}?")
     raise Refused("count.rule", f"There is no counting rule {name!r}. There are: {', '.join(_list_rule_families())}.")
 
 
@@ -171,11 +169,11 @@ def _list_rule_families() -> list[str]:
 
     It is the common beginning of their names. `find_rule` lists the rules for each of them.
     """
-    found: dict[str, list[str]] = {}
-    for full in COUNTING_RULES:
-        words = full.partition("/")[0].replace("-", "/")
-        found.setdefault(words.partition("/")[0], []).append(words)
-    return [commonpath(names).replace("/", "-") for names in found.values()]
+    families: dict[str, list[str]] = {}
+    for full_name in COUNTING_RULES:
+        path = full_name.partition("/")[0].replace("-", "/")
+        families.setdefault(path.partition("/")[0], []).append(path)
+    return [commonpath(names).replace("/", "-") for names in families.values()]
 
 
 def count_file(
@@ -212,7 +210,7 @@ def count_file(
             "The grades are words, which cannot be added up. Count them with --rule majority-judgement, or write numbers.",
         )
     notes = _note_excess_seats(election, file) if seats is None else []
-    # Only for rules that compare pairs does it matter how a candidate ranks who was left out.
+    # The position of unranked candidates matters only for rules that compare pairs.
     if isinstance(election, RankedElection) and rule.name.startswith("schulze-") and file.unranked_last:
         election = election.unranked_last()
         if file.unjudged:
@@ -238,7 +236,12 @@ def _remove_unjudged(election: RankedElection, unjudged: Sequence[frozenset[int]
     unjudged: these candidates, for each ballot.
     """
     ballots = tuple(
-        (weight, tuple(filter(None, (tuple(one for one in tier if one not in unknown) for tier in ranking))))
+        (
+            weight,
+            tuple(
+                filter(None, (tuple(candidate for candidate in tier if candidate not in unknown) for tier in ranking))
+            ),
+        )
         for (weight, ranking), unknown in zip(election.ballots, unjudged, strict=True)
     )
     return replace(election, ballots=ballots)
@@ -263,9 +266,9 @@ def _count_by_stv(
     """
     if file.until_gap is not None:
         pairs = zip(election.ballots, file.until_gap.ballots, strict=True)
-        ended = sum(1 for passed, until in pairs if passed != until)
+        truncated = sum(1 for whole, cut in pairs if whole != cut)
         notes.append(
-            f"{ended} ballot{'s skip' if ended > 1 else ' skips'} a place. With this rule, only the places before it count."
+            f"{truncated} ballot{'s skip' if truncated > 1 else ' skips'} a place. With this rule, only the places before it count."
         )
         election = replace(election, ballots=file.until_gap.ballots)
     if not has_only_fractions(election):
@@ -281,16 +284,16 @@ def _scale_grades(election: ScoreElection, notes: list[str]) -> ScoreElection:
 
     notes: the list to which a note for the user is added if grades were multiplied.
     """
-    given = {grade for _, grades in election.ballots for grade in grades if grade is not None}
-    parts = lcm(*(Fraction(grade).denominator for grade in given))
-    if parts == 1:
+    all_grades = {grade for _, grades in election.ballots for grade in grades if grade is not None}
+    factor = lcm(*(Fraction(grade).denominator for grade in all_grades))
+    if factor == 1:
         return election
-    notes.append(f"The grades have decimals, so the rounds show them multiplied by {parts}.")
+    notes.append(f"The grades have decimals, so the rounds show them multiplied by {factor}.")
     ballots = tuple(
-        (weight, tuple(None if grade is None else int(grade * parts) for grade in grades))
+        (weight, tuple(None if grade is None else int(grade * factor) for grade in grades))
         for weight, grades in election.ballots
     )
-    return replace(election, ballots=ballots, best=int(election.best * parts))
+    return replace(election, ballots=ballots, best=int(election.best * factor))
 
 
 def _note_excess_seats(election: Election, file: ElectionFile) -> list[str]:
@@ -320,8 +323,8 @@ def _set_seats(election: Election, file: ElectionFile, rule: CountingRule, seats
 
 def _describe_needed_votes(rule: CountingRule) -> str:
     if rule.takes in _FORM_NAMES:
-        holds = _FORM_NAMES[rule.takes]
-        return f"{holds} (or approvals)" if rule.takes is BudgetElection else holds
+        form = _FORM_NAMES[rule.takes]
+        return f"{form} (or approvals)" if rule.takes is BudgetElection else form
     return "answers to one question" if rule.answers else "a list of people to draw from"
 
 
@@ -329,5 +332,5 @@ def _list_forms(file: ElectionFile) -> list[str]:
     return [_FORM_NAMES[type(election)] for election in file.elections if type(election) in _FORM_NAMES]
 
 
-def _join_names(names: list[str], word: str = "or") -> str:
-    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} {word} {names[-1]}"
+def _join_names(names: list[str], conjunction: str = "or") -> str:
+    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} {conjunction} {names[-1]}"

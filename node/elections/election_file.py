@@ -38,18 +38,22 @@ class ElectionFile:
     unjudged: tuple[frozenset[int], ...] = ()
 
 
-def cut_at_gaps(election: RankedElection, written: Sequence[tuple[Weight, Ranking]]) -> RankedElection | None:
+def cut_at_gaps(election: RankedElection, raw_ballots: Sequence[tuple[Weight, Ranking]]) -> RankedElection | None:
     """Return ``election`` with each ranking cut off at the first rank that its voter skipped, or None if no one did.
 
-    written: the ballots as in the file, with an empty tuple for a skipped rank.
+    raw_ballots: the ballots as in the file, with an empty tuple for a skipped rank.
     """
-    ended = tuple((weight, ranking[: ranking.index(())] if () in ranking else ranking) for weight, ranking in written)
-    return replace(election, ballots=ended) if ended != election.ballots else None
+    truncated = tuple(
+        (weight, ranking[: ranking.index(())] if () in ranking else ranking) for weight, ranking in raw_ballots
+    )
+    return replace(election, ballots=truncated) if truncated != election.ballots else None
 
 
-def skip_gaps(written: Sequence[tuple[Weight, Ranking]]) -> tuple[tuple[Weight, Ranking], ...]:
+def skip_gaps(raw_ballots: Sequence[tuple[Weight, Ranking]]) -> tuple[tuple[Weight, Ranking], ...]:
     """Return ranked ballots without the ranks that their voters skipped: choices 1 and 3 become choices 1 and 2.
 
-    written: the ballots as in the file, with an empty tuple for a skipped rank.
+    raw_ballots: the ballots as in the file, with an empty tuple for a skipped rank.
     """
-    return tuple((weight, tuple(filter(None, ranking)) if () in ranking else ranking) for weight, ranking in written)
+    return tuple(
+        (weight, tuple(filter(None, ranking)) if () in ranking else ranking) for weight, ranking in raw_ballots
+    )

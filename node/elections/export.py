@@ -14,24 +14,24 @@ from protocol.tellers.ballot_question import BallotQuestion
 from protocol.tellers.secret_votes import get_choice_format
 
 
-def format_votes(form: str, title: str, question: BallotQuestion, choices: Sequence[Any]) -> str:
+def format_votes(suffix: str, title: str, question: BallotQuestion, choices: Sequence[Any]) -> str:
     """Return the votes in one of `FORMATS`, sorted, so that their order reveals nothing.
 
     Raises `Refused` if the format does not support such votes.
 
-    form: the file extension of the format.
+    suffix: the file extension of the format.
     choices: the votes, as in the operations that cast them.
     """
-    sort, _, _ = get_choice_format(question)
-    if form != ".csv" and sort == "question":
+    kind, _, _ = get_choice_format(question)
+    if suffix != ".csv" and kind == "question":
         raise Refused(
             "votes-form", "Answers of yes and no can only be saved as a table. Give the file a name that ends in .csv."
         )
-    if form == ".blt" and sort != "rankings":
+    if suffix == ".blt" and kind != "rankings":
         raise Refused(
             "votes-form", "A .blt file can only have rankings. Give the file a name that ends in .abif or .csv."
         )
-    return FORMATS[form](title, question, sorted(choices, key=encode))
+    return FORMATS[suffix](title, question, sorted(choices, key=encode))
 
 
 def _group_choices(choices: Sequence[Any]) -> list[tuple[int, Any]]:
@@ -40,21 +40,21 @@ def _group_choices(choices: Sequence[Any]) -> list[tuple[int, Any]]:
     The most frequent come first. Ties are sorted by the votes' encoded bytes.
     """
     by_bytes = {encode(choice): choice for choice in choices}
-    counted = Counter(map(encode, choices))
-    return [(many, by_bytes[one]) for one, many in sorted(counted.items(), key=lambda item: (-item[1], item[0]))]
+    counts = Counter(map(encode, choices))
+    return [(count, by_bytes[key]) for key, count in sorted(counts.items(), key=lambda item: (-item[1], item[0]))]
 
 
-def _list_marks(sort: str, choice: Any) -> dict[int, Any]:
+def _list_marks(kind: str, choice: Any) -> dict[int, Any]:
     """Map the options that a vote names to their places, grades or points, or to 1 for approvals.
 
-    sort: the type of the choice, such as `rankings`.
+    kind: the type of the choice, such as `rankings`.
     choice: the vote, as in the operation.
     """
-    if sort == "rankings":
+    if kind == "rankings":
         return {option: place for place, tier in enumerate(choice, 1) for option in tier}
-    if sort == "approvals":
+    if kind == "approvals":
         return dict.fromkeys(choice, 1)
-    return dict(choice) if sort == "budget" else {o: grade for o, grade in enumerate(choice) if grade is not None}
+    return dict(choice) if kind == "budget" else {o: grade for o, grade in enumerate(choice) if grade is not None}
 
 
 def _format_blt(title: str, question: BallotQuestion, choices: Sequence[Any]) -> str:
@@ -63,8 +63,8 @@ def _format_blt(title: str, question: BallotQuestion, choices: Sequence[Any]) ->
     choices: the votes, as in the operations that cast them.
     """
     lines = [f"{len(question.options)} {question.seats}"]
-    for many, tiers in _group_choices(choices):
-        lines.append(" ".join([str(many), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"]))
+    for count, tiers in _group_choices(choices):
+        lines.append(" ".join([str(count), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"]))
     quoted = ['"' + " ".join(text.split()).replace('"', "'") + '"' for text in (*question.options, title)]
     return "\n".join([*lines, "0", *quoted, ""])
 
@@ -76,19 +76,19 @@ def _format_abif(title: str, question: BallotQuestion, choices: Sequence[Any]) -
 
     choices: the votes, as in the operations that cast them.
     """
-    sort, _, _ = get_choice_format(question)
+    kind, _, _ = get_choice_format(question)
     lines = [json.dumps({"title": " ".join(title.split())}, ensure_ascii=False)]
-    if sort == "grades":
+    if kind == "grades":
         lines += [json.dumps({"min_rating": 0}), json.dumps({"max_rating": question.settings["best"]})]
     for number, option in enumerate(question.options, 1):
         lines.append(f"=o{number}:[{' '.join(option.split()).replace('[', '(').replace(']', ')')}]")
-    for many, choice in _group_choices(choices):
-        if sort == "rankings":
-            said = ">".join("=".join(f"o{option + 1}" for option in tier) for tier in choice)
+    for count, choice in _group_choices(choices):
+        if kind == "rankings":
+            vote = ">".join("=".join(f"o{option + 1}" for option in tier) for tier in choice)
         else:
-            rated = _list_marks(sort, choice).items()
-            said = ",".join(f"o{option + 1}/{rating}" for option, rating in rated)
-        lines.append(f"{many}:{said}")
+            ratings = _list_marks(kind, choice).items()
+            vote = ",".join(f"o{option + 1}/{rating}" for option, rating in ratings)
+        lines.append(f"{count}:{vote}")
     return "\n".join([*lines, ""])
 
 
@@ -98,17 +98,17 @@ def _format_csv(title: str, question: BallotQuestion, choices: Sequence[Any]) ->
     choices: the votes, as in the operations that cast them.
     """
     out = io.StringIO()
-    table = csv.writer(out, lineterminator="\n")
-    sort, _, options = get_choice_format(question)
-    if sort == "question":
-        table.writerows([[escape_cell(title)], *([choice] for choice in choices)])
+    writer = csv.writer(out, lineterminator="\n")
+    kind, _, option_count = get_choice_format(question)
+    if kind == "question":
+        writer.writerows([[escape_cell(title)], *([choice] for choice in choices)])
         return out.getvalue()
-    table.writerow([escape_cell(option) for option in question.options])
+    writer.writerow([escape_cell(option) for option in question.options])
     for choice in choices:
-        cells = _list_marks(sort, choice)
-        if sort == "approvals":
+        cells = _list_marks(kind, choice)
+        if kind == "approvals":
             cells = dict.fromkeys(cells, "yes")
-        table.writerow([cells.get(option, "") for option in range(options)])
+        writer.writerow([cells.get(option, "") for option in range(option_count)])
     return out.getvalue()
 
 

@@ -39,7 +39,7 @@ from .election_file import MAX_CANDIDATES, ElectionFile
 _SECTIONS = ("meta", "projects", "votes")
 _VOTE_TYPES = ("approval", "choose-1", "ordinal", "cumulative", "scoring")
 
-_THRESHOLD = "min_project_score_threshold"
+_THRESHOLD_KEY = "min_project_score_threshold"
 _HEADER_SEPARATOR = re.compile(r'"?(?:key"?([;,\t])"?value|(?:project_id|voter_id)"?([;,\t]))', re.IGNORECASE)
 
 _Row = tuple[int, dict[str, str]]
@@ -77,26 +77,30 @@ def read_pabulib(lines: list[str]) -> ElectionFile:
                 line, "pabulib.project", f"project {shorten_text(project.id)} is listed twice; give each its own id."
             )
         index[project.id] = len(index)
-    named = [_read_vote(line, row, index) for line, row in votes]
-    pointed = [_read_points(line, row, vote, kind) for (line, row), vote in zip(votes, named, strict=True)]
-    supports = [_build_support(vote, points) for vote, points in zip(named, pointed, strict=True)]
-    short = _find_unsupported(meta, listed, supports)
-    bids = [tuple(bid for bid in support if bid[0] not in short) for support in supports] if short else supports
+    choices = [_read_vote(line, row, index) for line, row in votes]
+    vote_points = [_read_points(line, row, vote, kind) for (line, row), vote in zip(votes, choices, strict=True)]
+    supports = [_build_support(vote, points) for vote, points in zip(choices, vote_points, strict=True)]
+    unsupported = _find_unsupported(meta, listed, supports)
+    bids = (
+        [tuple(bid for bid in support if bid[0] not in unsupported) for support in supports]
+        if unsupported
+        else supports
+    )
     elections: list[Election] = [BudgetElection(listed, budget, tuple((1, bid) for bid in bids), title)]
     names = tuple(project.id for project in listed)
     if kind == "ordinal":
-        elections.append(_build_ranked_election(names, named, title))
+        elections.append(_build_ranked_election(names, choices, title))
     elif kind in ("cumulative", "scoring"):
         elections.append(_build_score_election(names, supports, title))
     else:
-        elections.append(ApprovalElection(names, tuple((1, frozenset(vote)) for vote in named), title=title))
+        elections.append(ApprovalElection(names, tuple((1, frozenset(vote)) for vote in choices), title=title))
     notes = _list_notes(meta, len(listed), votes)
-    if dear := [project for project in listed if project.cost > budget]:
+    if too_expensive := [project for project in listed if project.cost > budget]:
         notes += (
-            f"These projects cost more than the whole budget, so they cannot be bought: {_format_project_ids(dear)}.",
+            f"These projects cost more than the whole budget, so they cannot be bought: {_format_project_ids(too_expensive)}.",
         )
-    if short:
-        notes += (_note_unsupported(meta, [listed[number] for number in sorted(short)]),)
+    if unsupported:
+        notes += (_note_unsupported(meta, [listed[number] for number in sorted(unsupported)]),)
     return ElectionFile("pabulib", tuple(elections), notes=notes)
 
 
@@ -105,21 +109,21 @@ def _read_sections(lines: list[str]) -> tuple[dict[str, tuple[int, str]], list[_
     tables: dict[str, list[_Row]] = {"projects": [], "votes": []}
     section = ""
     header: list[str] | None = None
-    found: list[str] = []
+    seen: list[str] = []
     for number, row in _parse_numbered_rows(lines):
         fields = [value.strip() for value in row]
         if not any(fields):
             continue
         word = fields[0].casefold()
         if word in _SECTIONS and not any(fields[1:]):
-            if word in found:
+            if word in seen:
                 raise_file_error(
                     number,
                     "pabulib.section",
                     f"there is a second section {word.upper()}; put all of its lines into one.",
                 )
             section, header = word, None
-            found.append(word)
+            seen.append(word)
         elif section == "meta":
             # Some published files omit the line key;value.
             if header is None and [value.casefold() for value in fields[:2]] == ["key", "value"]:
@@ -146,7 +150,7 @@ def _read_sections(lines: list[str]) -> tuple[dict[str, tuple[int, str]], list[_
                 )
             tables[section].append((number, dict(zip(header, fields, strict=False))))
     for word in _SECTIONS:
-        if word not in found:
+        if word not in seen:
             raise Malformed(
                 "pabulib.section",
                 f"The section {word.upper()} is missing; check that the file is complete, and that all quotation marks are closed.",
@@ -159,25 +163,25 @@ def _parse_numbered_rows(lines: list[str]) -> Iterator[tuple[int, list[str]]]:
 
     A field in quotation marks can have several lines.
     """
-    taken = 0
+    lines_read = 0
 
-    def handed_over() -> Iterator[str]:
-        nonlocal taken
+    def feed_lines() -> Iterator[str]:
+        nonlocal lines_read
         for line in lines:
-            taken += 1
+            lines_read += 1
             yield line.rstrip(",") + "\n"
 
-    separated = next(filter(None, map(_HEADER_SEPARATOR.match, lines)), None)
-    rows = csv.reader(handed_over(), delimiter=(separated[1] or separated[2]) if separated else ";")
+    match = next(filter(None, map(_HEADER_SEPARATOR.match, lines)), None)
+    rows = csv.reader(feed_lines(), delimiter=(match[1] or match[2]) if match else ";")
     while True:
-        start = taken + 1
+        start = lines_read + 1
         try:
             row = next(rows)
         except StopIteration:
             return
-        except csv.Error as problem:
+        except csv.Error as error:
             raise_file_error(
-                start, "pabulib.row", f"the line cannot be split into fields ({problem}); close its quotation marks."
+                start, "pabulib.row", f"the line cannot be split into fields ({error}); close its quotation marks."
             )
         yield start, row
 
@@ -209,23 +213,25 @@ def _find_unsupported(
     meta: the fields of META: name -> line number and value.
     supports: the projects that each vote supports, with their points.
     """
-    line, text = meta.get(_THRESHOLD, (0, ""))
+    line, text = meta.get(_THRESHOLD_KEY, (0, ""))
     if not text:
         return frozenset()
-    least = parse_number("".join(text.split()))
-    if least is None:
+    minimum = parse_number("".join(text.split()))
+    if minimum is None:
         raise_file_error(
-            line, "pabulib.threshold", f"the {_THRESHOLD} in META is '{shorten_text(text)}'; write a number such as 50."
+            line,
+            "pabulib.threshold",
+            f"the {_THRESHOLD_KEY} in META is '{shorten_text(text)}'; write a number such as 50.",
         )
     sums: list[Weight] = [0] * len(projects)
     for support in supports:
         for project, points in support:
             sums[project] += points
-    return frozenset(project for project, total in enumerate(sums) if total < least)
+    return frozenset(project for project, total in enumerate(sums) if total < minimum)
 
 
 def _note_unsupported(meta: dict[str, tuple[int, str]], projects: list[Project]) -> str:
-    return f"These projects have less support than {_THRESHOLD} requires ({meta[_THRESHOLD][1]}), so they cannot be bought: {_format_project_ids(projects)}."
+    return f"These projects have less support than {_THRESHOLD_KEY} requires ({meta[_THRESHOLD_KEY][1]}), so they cannot be bought: {_format_project_ids(projects)}."
 
 
 def _format_project_ids(projects: list[Project]) -> str:
@@ -249,14 +255,14 @@ def _read_project(line: int, row: dict[str, str]) -> Project:
 def _read_vote(line: int, row: dict[str, str], index: dict[str, int]) -> list[int]:
     """Return the numbers of the projects that a vote names, in its order. A project that is named twice appears twice.
 
-    line: that of the vote.
-    row: its fields by their headings.
+    line: the line number, for error messages.
+    row: the vote's fields by their headings.
     index: the id of a project -> its number.
     """
     text = row.get("vote", "")
     if not text or text.casefold() == "none":
         return []
-    named: list[int] = []
+    numbers: list[int] = []
     for part in text.split(","):
         id = part.strip()
         if not id:
@@ -268,8 +274,8 @@ def _read_vote(line: int, row: dict[str, str], index: dict[str, int]) -> list[in
                 "pabulib.vote",
                 f"the vote names project {shorten_text(id)}, which is not in PROJECTS; correct one of them.",
             )
-        named.append(number)
-    return named
+        numbers.append(number)
+    return numbers
 
 
 def _read_points(line: int, row: dict[str, str], vote: list[int], kind: str) -> list[Weight]:
@@ -293,10 +299,10 @@ def _read_points(line: int, row: dict[str, str], vote: list[int], kind: str) -> 
 
 
 def _build_support(vote: list[int], points: list[Weight]) -> Support:
-    given: dict[int, Weight] = {}
+    support: dict[int, Weight] = {}
     for project, value in zip(vote, points, strict=True):
-        given[project] = max(given.get(project, 0), value)
-    return tuple(sorted(given.items()))
+        support[project] = max(support.get(project, 0), value)
+    return tuple(sorted(support.items()))
 
 
 def _build_ranked_election(names: tuple[str, ...], votes: list[list[int]], title: str) -> RankedElection:
@@ -316,12 +322,12 @@ def _build_score_election(names: tuple[str, ...], supports: list[Support], title
     return ScoreElection(names, tuple(ballots), max(1, ceil(best)), title=title)
 
 
-def _list_notes(meta: dict[str, tuple[int, str]], projects: int, votes: list[_Row]) -> tuple[str, ...]:
+def _list_notes(meta: dict[str, tuple[int, str]], project_count: int, votes: list[_Row]) -> tuple[str, ...]:
     notes: list[str] = []
-    for key, word, found in (("num_projects", "projects", projects), ("num_votes", "votes", len(votes))):
-        said = parse_whole_number(meta.get(key, (0, ""))[1])
-        if said is not None and said != found:
-            notes.append(f"META says {said} {word}, the file has {found}; those in the file were counted.")
+    for key, noun, actual in (("num_projects", "projects", project_count), ("num_votes", "votes", len(votes))):
+        declared = parse_whole_number(meta.get(key, (0, ""))[1])
+        if declared is not None and declared != actual:
+            notes.append(f"META says {declared} {noun}, the file has {actual}; those in the file were counted.")
     voters: set[str] = set()
     for line, row in votes:
         voter = row.get("voter_id", "")

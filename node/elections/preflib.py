@@ -40,20 +40,20 @@ def read_preflib(lines: list[str], *, categories: bool = False) -> ElectionFile:
             "a PrefLib file starts with '# FILE NAME: ...', or in the old form with the number of candidates.",
         )
     ballots: list[tuple[int, Ranking]] = []
-    known: dict[str, Ranking] = {}
+    cache: dict[str, Ranking] = {}
     for number in range(header.end, len(lines) + 1):
         line = lines[number - 1].strip()
         if not line or line.startswith("#"):
             continue
-        many, found, order = line.partition(separator)
-        weight = parse_whole_number(many.strip())
-        if weight is None or not found:
+        count, has_separator, order = line.partition(separator)
+        weight = parse_whole_number(count.strip())
+        if weight is None or not has_separator:
             raise_file_error(
                 number, "preflib.ballot", f"expected a count and an order, such as 12{separator} 3,{{1,2}},4."
             )
-        ranking = known.get(order)
+        ranking = cache.get(order)
         if ranking is None:
-            ranking = known[order] = _parse_order(number, order, header, empty_tiers=categories)
+            ranking = cache[order] = _parse_order(number, order, header, empty_tiers=categories)
         ballots.append((weight, ranking))
     if not ballots:
         raise_file_error(len(lines), "preflib.ballots", "the file has no ballots; check that it was copied completely.")
@@ -102,9 +102,9 @@ def _read_new_header(lines: list[str], start: int) -> _Header:
         if match is None:
             continue
         key, value = match[1].upper(), match[2].strip()
-        if named := _NAME.fullmatch(key):
-            index = int(named[2])
-            if named[1] == "CATEGORY":
+        if name_match := _NAME.fullmatch(key):
+            index = int(name_match[2])
+            if name_match[1] == "CATEGORY":
                 grades = max(grades, index)
             elif index > MAX_CANDIDATES:
                 raise_file_error(
@@ -139,9 +139,9 @@ def _read_new_header(lines: list[str], start: int) -> _Header:
             "preflib.name",
             f"candidate {last} has a name, but NUMBER ALTERNATIVES says {count}{numbered}; correct one of them.",
         )
-    everyone = tuple(names.get(c, f"Candidate {c}") for c in range(first, first + count))
+    candidates = tuple(names.get(c, f"Candidate {c}") for c in range(first, first + count))
     categories = max(grades, numbers.get("NUMBER CATEGORIES", 0))
-    return _Header(everyone, numbers.get("NUMBER VOTERS"), number, title, categories, first)
+    return _Header(candidates, numbers.get("NUMBER VOTERS"), number, title, categories, first)
 
 
 def _read_old_header(lines: list[str], start: int) -> _Header:
@@ -156,8 +156,8 @@ def _read_old_header(lines: list[str], start: int) -> _Header:
     first = 0 if parse_whole_number(lines[start].partition(",")[0].strip()) == 0 else 1
     for index in range(first, first + count):
         number = start + 1 + index - first
-        written, found, name = lines[number - 1].partition(",")
-        if not found or parse_whole_number(written.strip()) != index:
+        raw_index, comma, name = lines[number - 1].partition(",")
+        if not comma or parse_whole_number(raw_index.strip()) != index:
             raise_file_error(number, "preflib.name", f"expected candidate {index} as {index},NAME.")
         names.append(name.strip() or f"Candidate {index}")
     number = start + count + 1

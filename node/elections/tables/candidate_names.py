@@ -30,46 +30,46 @@ class CandidateNames:
     """
 
     def __init__(self, cells: Iterable[tuple[int, str]]) -> None:
-        written: dict[str, Counter[str]] = {}
+        spellings: dict[str, Counter[str]] = {}
         lines: dict[str, set[int]] = {}
         for line, name in cells:
             key = _normalize_name(name)
-            written.setdefault(key, Counter())[name] += 1
+            spellings.setdefault(key, Counter())[name] += 1
             lines.setdefault(key, set()).add(line)
-            if len(written) > MAX_CANDIDATES:
+            if len(spellings) > MAX_CANDIDATES:
                 raise_file_error(
                     line, "table.candidates", f"more than {MAX_CANDIDATES} names; check which column has the votes."
                 )
-        self._same = _find_same_names(lines)
-        joined: list[str] = []
-        for other, key in self._same.items():
-            joined.append(
-                f"'{shorten_text(_get_usual_spelling(written[other]))}' with '{shorten_text(_get_usual_spelling(written[key]))}'"
+        self._variants = _find_variants(lines)
+        merged: list[str] = []
+        for variant, key in self._variants.items():
+            merged.append(
+                f"'{shorten_text(_get_usual_spelling(spellings[variant]))}' with '{shorten_text(_get_usual_spelling(spellings[key]))}'"
             )
-            written[key] += written.pop(other)
-        keys = sorted(written, key=_get_sort_key)
-        self.all = tuple(_get_usual_spelling(written[key]) for key in keys)
+            spellings[key] += spellings.pop(variant)
+        keys = sorted(spellings, key=_get_sort_key)
+        self.all = tuple(_get_usual_spelling(spellings[key]) for key in keys)
         self._numbers = {key: number for number, key in enumerate(keys)}
-        self.notes = (*_format_note("Counted as one name", joined, ""), *_format_note(*_find_rare_names(written)))
+        self.notes = (*_format_note("Counted as one name", merged, ""), *_format_note(*_find_rare_names(spellings)))
 
     def get_number(self, name: str) -> int:
         """Return a candidate's index in the sorted names (`all`), given any spelling from the table of votes."""
         key = _normalize_name(name)
-        return self._numbers[self._same.get(key, key)]
+        return self._numbers[self._variants.get(key, key)]
 
 
-def _get_usual_spelling(written: Counter[str]) -> str:
-    return written.most_common(1)[0][0]
+def _get_usual_spelling(spellings: Counter[str]) -> str:
+    return spellings.most_common(1)[0][0]
 
 
-def _format_note(what: str, names: list[str], advice: str) -> tuple[str, ...]:
+def _format_note(title: str, names: list[str], advice: str) -> tuple[str, ...]:
     if not names:
         return ()
     more = f" and {len(names) - _MAX_SHOWN} more" if len(names) > _MAX_SHOWN else ""
-    return (f"{what}: {', '.join(names[:_MAX_SHOWN])}{more}.{advice}",)
+    return (f"{title}: {', '.join(names[:_MAX_SHOWN])}{more}.{advice}",)
 
 
-def _find_same_names(lines: dict[str, set[int]]) -> dict[str, str]:
+def _find_variants(lines: dict[str, set[int]]) -> dict[str, str]:
     """Map each variant of a candidate's name to its most frequent spelling.
 
     Variants differ only by accents, punctuation, or a code that ballot scanners append, as in ``Ann (1234)``.
@@ -79,15 +79,15 @@ def _find_same_names(lines: dict[str, set[int]]) -> dict[str, str]:
     groups: dict[str, list[str]] = {}
     for key in lines:
         groups.setdefault(_NAME_SEPARATORS.sub(" ", remove_accents(_remove_code(key))), []).append(key)
-    found: dict[str, str] = {}
+    variants: dict[str, str] = {}
     for keys in groups.values():
         codes = {match[1] for key in keys if (match := _SCANNER_CODE.search(key))}
         spellings = len(set(map(_remove_code, keys)))
-        apart = len(set.union(*(lines[key] for key in keys))) == sum(len(lines[key]) for key in keys)
-        if len(keys) > 1 and len(codes) < 2 and (spellings == 1 or apart):
-            most = max(keys, key=lambda key: len(lines[key]))
-            found |= {key: most for key in keys if key != most}
-    return found
+        disjoint = len(set.union(*(lines[key] for key in keys))) == sum(len(lines[key]) for key in keys)
+        if len(keys) > 1 and len(codes) < 2 and (spellings == 1 or disjoint):
+            usual = max(keys, key=lambda key: len(lines[key]))
+            variants |= {key: usual for key in keys if key != usual}
+    return variants
 
 
 def _remove_code(key: str) -> str:

@@ -87,8 +87,8 @@ def parse_mark(text: str, candidate: str = "") -> Mark | None:
         return answer
     if candidate and text.casefold() == candidate.casefold():
         return Tick.YES
-    found = parse_place(text)
-    return None if found is None else _Place(found)
+    place = parse_place(text)
+    return None if place is None else _Place(place)
 
 
 def read_marks(
@@ -106,46 +106,48 @@ def read_marks(
     if kind == "approvals":
         return _read_approvals(names, votes, marks, title)
     for vote, row in zip(votes, marks, strict=True):
-        for cell, one in zip(vote.cells, row, strict=True):
-            if isinstance(one, Tick):
+        for cell, mark in zip(vote.cells, row, strict=True):
+            if isinstance(mark, Tick):
                 raise_file_error(
                     vote.line,
                     "table.mark",
                     f"'{shorten_text(cell)}' is not a number like the others; write a number, or leave the cell empty.",
                 )
-    found = (_read_grades if kind == "grades" else _read_rankings)(names, votes, marks, title)
+    ballots = (_read_grades if kind == "grades" else _read_rankings)(names, votes, marks, title)
     unjudged = tuple(frozenset(n for n, cell in enumerate(vote.cells) if is_no_opinion(cell)) for vote in votes)
-    return found._replace(unjudged=unjudged if any(unjudged) else ())
+    return ballots._replace(unjudged=unjudged if any(unjudged) else ())
 
 
 def _parse_marks(vote: BallotRow, names: tuple[str, ...]) -> list[Mark | None]:
-    found: list[Mark | None] = []
+    marks: list[Mark | None] = []
     for name, cell in zip(names, vote.cells, strict=True):
-        one = None if is_blank(cell) else parse_mark(cell, name)
-        if one is None and not is_blank(cell):
+        mark = None if is_blank(cell) else parse_mark(cell, name)
+        if mark is None and not is_blank(cell):
             raise_file_error(
                 vote.line,
                 "table.mark",
                 f"'{shorten_text(cell)}' for {shorten_text(name)} is not a place, grade or tick; write a number, or leave the cell empty.",
             )
-        found.append(one)
-    return found
+        marks.append(mark)
+    return marks
 
 
 def _find_ballot_kind(names: tuple[str, ...], votes: Sequence[BallotRow], marks: list[list[Mark | None]]) -> BallotKind:
-    given = [one for row in marks for one in row if one is not None]
-    if any(isinstance(one, _Place) for one in given):
+    filled = [mark for row in marks for mark in row if mark is not None]
+    if any(isinstance(mark, _Place) for mark in filled):
         return "rankings"
-    if any(isinstance(one, Tick) for one in given) or all(one in (0, 1) for one in given):
+    if any(isinstance(mark, Tick) for mark in filled) or all(mark in (0, 1) for mark in filled):
         return "approvals"
     rows = [(vote, sorted(_list_numbers(row))) for vote, row in zip(votes, marks, strict=True) if _list_numbers(row)]
     ordered = sum(numbers == list(range(1, len(numbers) + 1)) for _, numbers in rows)
-    odd = next(((vote, row) for vote, row in rows if row[0] == 0 or row[-1] > len(names) or _has_fractions(row)), None)
-    if odd is None and ordered * 2 >= len(rows):
+    outlier = next(
+        ((vote, row) for vote, row in rows if row[0] == 0 or row[-1] > len(names) or _has_fractions(row)), None
+    )
+    if outlier is None and ordered * 2 >= len(rows):
         return "rankings"
     if ordered * 4 < len(rows):
-        shared = odd is None and sum(row[0] == 1 for _, row in rows) * 2 > len(rows)
-        if shared or sum(row == list(range(len(names))) for _, row in rows) * 2 > len(rows):
+        may_have_ties = outlier is None and sum(row[0] == 1 for _, row in rows) * 2 > len(rows)
+        if may_have_ties or sum(row == list(range(len(names))) for _, row in rows) * 2 > len(rows):
             raise_file_error(
                 rows[0][0].line,
                 "table.kind",
@@ -154,7 +156,7 @@ def _find_ballot_kind(names: tuple[str, ...], votes: Sequence[BallotRow], marks:
             )
         _check_grades(rows)
         return "grades"
-    vote, numbers = odd or next((vote, row) for vote, row in rows if row != list(range(1, len(row) + 1)))
+    vote, numbers = outlier or next((vote, row) for vote, row in rows if row != list(range(1, len(row) + 1)))
     raise_file_error(
         vote.line,
         "table.kind",
@@ -169,7 +171,7 @@ def _check_grades(rows: Sequence[tuple[BallotRow, list[Weight]]]) -> None:
     This is assumed for numbers above 100, unless every row has the same sum, as when voters distribute points.
     """
     vote, numbers = max(rows, key=lambda row: row[1][-1])
-    if numbers[-1] > _MAX_GRADE and len({sum(given) for _, given in rows}) > 1:
+    if numbers[-1] > _MAX_GRADE and len({sum(grades) for _, grades in rows}) > 1:
         raise_file_error(
             vote.line,
             "table.results",
@@ -179,7 +181,7 @@ def _check_grades(rows: Sequence[tuple[BallotRow, list[Weight]]]) -> None:
 
 
 def _list_numbers(row: list[Mark | None]) -> list[Weight]:
-    return [one for one in row if isinstance(one, int | Fraction)]
+    return [mark for mark in row if isinstance(mark, int | Fraction)]
 
 
 def _has_fractions(numbers: list[Weight]) -> bool:
@@ -190,41 +192,41 @@ def _read_approvals(
     names: tuple[str, ...], votes: Sequence[BallotRow], marks: list[list[Mark | None]], title: str
 ) -> TableBallots:
     answers: list[list[Tick | None]] = []
-    refused: list[str] = []
+    no_cells: list[str] = []
     for vote, row in zip(votes, marks, strict=True):
-        given: list[Tick | None] = []
-        for name, cell, one in zip(names, vote.cells, row, strict=True):
-            if not isinstance(one, Tick) and one not in (None, 0, 1):
+        ticks: list[Tick | None] = []
+        for name, cell, mark in zip(names, vote.cells, row, strict=True):
+            if not isinstance(mark, Tick) and mark not in (None, 0, 1):
                 raise_file_error(
                     vote.line,
                     "table.mark",
                     f"'{shorten_text(cell)}' under '{shorten_text(name)}' is not a tick like the others; write yes or 1, or leave the cell empty. "
                     "If the column is not a candidate, delete it.",
                 )
-            if one is Tick.NO:
-                refused.append(cell)
-            given.append(one if isinstance(one, Tick) else None if one is None else Tick.YES if one else Tick.NO)
-        answers.append(given)
-    if refused and not any(one in (Tick.YES, Tick.MAYBE) for given in answers for one in given):
+            if mark is Tick.NO:
+                no_cells.append(cell)
+            ticks.append(mark if isinstance(mark, Tick) else None if mark is None else Tick.YES if mark else Tick.NO)
+        answers.append(ticks)
+    if no_cells and not any(mark in (Tick.YES, Tick.MAYBE) for ticks in answers for mark in ticks):
         raise_file_error(
             votes[0].line,
             "table.no",
-            f"'{shorten_text(refused[0])}' is read as no, and no one says yes; write x or yes for a vote.",
+            f"'{shorten_text(no_cells[0])}' is read as no, and no one says yes; write x or yes for a vote.",
         )
     approved = tuple(
-        (vote.weight, frozenset(number for number, one in enumerate(given) if one is Tick.YES))
-        for vote, given in zip(votes, answers, strict=True)
+        (vote.weight, frozenset(number for number, mark in enumerate(ticks) if mark is Tick.YES))
+        for vote, ticks in zip(votes, answers, strict=True)
     )
     approval = ApprovalElection(names, approved, title=title)
-    if any(one is Tick.MAYBE for given in answers for one in given):
+    if any(mark is Tick.MAYBE for ticks in answers for mark in ticks):
         return _read_poll(approval, answers)
     scores = tuple(
         (weight, tuple(int(number in ticked) for number in range(len(names)))) for weight, ticked in approved
     )
     elections: tuple[Election, ...] = (approval, ScoreElection(names, scores, 1, title=title))
     if all(len(ticked) < 2 for _, ticked in approved):
-        first = tuple((weight, tuple((number,) for number in ticked)) for weight, ticked in approved)
-        elections += (RankedElection(names, first, title=title),)
+        rankings = tuple((weight, tuple((number,) for number in ticked)) for weight, ticked in approved)
+        elections += (RankedElection(names, rankings, title=title),)
     return TableBallots(elections, "approvals (yes, x or 1 is a vote for the candidate)")
 
 
@@ -238,19 +240,20 @@ def _read_poll(approval: ApprovalElection, answers: list[list[Tick | None]]) -> 
     """
     names, title = approval.candidates, approval.title
     scores = tuple(
-        (weight, tuple(0 if one is None else one.value for one in given))
-        for (weight, _), given in zip(approval.ballots, answers, strict=True)
+        (weight, tuple(0 if tick is None else tick.value for tick in ticks))
+        for (weight, _), ticks in zip(approval.ballots, answers, strict=True)
     )
     ranked = tuple(
         (
             weight,
             tuple(
                 filter(
-                    None, (tuple(n for n, one in enumerate(given) if one is step) for step in (Tick.YES, Tick.MAYBE))
+                    None,
+                    (tuple(n for n, tick in enumerate(ticks) if tick is level) for level in (Tick.YES, Tick.MAYBE)),
                 )
             ),
         )
-        for (weight, _), given in zip(approval.ballots, answers, strict=True)
+        for (weight, _), ticks in zip(approval.ballots, answers, strict=True)
     )
     elections = (approval, ScoreElection(names, scores, 2, title=title), RankedElection(names, ranked, title=title))
     note = "Some answers are 'if need be'. In approval voting, only a yes counts. In score voting, a yes is 2 and 'if need be' is 1."
@@ -263,10 +266,10 @@ def _read_grades(
     graded: list[tuple[Weight, tuple[Weight | None, ...]]] = []
     ranked: list[tuple[Weight, Ranking]] = []
     for vote, row in zip(votes, marks, strict=True):
-        grades = tuple(one if isinstance(one, int | Fraction) else None for one in row)
+        grades = tuple(mark if isinstance(mark, int | Fraction) else None for mark in row)
         graded.append((vote.weight, grades))
-        steps = sorted({grade for grade in grades if grade is not None}, reverse=True)
-        tiers = tuple(tuple(n for n, grade in enumerate(grades) if grade == step) for step in steps)
+        levels = sorted({grade for grade in grades if grade is not None}, reverse=True)
+        tiers = tuple(tuple(n for n, grade in enumerate(grades) if grade == level) for level in levels)
         ranked.append((vote.weight, tiers))
     best = max((grade for _, grades in graded for grade in grades if grade is not None), default=1)
     score = ScoreElection(names, tuple(graded), max(1, ceil(best)), title=title)
@@ -281,18 +284,18 @@ def _read_rankings(
         tiers: list[tuple[int, ...]] = []
         ranked = 0
         places = Counter(_list_numbers(row))
-        for step in sorted(places):
-            if isinstance(step, Fraction) or step < 1:
+        for place in sorted(places):
+            if isinstance(place, Fraction) or place < 1:
                 raise_file_error(
                     vote.line,
                     "table.place",
-                    f"{step} is not a place; write 1 for the best, 2 for the next, or leave it empty.",
+                    f"{place} is not a place; write 1 for the best, 2 for the next, or leave it empty.",
                 )
             # After two first places, the next can be second or third.
-            if step > ranked + 1:
+            if place > ranked + 1:
                 tiers.append(())
-            tiers.append(tuple(number for number, one in enumerate(row) if one == step))
-            ranked += places[step]
+            tiers.append(tuple(number for number, mark in enumerate(row) if mark == place))
+            ranked += places[place]
         ballots.append((vote.weight, tuple(tiers)))
     election = RankedElection(names, skip_gaps(ballots), title=title)
     return TableBallots((election,), "rankings (1 is the best)", cut_at_gaps(election, ballots))

@@ -40,28 +40,28 @@ def group_columns(headings: list[str]) -> list[ColumnGroup]:
     Columns whose headings name no common question form one last group.
     """
     questions: dict[str, list[tuple[int, str]]] = {}
-    alone: list[tuple[int, str]] = []
+    ungrouped: list[tuple[int, str]] = []
     sure: set[int] = set()
     # "First" and "Last" beside each other are parts of the voter's name, not places.
-    names = {"first", "last"} if {"first", "last"} <= set(map(normalize_words, headings)) else set[str]()
+    name_parts = {"first", "last"} if {"first", "last"} <= set(map(normalize_words, headings)) else set[str]()
     for column, heading in enumerate(headings):
-        if not heading or is_about_the_voter(heading) or normalize_words(heading) in names:
+        if not heading or is_about_the_voter(heading) or normalize_words(heading) in name_parts:
             continue
         question, label = split_label(split_code(heading)[1])
         if label and not question:
             sure.add(column)
-            alone.append((column, label))
+            ungrouped.append((column, label))
         elif label:
             questions.setdefault(question, []).append((column, label))
         else:
-            alone.append((column, question))
-    for prefix in _list_dotted_questions([heading for _, heading in alone]):
+            ungrouped.append((column, question))
+    for prefix in _list_dotted_questions([heading for _, heading in ungrouped]):
         questions[prefix] = [
-            (column, text[len(prefix) + 1 :]) for column, text in alone if text.startswith(f"{prefix}.")
+            (column, text[len(prefix) + 1 :]) for column, text in ungrouped if text.startswith(f"{prefix}.")
         ]
-        alone = [one for one in alone if not one[1].startswith(f"{prefix}.")]
+        ungrouped = [entry for entry in ungrouped if not entry[1].startswith(f"{prefix}.")]
     groups = [ColumnGroup(question, tuple(columns)) for question, columns in questions.items()]
-    return [*groups, ColumnGroup("", tuple(alone), frozenset(sure))] if alone else groups
+    return [*groups, ColumnGroup("", tuple(ungrouped), frozenset(sure))] if ungrouped else groups
 
 
 def split_label(heading: str) -> tuple[str, str]:
@@ -75,10 +75,10 @@ def split_label(heading: str) -> tuple[str, str]:
     if not heading.endswith("]"):
         return heading, ""
     depth = 0
-    for place in range(len(heading) - 1, -1, -1):
-        depth += {"]": 1, "[": -1}.get(heading[place], 0)
+    for index in range(len(heading) - 1, -1, -1):
+        depth += {"]": 1, "[": -1}.get(heading[index], 0)
         if depth == 0:
-            return heading[:place].strip(), heading[place + 1 : -1].strip()
+            return heading[:index].strip(), heading[index + 1 : -1].strip()
     return heading, ""
 
 
@@ -87,13 +87,13 @@ def _list_dotted_questions(headings: list[str]) -> list[str]:
 
     ``Chair.Ann`` and ``Chair.Bo`` give ``["Chair"]``. A full stop with a space after it does not count.
     """
-    found: dict[str, int] = {}
+    counts: dict[str, int] = {}
     for heading in headings:
         for match in re.finditer(r"\.(?=[^\s.\d])", heading):
             if match.start() > 2:
                 prefix = heading[: match.start()]
-                found[prefix] = found.get(prefix, 0) + 1
-    shared = [prefix for prefix, many in found.items() if many > 1]
+                counts[prefix] = counts.get(prefix, 0) + 1
+    shared = [prefix for prefix, count in counts.items() if count > 1]
     return [
         prefix for prefix in shared if not any(prefix != other and prefix.startswith(f"{other}.") for other in shared)
     ]

@@ -42,22 +42,22 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
     """
     _check_not_results(rows)
     rows = group_by_voter(merge_scanner_columns(rows))
-    filled = [sum(map(bool, row)) for _, row in rows[:_MAX_HEADING_ROWS]]
+    widths = [sum(map(bool, row)) for _, row in rows[:_MAX_HEADING_ROWS]]
     # A title is narrower than the table below it. A row that is as wide as the one above is a ballot.
     starts = [
         start
-        for start, many in enumerate(filled)
-        if many * 2 > max(filled) and all(above < many for above in filled[:start])
+        for start, width in enumerate(widths)
+        if width * 2 > max(widths) and all(above < width for above in widths[:start])
     ]
     for start in starts:
         heading, below = merge_headings(rows[start:])
         if start and _is_ballot_row(heading[1], below):
             break
         below, totals = remove_totals(below)
-        found = list_questions(heading, below, ballots)
-        if question is not None or any(one.doubt < 3 for one in found):
+        questions = list_questions(heading, below, ballots)
+        if question is not None or any(candidate.doubt < 3 for candidate in questions):
             _check_width(heading[1], below)
-            election = _read_question(heading[1], below, choose_question(heading, found, question), ballots)
+            election = _read_question(heading[1], below, choose_question(heading, questions, question), ballots)
             return replace(election, notes=(*election.notes, *totals))
     raise_file_error(
         rows[starts[0]][0],
@@ -74,12 +74,12 @@ def _check_not_results(rows: list[Row]) -> None:
     """
     if any(len(row) > 1 and any(row[1:]) for _, row in rows):
         return
-    found = [(line, row[0]) for line, row in rows if _RESULT_LINE.fullmatch(row[0])]
-    if len(found) > 1:
+    matches = [(line, row[0]) for line, row in rows if _RESULT_LINE.fullmatch(row[0])]
+    if len(matches) > 1:
         raise_file_error(
-            found[0][0],
+            matches[0][0],
             "table.results",
-            f"'{shorten_text(found[0][1])}' seems to be a line of a result. Each row must be one voter.",
+            f"'{shorten_text(matches[0][1])}' seems to be a line of a result. Each row must be one voter.",
         )
 
 
@@ -100,7 +100,7 @@ def _read_question(
 ) -> ElectionFile:
     columns = [column for column, _ in question.columns]
     rows, notes = remove_non_ballots(headings, below, columns)
-    weigh = next(
+    weight_column = next(
         (
             column
             for column, heading in enumerate(headings)
@@ -113,7 +113,7 @@ def _read_question(
     votes = [
         BallotRow(
             line,
-            _parse_weight(line, _get_cell(row, weigh)) if weigh is not None else 1,
+            _parse_weight(line, _get_cell(row, weight_column)) if weight_column is not None else 1,
             tuple(_get_cell(row, c) for c in columns),
         )
         for line, row in rows
@@ -132,21 +132,21 @@ def _read_question(
             f"each column has the places 1 to {len(votes)}, so the rows seem to be candidates. Each row must be one voter: copy the "
             "table and paste it transposed. If these are grades, add --ballots grades.",
         )
-    marked = question.read_votes(votes)
-    how = _describe_columns(headings, columns, weigh, marked)
+    parsed = question.read_votes(votes)
+    summary = _describe_columns(headings, columns, weight_column, parsed)
     return ElectionFile(
         "table",
-        marked.elections,
+        parsed.elections,
         notes=(
-            how,
-            *([] if weigh is not None else _note_ignored_shares(headings, rows, columns)),
-            *_note_empty_choices(votes, has_opinions=bool(marked.unjudged)),
-            *marked.notes,
+            summary,
+            *([] if weight_column is not None else _note_ignored_shares(headings, rows, columns)),
+            *_note_empty_choices(votes, has_opinions=bool(parsed.unjudged)),
+            *parsed.notes,
             *notes,
         ),
-        until_gap=marked.until_gap,
-        in_words=marked.in_words,
-        unjudged=marked.unjudged,
+        until_gap=parsed.until_gap,
+        in_words=parsed.in_words,
+        unjudged=parsed.unjudged,
     )
 
 
@@ -155,15 +155,15 @@ def _note_ignored_shares(headings: list[str], rows: list[Row], columns: list[int
 
     columns: the indexes of the columns with votes.
     """
-    found = []
+    notes = []
     for column, heading in enumerate(headings):
         if column not in columns and normalize_words(heading) in SHARE_HEADINGS:
             shares = {parse_number(normalize_digits(_get_cell(row, column))) for _, row in rows}
             if None not in shares and len(shares) > 1:
-                found.append(
+                notes.append(
                     f"Each row counts as one vote, and '{shorten_text(heading)}' is ignored. If that column says how much each vote counts, change its heading to 'Votes'."
                 )
-    return found
+    return notes
 
 
 def _is_transposed(votes: list[BallotRow]) -> bool:
@@ -208,7 +208,7 @@ def _note_empty_choices(votes: list[BallotRow], *, has_opinions: bool) -> list[s
     has_opinions: whether "no opinion" differs from an empty cell. Such words then get a sentence of their own.
     """
     words = Counter(cell for vote in votes for cell in vote.cells if cell and is_no_choice(cell))
-    unjudged = Counter({word: many for word, many in words.items() if has_opinions and is_no_opinion(word)})
+    unjudged = Counter({word: count for word, count in words.items() if has_opinions and is_no_opinion(word)})
     notes = []
     if empty := words - unjudged:
         notes.append(f"Read as empty cells, because they are not names: {_list_words(empty)}.")
@@ -220,7 +220,7 @@ def _note_empty_choices(votes: list[BallotRow], *, has_opinions: bool) -> list[s
 
 
 def _list_words(words: Counter[str]) -> str:
-    return ", ".join(f"'{shorten_text(word)}' ({many})" for word, many in words.most_common(MAX_SHOWN))
+    return ", ".join(f"'{shorten_text(word)}' ({count})" for word, count in words.most_common(MAX_SHOWN))
 
 
 def _get_cell(row: list[str], column: int) -> str:
@@ -238,19 +238,23 @@ def _parse_weight(line: int, text: str) -> Weight:
     return weight
 
 
-def _describe_columns(headings: list[str], columns: list[int], weigh: int | None, marked: TableBallots) -> str:
+def _describe_columns(headings: list[str], columns: list[int], weight_column: int | None, ballots: TableBallots) -> str:
     """Tell the user which columns of a table were read as ballots, as which type, and which were ignored.
 
     columns: the indexes of the columns with votes.
-    weigh: the column that says how many ballots a row stands for, or None.
-    marked: the ballots that were read.
+    weight_column: the column that says how many ballots a row stands for, or None.
+    ballots: the ballots that were read.
     """
     first, last = (f"'{shorten_text(headings[column])}'" for column in (columns[0], columns[-1]))
     where = f"column {first}" if len(columns) == 1 else f"{len(columns)} columns, {first} to {last}"
-    many = f", as many ballots as '{shorten_text(headings[weigh])}' says" if weigh is not None else ""
-    others = [
-        shorten_text(text) for column, text in enumerate(headings) if text and column not in columns and column != weigh
+    weights = (
+        f", as many ballots as '{shorten_text(headings[weight_column])}' says" if weight_column is not None else ""
+    )
+    ignored = [
+        shorten_text(text)
+        for column, text in enumerate(headings)
+        if text and column not in columns and column != weight_column
     ]
-    more = f" and {len(others) - MAX_SHOWN} more" if len(others) > MAX_SHOWN else ""
-    rest = f" Not read: {', '.join(others[:MAX_SHOWN])}{more}." if others else ""
-    return f"Read as {marked.read_as} from {where}{many}.{rest}"
+    more = f" and {len(ignored) - MAX_SHOWN} more" if len(ignored) > MAX_SHOWN else ""
+    rest = f" Not read: {', '.join(ignored[:MAX_SHOWN])}{more}." if ignored else ""
+    return f"Read as {ballots.read_as} from {where}{weights}.{rest}"

@@ -68,7 +68,7 @@ def rank_grades(answers: Mapping[str, int]) -> dict[str, int] | None:
     """
     total = sum(answers.values())
     for scale in _SCALES:
-        found = {word: len(scale) - step for step, words in enumerate(scale, 1) for word in words & answers.keys()}
-        if len(found) == len(set(found.values())) > 1 and sum(answers[word] for word in found) * 4 >= total * 3:
-            return found
+        ranks = {word: len(scale) - step for step, words in enumerate(scale, 1) for word in words & answers.keys()}
+        if len(ranks) == len(set(ranks.values())) > 1 and sum(answers[word] for word in ranks) * 4 >= total * 3:
+            return ranks
     return None

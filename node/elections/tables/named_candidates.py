@@ -35,8 +35,8 @@ def read_place_columns(places: Sequence[int], votes: Sequence[BallotRow], title:
     """
     order = [column for _, column in sorted((place, column) for column, place in enumerate(places))]
     votes, notes = remove_empty_choices(votes, order)
-    alone = {cell.casefold() for vote in votes for cell in vote.cells if not re.search("[,;]", cell)}
-    rows = [[_split_shared_place(vote.cells[column], alone) for column in order] for vote in votes]
+    single_names = {cell.casefold() for vote in votes for cell in vote.cells if not re.search("[,;]", cell)}
+    rows = [[_split_shared_place(vote.cells[column], single_names) for column in order] for vote in votes]
     names = CandidateNames(
         (vote.line, name) for vote, row in zip(votes, rows, strict=True) for tier in row for name in tier
     )
@@ -49,23 +49,23 @@ def read_place_columns(places: Sequence[int], votes: Sequence[BallotRow], title:
     )
 
 
-def _split_shared_place(cell: str, alone: set[str]) -> list[str]:
+def _split_shared_place(cell: str, single_names: set[str]) -> list[str]:
     """Split a cell such as ``Ann, Bo`` into candidates who share a rank, or return it whole if it is one name.
 
-    alone: the casefolded names that fill a cell by themselves elsewhere. The cell is split only if all its parts are
-        among them, or if it ends with a semicolon.
+    single_names: the casefolded names that fill a cell by themselves elsewhere. The cell is split only if all its parts
+        are among them, or if it ends with a semicolon.
     """
     names = [name.strip() for name in _EQUALITY_SIGN.split(cell)]
-    if len(names) < 2 or not all(name.casefold() in alone for name in names):
+    if len(names) < 2 or not all(name.casefold() in single_names for name in names):
         names = split_names(cell, ";" if ";" in cell else ",")
-    return names if cell.endswith(";") or all(name.casefold() in alone for name in names) else [cell]
+    return names if cell.endswith(";") or all(name.casefold() in single_names for name in names) else [cell]
 
 
 def _build_ranking(row: list[list[int]]) -> Ranking:
     tiers: list[tuple[int, ...]] = []
     seen: set[int] = set()
-    for named in row:
-        tier = tuple(dict.fromkeys(number for number in named if number not in seen))
+    for candidates in row:
+        tier = tuple(dict.fromkeys(number for number in candidates if number not in seen))
         seen.update(tier)
         tiers.append(tier)
     while tiers and not tiers[-1]:
@@ -93,21 +93,21 @@ def normalize_arrows(cells: Sequence[str]) -> list[str]:
 
 def find_separator(cells: Sequence[str]) -> str:
     """Return the separator that most cells have between names, or an empty string if each has one name."""
-    for sign in _SEPARATORS:
-        if sum(sign in cell for cell in cells) * 2 >= len(cells):
-            return sign
-    return next((sign for sign in _SEPARATORS[:-2] if any(sign in cell for cell in cells)), "")
+    for separator in _SEPARATORS:
+        if sum(separator in cell for cell in cells) * 2 >= len(cells):
+            return separator
+    return next((separator for separator in _SEPARATORS[:-2] if any(separator in cell for cell in cells)), "")
 
 
-def split_names(cell: str, sign: str) -> list[str]:
-    """Return the names in a cell. ``sign`` is the separator between them; a comma within brackets belongs to the name."""
+def split_names(cell: str, separator: str) -> list[str]:
+    """Split a cell into names at ``separator``. A comma within brackets belongs to the name."""
     if is_blank(cell):
         return []
-    if not sign:
+    if not separator:
         return _split_numbered_line(cell)
     parts: list[str] = []
-    for part in cell.split(sign):
-        if parts and sign == "," and parts[-1].count("(") > parts[-1].count(")"):
+    for part in cell.split(separator):
+        if parts and separator == "," and parts[-1].count("(") > parts[-1].count(")"):
             parts[-1] += f",{part}"
         else:
             parts.append(part)
@@ -116,11 +116,11 @@ def split_names(cell: str, sign: str) -> list[str]:
 
 def _split_numbered_line(cell: str) -> list[str]:
     """Return the names in ``1. Ann 2. Bo``, which are only separated by their numbers. Any other cell is one name."""
-    places = [*_NUMBERED_NAME.finditer(cell)]
-    if len(places) < 2 or places[0].start() or [int(match[1]) for match in places] != [*range(1, len(places) + 1)]:
+    matches = [*_NUMBERED_NAME.finditer(cell)]
+    if len(matches) < 2 or matches[0].start() or [int(match[1]) for match in matches] != [*range(1, len(matches) + 1)]:
         return [cell]
-    ends = [*(match.start() for match in places[1:]), len(cell)]
-    return [cell[match.end() : end].strip() for match, end in zip(places, ends, strict=True)]
+    ends = [*(match.start() for match in matches[1:]), len(cell)]
+    return [cell[match.end() : end].strip() for match, end in zip(matches, ends, strict=True)]
 
 
 def _sort_numbered_names(parts: list[str]) -> list[str]:
@@ -147,18 +147,19 @@ def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind |
     cells = normalize_arrows([vote.cells[0] for vote in votes])
     votes = [vote._replace(cells=(cell,)) for vote, cell in zip(votes, cells, strict=True)]
     votes, notes = remove_empty_choices(_unify_answers(votes))
-    sign = find_separator([vote.cells[0] for vote in votes if not is_blank(vote.cells[0])])
+    separator = find_separator([vote.cells[0] for vote in votes if not is_blank(vote.cells[0])])
     rows = [
-        [split_names(tier, "=" if sign == ">" else "") for tier in split_names(vote.cells[0], sign)] for vote in votes
+        [split_names(tier, "=" if separator == ">" else "") for tier in split_names(vote.cells[0], separator)]
+        for vote in votes
     ]
-    alone = {row[0][0].casefold() for row in rows if [len(tier) for tier in row] == [1]}
-    rows = [[_split_shared_place(tier[0], alone) if len(tier) == 1 else tier for tier in row] for row in rows]
-    if sign == ",":
+    single_names = {row[0][0].casefold() for row in rows if [len(tier) for tier in row] == [1]}
+    rows = [[_split_shared_place(tier[0], single_names) if len(tier) == 1 else tier for tier in row] for row in rows]
+    if separator == ",":
         _check_commas(votes, rows)
     numbered = [_NUMBERED_NAME.match(vote.cells[0]) for vote in votes if not is_blank(vote.cells[0])]
     if sum(match is not None for match in numbered) * 2 > len(numbered):
         # "1. Ann, 2. Bo" is an order, like "Ann > Bo".
-        sign = ">"
+        separator = ">"
     names = CandidateNames(
         (vote.line, name) for vote, row in zip(votes, rows, strict=True) for tier in row for name in tier
     )
@@ -166,7 +167,7 @@ def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind |
         (vote.weight, _build_ranking([[names.get_number(name) for name in tier] for tier in row]))
         for vote, row in zip(votes, rows, strict=True)
     ]
-    return _build_listed_ballots(names, ballots, title, wanted, sign)._replace(notes=(*notes, *names.notes))
+    return _build_listed_ballots(names, ballots, title, wanted, separator)._replace(notes=(*notes, *names.notes))
 
 
 def _unify_answers(votes: Sequence[BallotRow]) -> Sequence[BallotRow]:
@@ -174,70 +175,71 @@ def _unify_answers(votes: Sequence[BallotRow]) -> Sequence[BallotRow]:
 
     The ballots are returned unchanged if a cell has any other kind of answer.
     """
-    said = Counter(vote.cells[0] for vote in votes if not is_blank(vote.cells[0]))
-    words: dict[Tick, str] = {}
-    for cell, _ in said.most_common():
+    counts = Counter(vote.cells[0] for vote in votes if not is_blank(vote.cells[0]))
+    spellings: dict[Tick, str] = {}
+    for cell, _ in counts.most_common():
         answer = parse_tick(cell)
         if answer is None:
             return votes
-        words.setdefault(answer, cell)
+        spellings.setdefault(answer, cell)
     return [
-        vote._replace(cells=(words[answer] if (answer := parse_tick(vote.cells[0])) else vote.cells[0],))
+        vote._replace(cells=(spellings[answer] if (answer := parse_tick(vote.cells[0])) else vote.cells[0],))
         for vote in votes
     ]
 
 
 def _build_listed_ballots(
-    names: CandidateNames, ballots: list[tuple[Weight, Ranking]], title: str, wanted: BallotKind | None, sign: str
+    names: CandidateNames, ballots: list[tuple[Weight, Ranking]], title: str, wanted: BallotKind | None, separator: str
 ) -> TableBallots:
     """Return ballots that list names in one cell, such as ``Ann; Bo``, as rankings, as approvals, or as both.
 
     Both are returned if the cells do not show whether the order of the names matters.
 
     wanted: the type of ballots, if the user has named it.
-    sign: the separator between names in a cell. With ``>`` they are rankings, unless approvals are wanted.
+    separator: the separator between names in a cell. With ``>`` they are rankings, unless approvals are wanted.
     """
     approved = tuple((weight, frozenset(n for tier in ranking for n in tier)) for weight, ranking in ballots)
     approval = ApprovalElection(names.all, approved, title=title)
     if wanted == "approvals":
         return TableBallots((approval,), "approvals (all names in a cell)")
     ranked = _build_ranked_ballots(names.all, ballots, title, "rankings (the first name in a cell is the best)")
-    if wanted == "rankings" or sign == ">":
+    if wanted == "rankings" or separator == ">":
         return ranked
-    given = [[tier[0] for tier in ranking if tier] for _, ranking in ballots if ranking]
-    if all(len(order) == 1 for order in given):
+    orders = [[tier[0] for tier in ranking if tier] for _, ranking in ballots if ranking]
+    if all(len(order) == 1 for order in orders):
         both: tuple[Election, ...] = (approval, *ranked.elections)
         return TableBallots(both, "one name for each voter")
-    if all(len(order) == len(names.all) for order in given):
+    if all(len(order) == len(names.all) for order in orders):
         return ranked
-    if _has_common_order(given, len(names.all)):
-        how = "approvals, because the names in all cells are in the same order (if the first is the best: --ballots rankings)"
-        return TableBallots((approval,), how)
-    how = "names in a cell, the best first (with a rule for approvals, all of them count equally)"
-    return TableBallots((*ranked.elections, approval), how, ranked.until_gap)
+    if _has_common_order(orders, len(names.all)):
+        read_as = "approvals, because the names in all cells are in the same order (if the first is the best: --ballots rankings)"
+        return TableBallots((approval,), read_as)
+    read_as = "names in a cell, the best first (with a rule for approvals, all of them count equally)"
+    return TableBallots((*ranked.elections, approval), read_as, ranked.until_gap)
 
 
-def _has_common_order(given: list[list[int]], count: int) -> bool:
+def _has_common_order(orders: list[list[int]], count: int) -> bool:
     """Return whether all ballots name their candidates in the same order, as in forms that save ticked boxes.
 
-    ``given`` has the candidates' numbers for each ballot, and ``count`` is the number of candidates.
+    ``orders`` has the candidates' numbers for each ballot, and ``count`` is the number of candidates.
     """
-    after: list[set[int]] = [set() for _ in range(count)]
-    for order in {tuple(order) for order in given}:
-        for first, then in pairwise(order):
-            after[first].add(then)
-    above = [0] * count
-    for followers in after:
+    # A common order exists if the candidates can be sorted topologically.
+    successors: list[set[int]] = [set() for _ in range(count)]
+    for order in {tuple(order) for order in orders}:
+        for first, second in pairwise(order):
+            successors[first].add(second)
+    in_degree = [0] * count
+    for followers in successors:
         for number in followers:
-            above[number] += 1
-    free = [number for number in range(count) if not above[number]]
+            in_degree[number] += 1
+    ready = [number for number in range(count) if not in_degree[number]]
     placed = 0
-    while free:
+    while ready:
         placed += 1
-        for number in after[free.pop()]:
-            above[number] -= 1
-            if not above[number]:
-                free.append(number)
+        for number in successors[ready.pop()]:
+            in_degree[number] -= 1
+            if not in_degree[number]:
+                ready.append(number)
     return placed == count
 
 
@@ -248,24 +250,26 @@ def _check_commas(votes: Sequence[BallotRow], rows: list[list[list[str]]]) -> No
 
     rows: the names on each ballot after splitting at commas, grouped by rank.
     """
-    before: dict[str, set[str]] = {}
-    many: Counter[str] = Counter()
+    predecessors: dict[str, set[str]] = {}
+    counts: Counter[str] = Counter()
     for row in rows:
         names = [name for tier in row for name in tier]
-        many.update(names)
+        counts.update(names)
         for earlier, name in zip(["", *names], names, strict=False):
-            before.setdefault(name, set()).add(earlier)
-    tails = {name: next(iter(earlier)) for name, earlier in before.items() if len(earlier) == 1 and "" not in earlier}
-    tails = {name: head for name, head in tails.items() if many[name] == many[head]}
-    small = next((name for name in tails if name[0].islower() and not tails[name][0].islower()), None)
-    if small is None and len(tails) * 2 == len(many) > 2:
-        small = next(iter(tails))
-    if small is None:
+            predecessors.setdefault(name, set()).add(earlier)
+    tails = {
+        name: next(iter(earlier)) for name, earlier in predecessors.items() if len(earlier) == 1 and "" not in earlier
+    }
+    tails = {name: head for name, head in tails.items() if counts[name] == counts[head]}
+    suspect = next((name for name in tails if name[0].islower() and not tails[name][0].islower()), None)
+    if suspect is None and len(tails) * 2 == len(counts) > 2:
+        suspect = next(iter(tails))
+    if suspect is None:
         return
-    whole = f"{tails[small]}, {small}"
-    line = next(vote.line for vote, row in zip(votes, rows, strict=True) if [small] in row)
+    full_name = f"{tails[suspect]}, {suspect}"
+    line = next(vote.line for vote, row in zip(votes, rows, strict=True) if [suspect] in row)
     raise_file_error(
         line,
         "table.comma",
-        f"'{shorten_text(whole)}' may be one name or two; write semicolons between the names in each cell of the column.",
+        f"'{shorten_text(full_name)}' may be one name or two; write semicolons between the names in each cell of the column.",
     )

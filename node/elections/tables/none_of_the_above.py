@@ -27,35 +27,35 @@ def remove_empty_choices(
 
     order: the indexes of the columns, from the first choice to the last.
     """
-    votes, signs = _clear_cells(votes, _build_placeholder_test(votes), "they are not names")
-    votes, fillers = _clear_cells(
+    votes, placeholder_notes = _clear_cells(votes, _build_placeholder_test(votes), "they are not names")
+    votes, filler_notes = _clear_cells(
         votes, _build_filler_test(votes, order), "some ballots have them twice, and none has a name below them"
     )
     if not any(is_colour_word(cell) for vote in votes for cell in vote.cells):
-        votes, blank = _clear_cells(votes, is_white_word, "they are not names")
-        signs = (*signs, *blank)
-    found = Counter(cell for vote in votes for cell in vote.cells if may_be_no_choice(cell))
-    if not found:
-        return votes, (*signs, *fillers)
+        votes, blank_notes = _clear_cells(votes, is_white_word, "they are not names")
+        placeholder_notes = (*placeholder_notes, *blank_notes)
+    counts = Counter(cell for vote in votes for cell in vote.cells if may_be_no_choice(cell))
+    if not counts:
+        return votes, (*placeholder_notes, *filler_notes)
     if all(sum(map(may_be_no_choice, vote.cells)) < 2 for vote in votes):
-        told = f"Counted as an option: {_format_counts(found)}. If it means no choice, leave those cells empty."
-        return votes, (*signs, *fillers, told)
-    votes, nobody = _clear_cells(votes, found.__contains__, "some ballots have them in several places")
-    return votes, (*signs, *fillers, *nobody)
+        note = f"Counted as an option: {_format_counts(counts)}. If it means no choice, leave those cells empty."
+        return votes, (*placeholder_notes, *filler_notes, note)
+    votes, none_notes = _clear_cells(votes, counts.__contains__, "some ballots have them in several places")
+    return votes, (*placeholder_notes, *filler_notes, *none_notes)
 
 
 def _clear_cells(
-    votes: Sequence[BallotRow], is_empty: Callable[[str], bool], why: str
+    votes: Sequence[BallotRow], is_empty: Callable[[str], bool], reason: str
 ) -> tuple[Sequence[BallotRow], tuple[str, ...]]:
-    found = Counter(cell for vote in votes for cell in vote.cells if cell and is_empty(cell))
-    if not found:
+    counts = Counter(cell for vote in votes for cell in vote.cells if cell and is_empty(cell))
+    if not counts:
         return votes, ()
-    emptied = [vote._replace(cells=tuple("" if cell in found else cell for cell in vote.cells)) for vote in votes]
-    return emptied, (f"Read as empty cells, because {why}: {_format_counts(found)}.",)
+    emptied = [vote._replace(cells=tuple("" if cell in counts else cell for cell in vote.cells)) for vote in votes]
+    return emptied, (f"Read as empty cells, because {reason}: {_format_counts(counts)}.",)
 
 
-def _format_counts(found: Counter[str]) -> str:
-    return ", ".join(f"'{shorten_text(word)}' ({many})" for word, many in found.most_common(3))
+def _format_counts(counts: Counter[str]) -> str:
+    return ", ".join(f"'{shorten_text(word)}' ({count})" for word, count in counts.most_common(3))
 
 
 def _build_placeholder_test(votes: Sequence[BallotRow]) -> Callable[[str], bool]:
@@ -63,8 +63,8 @@ def _build_placeholder_test(votes: Sequence[BallotRow]) -> Callable[[str], bool]
 
     ``0`` only counts if some cell in `votes` contains letters.
     """
-    letters = any(any(map(str.isalpha, cell)) for vote in votes for cell in vote.cells)
-    return lambda cell: not is_blank(cell) and (set(cell) <= _PUNCTUATION or (letters and cell == "0"))
+    has_letters = any(any(map(str.isalpha, cell)) for vote in votes for cell in vote.cells)
+    return lambda cell: not is_blank(cell) and (set(cell) <= _PUNCTUATION or (has_letters and cell == "0"))
 
 
 def _build_filler_test(votes: Sequence[BallotRow], order: Sequence[int]) -> Callable[[str], bool]:
@@ -75,10 +75,10 @@ def _build_filler_test(votes: Sequence[BallotRow], order: Sequence[int]) -> Call
     order: the indexes of the columns, from the first choice to the last.
     """
     rows = [[vote.cells[column].casefold() for column in order] for vote in votes]
-    found = {cell for row in rows for cell, many in Counter(row).items() if many > 1 and cell}
+    fillers = {cell for row in rows for cell, count in Counter(row).items() if count > 1 and cell}
     for row in rows:
         filled = [cell for cell in row if cell]
-        for place, cell in enumerate(filled):
-            if not place or any(other != cell for other in filled[place:]):
-                found.discard(cell)
-    return lambda cell: cell.casefold() in found
+        for index, cell in enumerate(filled):
+            if not index or any(other != cell for other in filled[index:]):
+                fillers.discard(cell)
+    return lambda cell: cell.casefold() in fillers

@@ -44,42 +44,46 @@ def remove_other_columns(
     }
     # A column of numbers has no meaning among ticks, nor one of ticks among numbers. A single cell is a mistake, which
     # is reported with its line.
-    ticked = {column for column, given in marks.items() if any(isinstance(one, Tick) for one in given)}
-    numbers = [label for column, label in columns if column not in ticked]
-    if len(ticked) * 2 > len(columns) or (ticked and all(map(may_be_about_the_voter, numbers))):
-        return tuple(one for one in columns if one[0] in sure or not _has_only(marks[one[0]], _is_number))
+    ticked = {column for column, values in marks.items() if any(isinstance(mark, Tick) for mark in values)}
+    number_labels = [label for column, label in columns if column not in ticked]
+    if len(ticked) * 2 > len(columns) or (ticked and all(map(may_be_about_the_voter, number_labels))):
+        return tuple(entry for entry in columns if entry[0] in sure or not _has_only(marks[entry[0]], _is_number))
     if ticked:
-        return tuple(one for one in columns if one[0] in sure or not _has_only(marks[one[0]], _is_tick))
-    known = [one for one in columns if one[0] in sure or not may_be_about_the_voter(one[1])]
+        return tuple(entry for entry in columns if entry[0] in sure or not _has_only(marks[entry[0]], _is_tick))
+    known = [entry for entry in columns if entry[0] in sure or not may_be_about_the_voter(entry[1])]
     if _is_ordered([column for column, _ in columns], marks):
         return tuple(columns)
     if not known:
         _raise_unclear_column(columns[0], rows, "may be about the voter, or a vote")
-    places = _is_ordered([column for column, _ in known], marks)
+    is_ranking = _is_ordered([column for column, _ in known], marks)
     kept: list[_Column] = []
-    for one in columns:
-        others = [column for column, _ in known if column != one[0]]
-        if one[0] in sure or (one in known and (places or len(others) < 2)):
-            kept.append(one)
+    for entry in columns:
+        others = [column for column, _ in known if column != entry[0]]
+        if entry[0] in sure or (entry in known and (is_ranking or len(others) < 2)):
+            kept.append(entry)
             continue
-        given = marks[one[0]]
-        odd = _breaks_order(one[0], others, marks)
-        if one in known:
-            # If two share a place, the next place has a higher number than usual.
-            far = any(number > len(columns) for number in map(_get_number, given) if number is not None)
-            if (odd and far and ballots != "grades") or _is_off_scale(given, [marks[column] for column in others]):
+        values = marks[entry[0]]
+        breaks_order = _breaks_order(entry[0], others, marks)
+        if entry in known:
+            # Ties also break the order 1, 2, 3, but they never give a rank above the number of columns.
+            too_high = any(number > len(columns) for number in map(_get_number, values) if number is not None)
+            if (breaks_order and too_high and ballots != "grades") or _is_off_scale(
+                values, [marks[column] for column in others]
+            ):
                 _raise_unclear_column(
-                    one, rows, "is not a place, unlike the other columns" if odd else "is higher than all other grades"
+                    entry,
+                    rows,
+                    "is not a place, unlike the other columns" if breaks_order else "is higher than all other grades",
                 )
-            kept.append(one)
-        elif odd or _exceeds_scale(given, [marks[column] for column in others]):
+            kept.append(entry)
+        elif breaks_order or _exceeds_scale(values, [marks[column] for column in others]):
             continue
-        elif _is_ordered([one[0], *others], marks) or any(
-            number is None or number < 1 for number in map(_get_number, given)
+        elif _is_ordered([entry[0], *others], marks) or any(
+            number is None or number < 1 for number in map(_get_number, values)
         ):
-            kept.append(one)
+            kept.append(entry)
         else:
-            _raise_unclear_column(one, rows, "may be about the voter, or a vote")
+            _raise_unclear_column(entry, rows, "may be about the voter, or a vote")
     return tuple(kept)
 
 
@@ -87,28 +91,31 @@ def _parse_cell(cell: str, label: str) -> Mark | None:
     return None if is_blank(cell) else parse_mark(cell, label)
 
 
-def _get_number(one: Mark | None) -> Weight | None:
-    return one if isinstance(one, int | Fraction) else None
+def _get_number(mark: Mark | None) -> Weight | None:
+    return mark if isinstance(mark, int | Fraction) else None
 
 
-def _is_number(one: Mark) -> bool:
-    return not isinstance(one, Tick)
+def _is_number(mark: Mark) -> bool:
+    return not isinstance(mark, Tick)
 
 
-def _is_tick(one: Mark) -> bool:
-    return isinstance(one, Tick)
+def _is_tick(mark: Mark) -> bool:
+    return isinstance(mark, Tick)
 
 
-def _has_only(given: list[Mark | None], fits: Callable[[Mark], bool]) -> bool:
-    """Return whether most cells of a column are filled, and all of those satisfy ``fits``, such as "is a number".
+def _has_only(marks: list[Mark | None], predicate: Callable[[Mark], bool]) -> bool:
+    """Return whether most cells of a column are filled, and all of those satisfy ``predicate``, such as "is a number".
 
     Return False if fewer than two are filled, or if all are 0 or 1, which could be ticks as well as numbers.
 
-    given: the column's parsed cells, one for each ballot; None for an empty cell.
+    marks: the column's parsed cells, one for each ballot; None for an empty cell.
     """
-    said = [one for one in given if one is not None]
+    filled = [mark for mark in marks if mark is not None]
     return (
-        len(said) > 1 and len(said) * 2 > len(given) and all(map(fits, said)) and any(one not in (0, 1) for one in said)
+        len(filled) > 1
+        and len(filled) * 2 > len(marks)
+        and all(map(predicate, filled))
+        and any(mark not in (0, 1) for mark in filled)
     )
 
 
@@ -117,17 +124,17 @@ def _count_ordered_ballots(columns: Sequence[int], marks: _Marks) -> tuple[int, 
 
     marks: the index of each column -> its parsed cells.
     """
-    found = many = 0
+    ordered = total = 0
     for row in zip(*(marks[column] for column in columns), strict=True):
         numbers = sorted(number for number in map(_get_number, row) if number is not None)
-        many += bool(numbers)
-        found += bool(numbers) and numbers == list(range(1, len(numbers) + 1))
-    return found, many
+        total += bool(numbers)
+        ordered += bool(numbers) and numbers == list(range(1, len(numbers) + 1))
+    return ordered, total
 
 
 def _is_ordered(columns: Sequence[int], marks: _Marks) -> bool:
-    found, many = _count_ordered_ballots(columns, marks)
-    return found * 2 > many
+    ordered, total = _count_ordered_ballots(columns, marks)
+    return ordered * 2 > total
 
 
 def _breaks_order(column: int, others: Sequence[int], marks: _Marks) -> bool:
@@ -135,8 +142,8 @@ def _breaks_order(column: int, others: Sequence[int], marks: _Marks) -> bool:
 
     marks: the index of each column -> its parsed cells.
     """
-    found, many = _count_ordered_ballots([column, *others], marks)
-    return found * 4 < many and _is_ordered(others, marks)
+    ordered, total = _count_ordered_ballots([column, *others], marks)
+    return ordered * 4 < total and _is_ordered(others, marks)
 
 
 def _find_scale(others: list[list[Mark | None]]) -> Weight | None:
@@ -144,48 +151,50 @@ def _find_scale(others: list[list[Mark | None]]) -> Weight | None:
 
     others: the marks in each column.
     """
-    highest = max((one for other in others for one in map(_get_number, other) if one is not None), default=None)
+    highest = max(
+        (number for other in others for number in map(_get_number, other) if number is not None), default=None
+    )
     return None if highest is None else next((scale for scale in _USUAL_MAXIMUMS if highest <= scale), highest)
 
 
-def _exceeds_scale(given: list[Mark | None], others: list[list[Mark | None]]) -> bool:
+def _exceeds_scale(marks: list[Mark | None], others: list[list[Mark | None]]) -> bool:
     """Return whether a column has a number above the highest grade that other columns use.
 
-    given: the marks in the column.
+    marks: the marks in the column.
     others: those in each of the other columns.
     """
     scale = _find_scale(others)
-    return scale is not None and any(number > scale for number in map(_get_number, given) if number is not None)
+    return scale is not None and any(number > scale for number in map(_get_number, marks) if number is not None)
 
 
-def _is_off_scale(given: list[Mark | None], others: list[list[Mark | None]]) -> bool:
+def _is_off_scale(marks: list[Mark | None], others: list[list[Mark | None]]) -> bool:
     """Return whether a column with an unknown heading cannot have grades on the scale of the others.
 
     An example is apartment numbers such as 12, 31 and 47 beside grades from 1 to 5. All ballots have a whole number
     there. Most are too high, and they are all different, all equal, or much too high.
 
-    given: the marks in that column.
+    marks: the marks in that column.
     others: those in each of the other columns.
     """
     scale = _find_scale(others)
-    numbers = [number for number in map(_get_number, given) if isinstance(number, int) and number > 0]
-    if scale is None or len(numbers) < max(2, len(given)):
+    numbers = [number for number in map(_get_number, marks) if isinstance(number, int) and number > 0]
+    if scale is None or len(numbers) < max(2, len(marks)):
         return False
-    different = len(set(numbers))
-    if len(numbers) > 3 and different == len(numbers) and max(numbers) > 2 * scale:
+    distinct = len(set(numbers))
+    if len(numbers) > 3 and distinct == len(numbers) and max(numbers) > 2 * scale:
         return True
     if sum(number > scale for number in numbers) * 2 <= len(numbers):
-        # Not everyone gives 77 of 100.
-        return different == 1 and len(numbers) > 3 and 10 < numbers[0] != scale
-    return (len(numbers) > 3 and different == len(numbers)) or different == 1 or max(numbers) > 2 * scale
+        # It is implausible that every voter gives the same grade, such as 77 of 100.
+        return distinct == 1 and len(numbers) > 3 and 10 < numbers[0] != scale
+    return (len(numbers) > 3 and distinct == len(numbers)) or distinct == 1 or max(numbers) > 2 * scale
 
 
-def _raise_unclear_column(column: _Column, rows: Sequence[Row], why: str) -> NoReturn:
-    place, label = column
-    line, cell = next((line, row[place]) for line, row in rows if place < len(row) and not is_blank(row[place]))
+def _raise_unclear_column(column: _Column, rows: Sequence[Row], reason: str) -> NoReturn:
+    index, label = column
+    line, cell = next((line, row[index]) for line, row in rows if index < len(row) and not is_blank(row[index]))
     raise_file_error(
         line,
         "table.stranger",
-        f"'{shorten_text(cell)}' under '{shorten_text(label)}' {why}. Delete that column if it is not a candidate; "
+        f"'{shorten_text(cell)}' under '{shorten_text(label)}' {reason}. Delete that column if it is not a candidate; "
         f"if it is one, put its name in brackets: [{shorten_text(label)}].",
     )

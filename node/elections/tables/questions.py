@@ -73,35 +73,35 @@ def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) ->
     ballots: the type of ballots, if the user has specified it.
     """
     line, headings = heading[0], _renumber_headings(heading[1])
-    found: list[TableQuestion] = []
+    questions: list[TableQuestion] = []
     for group in map(_remove_abstentions, group_columns(headings)):
         cells = {
             column: [row[column] for _, row in rows if column < len(row) and not is_blank(row[column])]
             for column, _ in group.columns
         }
-        some = _find_place_columns(line, group, cells)
-        rest = _remove_used_columns(group.columns, some)
-        if some and not group.question:
+        in_group = _find_place_columns(line, group, cells)
+        rest = _remove_used_columns(group.columns, in_group)
+        if in_group and not group.question:
             # Beside names in order of preference, a number is not a grade but a district or a flat.
-            rest = tuple(one for one in rest if not may_be_about_the_voter(one[1]))
-        some += _find_candidate_columns(line, group._replace(columns=rest), cells, rows, ballots)
-        left = _remove_used_columns(rest, some)
+            rest = tuple(entry for entry in rest if not may_be_about_the_voter(entry[1]))
+        in_group += _find_candidate_columns(line, group._replace(columns=rest), cells, rows, ballots)
+        unused = _remove_used_columns(rest, in_group)
         if not group.question:
-            left = tuple(
-                one
-                for one in left
-                if not may_be_about_the_voter(one[1])
-                or _is_true_for_most(cells[one[0]], lambda cell: ">" in cell)
-                or (cells[one[0]] and _is_true_for_most(cells[one[0]], is_grade))
+            unused = tuple(
+                entry
+                for entry in unused
+                if not may_be_about_the_voter(entry[1])
+                or _is_true_for_most(cells[entry[0]], lambda cell: ">" in cell)
+                or (cells[entry[0]] and _is_true_for_most(cells[entry[0]], is_grade))
             )
-        some += _read_worded_answers(line, headings, group._replace(columns=left), cells)
-        if not group.question or len(left) == 1:
-            alike = any(one.doubt == 2 for one in some)
-            for column, _ in _remove_used_columns(left, [one for one in some if one.doubt < 2]):
+        in_group += _read_worded_answers(line, headings, group._replace(columns=unused), cells)
+        if not group.question or len(unused) == 1:
+            has_shared_answers = any(question.doubt == 2 for question in in_group)
+            for column, _ in _remove_used_columns(unused, [question for question in in_group if question.doubt < 2]):
                 lists = _find_name_lists(line, (column, headings[column]), cells[column], ballots)
-                some += [one._replace(doubt=3) for one in lists] if alike else lists
-        found += some
-    return found
+                in_group += [question._replace(doubt=3) for question in lists] if has_shared_answers else lists
+        questions += in_group
+    return questions
 
 
 def _renumber_headings(headings: list[str]) -> list[str]:
@@ -114,16 +114,16 @@ def _renumber_headings(headings: list[str]) -> list[str]:
 
 def _remove_abstentions(group: ColumnGroup) -> ColumnGroup:
     """Return the group without a column such as ``Abstain``, whose ticks are not for anyone."""
-    return group._replace(columns=tuple(one for one in group.columns if not is_no_choice(one[1])))
+    return group._replace(columns=tuple(entry for entry in group.columns if not is_no_choice(entry[1])))
 
 
-def _remove_used_columns(columns: Sequence[_Column], found: list[TableQuestion]) -> tuple[_Column, ...]:
-    taken = {column for one in found for column, _ in one.columns}
-    return tuple(one for one in columns if one[0] not in taken)
+def _remove_used_columns(columns: Sequence[_Column], questions: list[TableQuestion]) -> tuple[_Column, ...]:
+    used = {column for question in questions for column, _ in question.columns}
+    return tuple(entry for entry in columns if entry[0] not in used)
 
 
-def _is_true_for_most(cells: list[str], fits: Callable[[str], object]) -> bool:
-    return sum(map(bool, map(fits, cells))) * 2 > len(cells)
+def _is_true_for_most(cells: list[str], predicate: Callable[[str], object]) -> bool:
+    return sum(map(bool, map(predicate, cells))) * 2 > len(cells)
 
 
 def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[TableQuestion]:
@@ -133,38 +133,40 @@ def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[Ta
 
     line: the line number of the headings, for error messages.
     """
-    races: dict[str, list[_Column]] = {}
+    contests: dict[str, list[_Column]] = {}
     for column, label in group.columns:
-        words = find_contest(label)
-        if words is not None and (_is_place_heading(label) or not _is_true_for_most(cells[column], parse_mark)):
-            races.setdefault(words, []).append((column, label))
-    everything = [one for columns in races.values() for one in columns]
-    several = len(races) > 1 and all(len(columns) > 1 and _list_column_places(columns) for columns in races.values())
-    found: list[TableQuestion] = []
-    for columns in races.values() if several else [everything]:
+        contest = find_contest(label)
+        if contest is not None and (_is_place_heading(label) or not _is_true_for_most(cells[column], parse_mark)):
+            contests.setdefault(contest, []).append((column, label))
+    all_columns = [entry for columns in contests.values() for entry in columns]
+    several = len(contests) > 1 and all(
+        len(columns) > 1 and _list_column_places(columns) for columns in contests.values()
+    )
+    questions: list[TableQuestion] = []
+    for columns in contests.values() if several else [all_columns]:
         places = _list_column_places(columns) if columns else None
         if places is None and len(columns) > 1 and all(_is_place_heading(label) for _, label in columns):
-            said = ", ".join(f"'{shorten_text(label)}'" for _, label in columns[:MAX_SHOWN])
+            labels = ", ".join(f"'{shorten_text(label)}'" for _, label in columns[:MAX_SHOWN])
             raise_file_error(
                 line,
                 "table.places",
-                f"the headings {said} do not count up from the first place; add or correct a column.",
+                f"the headings {labels} do not count up from the first place; add or correct a column.",
             )
         if len(columns) == 1 and parse_place(columns[0][1]) is None and not _has_repeated_names(cells[columns[0][0]]):
             # "1. The roof" can be the heading of a chapter.
             continue
         if len(columns) == 1 and _has_lists(columns[0][1], cells[columns[0][0]]):
             continue
-        named = [cell for column, _ in columns for cell in cells[column]]
-        if len(named) > 2 and all(parse_number(cell) is not None for cell in named) and not _has_repeated_names(named):
-            # Candidates can have numbers, but these repeat.
+        names = [cell for column, _ in columns for cell in cells[column]]
+        if len(names) > 2 and all(parse_number(cell) is not None for cell in names) and not _has_repeated_names(names):
+            # Votes can name candidates by number, but then the numbers would repeat.
             raise_file_error(
                 line,
                 "table.results",
                 f"the numbers below '{shorten_text(columns[0][1])}' seem to be a result. Each row must be one voter, with the names of "
                 "candidates, or their numbers.",
             )
-        if places and named:
+        if places and names:
             last = next((label for column, label in group.columns if is_last_choice(label) and cells[column]), None)
             if last is not None:
                 raise_file_error(
@@ -174,8 +176,10 @@ def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[Ta
                     f"'Choice {len(columns) + 1}', or delete the column.",
                 )
             title = group.question or (columns[0][1] if several else "")
-            found.append(TableQuestion(title, columns, 0, partial(read_place_columns, places, title=group.question)))
-    return found
+            questions.append(
+                TableQuestion(title, columns, 0, partial(read_place_columns, places, title=group.question))
+            )
+    return questions
 
 
 def _has_lists(label: str, cells: list[str]) -> bool:
@@ -183,9 +187,9 @@ def _has_lists(label: str, cells: list[str]) -> bool:
 
     The order within each cell is then the ranking, whatever rank the heading names.
     """
-    sign = find_separator(cells)
-    return (sign == ";" or parse_place(label) is None) and _is_true_for_most(
-        cells, lambda cell: len(split_names(cell, sign)) > 1
+    separator = find_separator(cells)
+    return (separator == ";" or parse_place(label) is None) and _is_true_for_most(
+        cells, lambda cell: len(split_names(cell, separator)) > 1
     )
 
 
@@ -217,7 +221,7 @@ def _find_candidate_columns(
         if not group.question and (
             is_weight_heading(label)
             or normalize_words(label) in CANDIDATE_HEADINGS | _PLACE_WORDS
-            or (column == group.columns[0][0] and _numbers_rows(cells[column], len(group.columns)))
+            or (column == group.columns[0][0] and _is_row_counter(cells[column], len(group.columns)))
         ):
             continue
         if cells[column] and _is_true_for_most(cells[column], partial(_is_mark, label)):
@@ -227,11 +231,13 @@ def _find_candidate_columns(
     if group.question and len(marked) * 2 > len([column for column, _ in others if cells[column]]):
         # The others are candidates too. Cells that do not fit are reported with their line.
         marked = [
-            one for one in others if one in marked or (cells[one[0]] and normalize_words(one[1]) not in OTHER_HEADINGS)
+            entry
+            for entry in others
+            if entry in marked or (cells[entry[0]] and normalize_words(entry[1]) not in OTHER_HEADINGS)
         ]
     elif not group.question and len(marked) > 1:
         kept = remove_other_columns(marked, rows, group.sure, ballots)
-        others = tuple(one for one in others if one in kept or one not in marked)
+        others = tuple(entry for entry in others if entry in kept or entry not in marked)
         marked = [*kept]
     if len(marked) < (1 if group.question else 2):
         return []
@@ -256,16 +262,16 @@ def _find_candidate_columns(
             TableQuestion(label, [(column, label)], 1, partial(read_name_lists, title=label, wanted=ballots))
             for column, label in columns
         ]
-    if again := next((name for name, many in Counter(names).items() if many > 1 and name), None):
+    if duplicate := next((name for name, count in Counter(names).items() if count > 1 and name), None):
         raise_file_error(
             line,
             "table.again",
-            f"two columns have the heading '{shorten_text(again)}'. Delete the one that does not count, or give them different headings.",
+            f"two columns have the heading '{shorten_text(duplicate)}'. Delete the one that does not count, or give them different headings.",
         )
-    count = partial(
+    read_votes = partial(
         read_marks, names, title=group.question, wanted=ballots or _find_stated_kind([group.question, *names])
     )
-    return [TableQuestion(group.question, columns, 0 if group.question else 1, count)]
+    return [TableQuestion(group.question, columns, 0 if group.question else 1, read_votes)]
 
 
 def _find_stated_kind(headings: Sequence[str]) -> BallotKind | None:
@@ -276,21 +282,23 @@ def _find_stated_kind(headings: Sequence[str]) -> BallotKind | None:
     best = {match[1] for heading in headings for match in _BEST_VALUE.finditer(heading)}
     if best:
         return None if len(best) != 1 else "rankings" if best == {"1"} else "grades"
-    words = [frozenset(normalize_words(heading).split()) for heading in headings]
+    word_sets = [frozenset(normalize_words(heading).split()) for heading in headings]
     return (
-        "grades" if any(one & _POINT_WORDS for one in words) and not any(one & _PLACE_WORDS for one in words) else None
+        "grades"
+        if any(words & _POINT_WORDS for words in word_sets) and not any(words & _PLACE_WORDS for words in word_sets)
+        else None
     )
 
 
 def _are_answers(columns: Sequence[_Column], cells: _Cells) -> bool:
     """Return whether the columns contain words for both yes and no, which suggests that each is a separate question."""
-    said = [
+    ticks = [
         parse_tick(cell)
         for column, _ in columns
         for cell in cells[column]
         if any(map(str.isalpha, cell)) and len(cell) > 1
     ]
-    return Tick.NO in said and Tick.YES in said
+    return Tick.NO in ticks and Tick.YES in ticks
 
 
 def _check_not_negative(columns: Sequence[_Column], rows: Sequence[Row]) -> None:
@@ -314,22 +322,22 @@ def _add_empty_columns(columns: Sequence[_Column], marked: Sequence[_Column], ce
     cells: the cells of each column.
     """
     fits = [
-        one in marked or not (cells[one[0]] or one[1].endswith("?") or may_be_about_the_voter(one[1]))
-        for one in columns
+        entry in marked or not (cells[entry[0]] or entry[1].endswith("?") or may_be_about_the_voter(entry[1]))
+        for entry in columns
     ]
     first, last = columns.index(marked[0]), columns.index(marked[-1])
     while first and fits[first - 1]:
         first -= 1
     while last + 1 < len(columns) and fits[last + 1]:
         last += 1
-    return [one for one, fit in zip(columns[first : last + 1], fits[first : last + 1], strict=True) if fit]
+    return [entry for entry, fit in zip(columns[first : last + 1], fits[first : last + 1], strict=True) if fit]
 
 
 def _is_mark(label: str, cell: str) -> bool:
     return parse_mark(cell, label) is not None
 
 
-def _numbers_rows(cells: list[str], columns: int) -> bool:
+def _is_row_counter(cells: list[str], columns: int) -> bool:
     """Return whether a column only counts the rows: 1, 2, 3 and so on.
 
     That is uncertain for a few rows, since places or grades can be in this order by chance. So there have to be more
@@ -349,62 +357,68 @@ def _read_worded_answers(line: int, headings: list[str], group: ColumnGroup, cel
 
     line: the line number of the headings, for error messages.
     """
-    given = {column: [normalize_words(cell) for cell in cells[column]] for column, _ in group.columns}
-    alike = [one for one in group.columns if _has_shared_answers(one[0], given)]
-    called = {normalize_words(label) for _, label in group.columns}
-    if len(group.columns) > 1 and (group.question or called & set(chain(*given.values()))):
+    by_column = {column: [normalize_words(cell) for cell in cells[column]] for column, _ in group.columns}
+    related = [entry for entry in group.columns if _has_shared_answers(entry[0], by_column)]
+    labels = {normalize_words(label) for _, label in group.columns}
+    if len(group.columns) > 1 and (group.question or labels & set(chain(*by_column.values()))):
         # If headings occur among the answers, the first row is a ballot.
-        alike = [*group.columns]
-    answers = Counter(chain(*(given[column] for column, _ in alike)))
-    for one in group.columns:
+        related = [*group.columns]
+    answers = Counter(chain(*(by_column[column] for column, _ in related)))
+    for entry in group.columns:
         # One candidate may have a grade that no other has.
-        if one not in alike and given[one[0]] and answers and rank_grades(answers) is not None:
-            more = answers + Counter(given[one[0]])
-            if (order := rank_grades(more)) is not None and all(word in order for word in given[one[0]]):
-                alike, answers = [each for each in group.columns if each in alike or each == one], more
-    many = answers.total()
-    if len(alike) < 2 or not answers or (group.question and len(answers) * 2 > many):
+        if entry not in related and by_column[entry[0]] and answers and rank_grades(answers) is not None:
+            combined = answers + Counter(by_column[entry[0]])
+            if (order := rank_grades(combined)) is not None and all(word in order for word in by_column[entry[0]]):
+                related, answers = [other for other in group.columns if other in related or other == entry], combined
+    total = answers.total()
+    if len(related) < 2 or not answers or (group.question and len(answers) * 2 > total):
         return []
     if (order := rank_grades(answers)) is not None:
         scale = list_scale_words(order)
         for column, label in group.columns:
-            if (column, label) not in alike and given[column] and _is_true_for_most(given[column], scale.__contains__):
-                said = (
+            if (
+                (column, label) not in related
+                and by_column[column]
+                and _is_true_for_most(by_column[column], scale.__contains__)
+            ):
+                message = (
                     f"the grades under '{shorten_text(label)}', such as '{shorten_text(cells[column][0])}', are in other words than those beside them. "
                     "Use the same word for each grade everywhere."
                 )
-                return [TableQuestion(group.question, alike, 1, partial(_raise_unreadable, line, "table.mark", said))]
+                return [
+                    TableQuestion(group.question, related, 1, partial(_raise_unreadable, line, "table.mark", message))
+                ]
         # A candidate may have no grades.
-        names = tuple(label for _, label in alike)
+        names = tuple(label for _, label in related)
         return [
-            TableQuestion(group.question, alike, 1, partial(read_worded_grades, names, order, title=group.question))
+            TableQuestion(group.question, related, 1, partial(read_worded_grades, names, order, title=group.question))
         ]
     if group.question:
-        names = tuple(label for _, label in alike)
-        return [TableQuestion(group.question, alike, 2, partial(read_marks, names, title="", wanted=None))]
-    told = ", ".join(f"'{shorten_text(headings[column])}'" for column, _ in alike[:MAX_SHOWN])
-    first = shorten_text(cells[alike[0][0]][0])
-    said = (
-        f"the columns {told} have the same answers, such as '{first}'. If these are names in order of preference, write 'First "
+        names = tuple(label for _, label in related)
+        return [TableQuestion(group.question, related, 2, partial(read_marks, names, title="", wanted=None))]
+    listed = ", ".join(f"'{shorten_text(headings[column])}'" for column, _ in related[:MAX_SHOWN])
+    first = shorten_text(cells[related[0][0]][0])
+    message = (
+        f"the columns {listed} have the same answers, such as '{first}'. If these are names in order of preference, write 'First "
         "choice', 'Second choice' and so on above them. If they are grades, replace them with numbers. If each column is a "
         "separate question, delete the others."
     )
-    return [TableQuestion("", alike, 2, partial(_raise_unreadable, line, "table.alike", said))]
+    return [TableQuestion("", related, 2, partial(_raise_unreadable, line, "table.alike", message))]
 
 
-def _has_shared_answers(column: int, given: Mapping[int, Sequence[str]]) -> bool:
+def _has_shared_answers(column: int, by_column: Mapping[int, Sequence[str]]) -> bool:
     """Return whether more than a quarter of the answers in a spreadsheet's column also occur in other columns.
 
     This suggests that they belong to one question, as when each has grades such as ``Very good`` for one candidate.
 
-    given: column -> its answers.
+    by_column: column -> its answers.
     """
-    others = set(chain(*(answers for other, answers in given.items() if other != column)))
-    return sum(answer in others for answer in given[column]) * 4 > len(given[column])
+    others = set(chain(*(answers for other, answers in by_column.items() if other != column)))
+    return sum(answer in others for answer in by_column[column]) * 4 > len(by_column[column])
 
 
-def _raise_unreadable(line: int, rule: str, said: str, _: Sequence[BallotRow]) -> NoReturn:
-    raise_file_error(line, rule, said)
+def _raise_unreadable(line: int, rule: str, message: str, _: Sequence[BallotRow]) -> NoReturn:
+    raise_file_error(line, rule, message)
 
 
 def _has_repeated_names(names: list[str]) -> bool:
@@ -428,17 +442,19 @@ def _find_name_lists(line: int, column: _Column, cells: list[str], ballots: Ball
     ):
         return []
     cells = normalize_arrows(cells)
-    sign = find_separator(cells)
-    names = [split_names(cell, sign) for cell in cells]
-    again = (sign == ">" and _is_true_for_most(cells, lambda cell: ">" in cell)) or _has_repeated_names(
+    separator = find_separator(cells)
+    names = [split_names(cell, separator) for cell in cells]
+    is_likely = (separator == ">" and _is_true_for_most(cells, lambda cell: ">" in cell)) or _has_repeated_names(
         [n for row in names for n in row]
     )
-    doubt = 3 if not again else 1 if any(len(row) > 1 for row in names) else 2
-    if {name.casefold() for name in split_names(column[1], sign)} <= {name.casefold() for row in names for name in row}:
-        said = (
+    doubt = 3 if not is_likely else 1 if any(len(row) > 1 for row in names) else 2
+    if {name.casefold() for name in split_names(column[1], separator)} <= {
+        name.casefold() for row in names for name in row
+    }:
+        message = (
             f"'{shorten_text(column[1])}' seems to be a vote, not a heading; write a heading above it, such as 'Who?'."
         )
-        return [TableQuestion(column[1], [column], doubt, partial(_raise_unreadable, line, "table.heading", said))]
+        return [TableQuestion(column[1], [column], doubt, partial(_raise_unreadable, line, "table.heading", message))]
     return [TableQuestion(column[1], [column], doubt, partial(read_name_lists, title=column[1], wanted=ballots))]
 
 
@@ -447,42 +463,42 @@ def _format_titles(titles: list[str]) -> list[str]:
 
     Long titles that begin alike are shortened at the start instead of the end, so that they can be told apart.
     """
-    begins = Counter(map(shorten_text, titles))
+    prefixes = Counter(map(shorten_text, titles))
     return [
-        f"'{shorten_text(title) if begins[shorten_text(title)] == 1 or len(title) < 41 else '…' + shorten_text(title[-39:])}'"
+        f"'{shorten_text(title) if prefixes[shorten_text(title)] == 1 or len(title) < 41 else '…' + shorten_text(title[-39:])}'"
         for title in titles
     ]
 
 
-def choose_question(heading: Row, found: list[TableQuestion], question: str | None) -> TableQuestion:
+def choose_question(heading: Row, candidates: list[TableQuestion], question: str | None) -> TableQuestion:
     """Choose which of the questions in a table of votes to count.
 
     Raises `Malformed` if none matches, or if several are equally likely.
 
     heading: the row of column headings.
-    found: all questions of the table.
+    candidates: all questions of the table.
     question: a part of the wanted question's headings, if the user gave one.
     """
     line, headings = heading
     if question is not None:
         wanted = normalize_words(question)
         # The full title of one question can be the beginning of others.
-        found = [one for one in found if normalize_words(one.title) == wanted] or found
-        named = [[wanted in normalize_words(headings[column]) for column, _ in one.columns] for one in found]
+        candidates = [entry for entry in candidates if normalize_words(entry.title) == wanted] or candidates
+        matches = [[wanted in normalize_words(headings[column]) for column, _ in entry.columns] for entry in candidates]
         # If the name fits only one column of several, that one is meant.
-        found = [one for one, fits in zip(found, named, strict=True) if all(fits)] or [
-            one for one, fits in zip(found, named, strict=True) if any(fits)
+        candidates = [entry for entry, fits in zip(candidates, matches, strict=True) if all(fits)] or [
+            entry for entry, fits in zip(candidates, matches, strict=True) if any(fits)
         ]
-        if not found:
+        if not candidates:
             raise_file_error(
                 line,
                 "table.question",
                 f"no columns with votes have '{shorten_text(question)}' in their headings; copy the text from the heading.",
             )
-    least = min(one.doubt for one in found)
-    best = [one for one in found if one.doubt == least]
+    lowest_doubt = min(entry.doubt for entry in candidates)
+    best = [entry for entry in candidates if entry.doubt == lowest_doubt]
     if len(best) > 1:
-        titles = _format_titles([one.title or headings[one.columns[0][0]] for one in best])
+        titles = _format_titles([entry.title or headings[entry.columns[0][0]] for entry in best])
         more = f" and {len(titles) - MAX_SHOWN} more" if len(titles) > MAX_SHOWN else ""
         raise_file_error(
             line,

@@ -36,18 +36,18 @@ class _Token(NamedTuple):
 @lru_cache(10_000)
 def _split_tokens(text: str) -> tuple[_Token, ...]:
     words = _CHINESE_ORDINAL.sub(_format_numeral, normalize_words(split_joined_words(text)))
-    found: list[_Token] = []
+    tokens: list[_Token] = []
     for match in _TOKEN.finditer(_OUT_OF.sub(r"\1", words)):
-        if match[1] is None and match[0] in CARDINALS and found and found[-1].word in CHOICE_WORDS:
-            found.append(_Token(match[0], CARDINALS[match[0]]))
+        if match[1] is None and match[0] in CARDINALS and tokens and tokens[-1].word in CHOICE_WORDS:
+            tokens.append(_Token(match[0], CARDINALS[match[0]]))
         elif match[1] is None:
-            found += _split_word(match[0])
+            tokens += _split_word(match[0])
         else:
             number = int(match[1]) if len(match[1]) < 6 else 0
-            found.append(
+            tokens.append(
                 _Token(match[0], number, match[2] is not None) if 0 < number <= MAX_PLACE else _Token(match[0])
             )
-    return tuple(found)
+    return tuple(tokens)
 
 
 def _format_numeral(match: re.Match[str]) -> str:
@@ -63,9 +63,9 @@ def _split_word(word: str) -> list[_Token]:
     if word in ORDINALS:
         return [_Token(word, ORDINALS[word], ordinal=True)]
     if match := _WORD_AND_NUMBER.fullmatch(word):
-        beside, number = match[1] or match[4], int((match[2] or match[3])[:6])
-        if _is_choice_or_filler(beside) and 0 < number <= MAX_PLACE:
-            return [_Token(beside), _Token(str(number), number)]
+        letters, number = match[1] or match[4], int((match[2] or match[3])[:6])
+        if _is_choice_or_filler(letters) and 0 < number <= MAX_PLACE:
+            return [_Token(letters), _Token(str(number), number)]
         return [_Token(word)]
     for cut in range(3, len(word) - 2):
         for ordinal, choice in ((word[:cut], word[cut:]), (word[cut:], word[:cut])):
@@ -97,9 +97,9 @@ def find_contest(heading: str) -> str | None:
     numbers = [token for token in tokens if token.number is not None]
     if not numbers:
         return None
-    counts = any(token.ordinal for token in numbers) or any(word in CHOICE_WORDS for word in words)
+    is_rank = any(token.ordinal for token in numbers) or any(word in CHOICE_WORDS for word in words)
     # ``1`` is a place, but ``01.03.26`` is a day.
-    return " ".join(words) if counts or (len(numbers) == 1 and all(word in FILLER_WORDS for word in words)) else None
+    return " ".join(words) if is_rank or (len(numbers) == 1 and all(word in FILLER_WORDS for word in words)) else None
 
 
 def is_last_choice(heading: str) -> bool:
@@ -118,15 +118,15 @@ def list_places(headings: Sequence[str]) -> list[int] | None:
     """
     numbers = [[token.number for token in _split_tokens(heading) if token.number is not None] for heading in headings]
     ordinals = [[token.number for token in _split_tokens(heading) if token.ordinal] for heading in headings]
-    for given in (ordinals, numbers):
-        for column in zip(*given, strict=False):
+    for values in (ordinals, numbers):
+        for column in zip(*values, strict=False):
             if sorted(filter(None, column)) == list(range(1, len(headings) + 1)):
                 return [number for number in column if number is not None]
     if len(headings) > 1:
         shared = set.intersection(*map(set, numbers))
-        left = [[number for number in given if number not in shared] for given in numbers]
-        if left != numbers:
-            return _list_single_numbers(left)
+        unshared = [[number for number in values if number not in shared] for values in numbers]
+        if unshared != numbers:
+            return _list_single_numbers(unshared)
     return None
 
 
@@ -137,5 +137,5 @@ def _list_single_numbers(numbers: Sequence[Sequence[int]]) -> list[int] | None:
 
     numbers: the numbers that were found in each heading.
     """
-    found = [given[0] for given in numbers if len(set(given)) == 1]
-    return found if sorted(found) == list(range(1, len(numbers) + 1)) else None
+    ranks = [values[0] for values in numbers if len(set(values)) == 1]
+    return ranks if sorted(ranks) == list(range(1, len(numbers) + 1)) else None

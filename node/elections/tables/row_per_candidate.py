@@ -44,39 +44,42 @@ def group_by_voter(rows: list[Row]) -> list[Row]:
     value = (*places, *grades)
     if voter is None or candidate is None or len(value) != 1 or len(headings) > 8:
         return rows
-    given: dict[str, dict[str, str]] = {}
-    first: dict[str, int] = {}
-    ended: set[str] = set()
+    by_voter: dict[str, dict[str, str]] = {}
+    first_lines: dict[str, int] = {}
+    overvoted: set[str] = set()
     names: dict[str, None] = {}
     for number, row in rows[1:]:
-        who, name, said = (row[column] if column < len(row) else "" for column in (voter, candidate, value[0]))
-        if not who or (said and parse_number(said) is None):
+        voter_id, name, mark = (row[column] if column < len(row) else "" for column in (voter, candidate, value[0]))
+        if not voter_id or (mark and parse_number(mark) is None):
             return rows
-        first.setdefault(who, number)
-        cells = given.setdefault(who, {})
+        first_lines.setdefault(voter_id, number)
+        cells = by_voter.setdefault(voter_id, {})
         if is_overvote(name):
-            ended.add(who)
-        if is_blank(name) or who in ended:
+            overvoted.add(voter_id)
+        if is_blank(name) or voter_id in overvoted:
             continue
         if name in cells:
             raise_file_error(
                 number,
                 "table.twice",
-                f"{shorten_text(who)} already has a line for {shorten_text(name)} above; delete the line that does not count.",
+                f"{shorten_text(voter_id)} already has a line for {shorten_text(name)} above; delete the line that does not count.",
             )
         names[name] = None
         if len(names) > MAX_CANDIDATES:
             return rows
-        cells[name] = f"rank {said}" if places and said else said
-    if len(given) * 4 > (len(rows) - 1) * 3:
+        cells[name] = f"rank {mark}" if places and mark else mark
+    if len(by_voter) * 4 > (len(rows) - 1) * 3:
         return rows
     table: list[Row] = [(line, [headings[voter], *(f"[{name}]" for name in names)])]
-    return table + [(first[who], [who, *(cells.get(name, "") for name in names)]) for who, cells in given.items()]
+    return table + [
+        (first_lines[voter_id], [voter_id, *(cells.get(name, "") for name in names)])
+        for voter_id, cells in by_voter.items()
+    ]
 
 
 def _is_heading(heading: str, words: frozenset[str]) -> bool:
     return normalize_words(split_joined_words(heading)) in words
 
 
-def _find_column(headings: list[str], fits: Callable[[str], bool]) -> int | None:
-    return next((column for column, heading in enumerate(headings) if fits(heading)), None)
+def _find_column(headings: list[str], predicate: Callable[[str], bool]) -> int | None:
+    return next((column for column, heading in enumerate(headings) if predicate(heading)), None)

@@ -52,20 +52,20 @@ def merge_scanner_columns(rows: list[Row]) -> list[Row]:
 def _list_clear_ballot_boxes(headings: list[str]) -> Iterator[_Box]:
     for column, heading in enumerate(headings):
         if match := _CLEAR_BALLOT_HEADING.fullmatch(heading):
-            contest, place, most, name = match.groups()
-            yield _Box(column, contest, int(place), int(most or 0), name)
+            contest, place, max_marks, name = match.groups()
+            yield _Box(column, contest, int(place), int(max_marks or 0), name)
 
 
 def _list_dominion_boxes(contests: list[str], names: list[str]) -> Iterator[_Box]:
     for column, (contest, name) in enumerate(zip(contests, names, strict=False)):
         if not contest or not name:
             continue
-        contest, place, most = " ".join(contest.split()), 1, 0
+        contest, place, max_marks = " ".join(contest.split()), 1, 0
         if match := _DOMINION_CONTEST.fullmatch(contest):
-            contest, most = match[1], int(match[2])
+            contest, max_marks = match[1], int(match[2])
             if "ranks" in match[3] and (ranked := _DOMINION_RANK.fullmatch(name)):
                 name, place = ranked[1], int(ranked[2])
-        yield _Box(column, contest, place, most, name)
+        yield _Box(column, contest, place, max_marks, name)
 
 
 def _merge_boxes(rows: list[Row], boxes: list[_Box]) -> list[Row]:
@@ -73,20 +73,20 @@ def _merge_boxes(rows: list[Row], boxes: list[_Box]) -> list[Row]:
     for box in boxes:
         columns.setdefault(f"{box.contest} [{box.name}]", []).append(box)
     ranked = {box.contest for box in boxes if box.place > 1}
-    taken = {box.column for box in boxes}
+    box_columns = {box.column for box in boxes}
     (line, headings), below = rows[0], rows[1:]
-    others = [column for column in range(len(headings)) if column not in taken]
-    found: list[Row] = [(line, [*(headings[column] for column in others), *columns])]
+    others = [column for column in range(len(headings)) if column not in box_columns]
+    merged: list[Row] = [(line, [*(headings[column] for column in others), *columns])]
     for number, row in below:
         marked = {box.column: box for box in boxes if box.column < len(row) and row[box.column] == "1"}
-        many = Counter(box.contest for box in marked.values())
+        mark_counts = Counter(box.contest for box in marked.values())
         cells = [row[column] if column < len(row) else "" for column in others]
-        for of_one in columns.values():
-            contest, most = of_one[0].contest, of_one[0].most
-            place = min((box.place for box in of_one if box.column in marked), default=0)
+        for own_boxes in columns.values():
+            contest, max_marks = own_boxes[0].contest, own_boxes[0].most
+            place = min((box.place for box in own_boxes if box.column in marked), default=0)
             if contest in ranked or not place:
                 cells.append(str(place or ""))
             else:
-                cells.append("overvote" if most and many[contest] > most else "yes")
-        found.append((number, cells))
-    return found
+                cells.append("overvote" if max_marks and mark_counts[contest] > max_marks else "yes")
+        merged.append((number, cells))
+    return merged

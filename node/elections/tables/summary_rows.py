@@ -40,8 +40,8 @@ def _is_total(rows: list[Row]) -> bool:
     words = normalize_words(first)
     if words in TOTAL_WORDS:
         return not any(normalize_words(cell) == words for _, row in rows[:-1] for cell in row)
-    begins = any(words.startswith(f"{total} ") for total in TOTAL_WORDS)
-    return begins and bool(others) and all(parse_number(cell) is not None for cell in others)
+    has_prefix = any(words.startswith(f"{total} ") for total in TOTAL_WORDS)
+    return has_prefix and bool(others) and all(parse_number(cell) is not None for cell in others)
 
 
 def _note_skipped_row(row: Row) -> str:
@@ -60,19 +60,21 @@ def remove_non_ballots(headings: list[str], rows: list[Row], columns: Sequence[i
     rows = list(rows)
     while rows and _is_total_or_remark(rows, columns):
         notes.append(_note_skipped_row(rows.pop()))
-    beside = [column for column, heading in enumerate(headings) if heading and column not in columns]
-    lines = [number for number, row in rows if beside and all(map(is_blank, row))]
+    other_columns = [column for column, heading in enumerate(headings) if heading and column not in columns]
+    lines = [number for number, row in rows if other_columns and all(map(is_blank, row))]
     if lines:
         notes.append(f"Line {lines[0]} has no entry in any column, so it was not counted.")
         rows = [(number, row) for number, row in rows if number not in lines]
     for column, heading in enumerate(headings):
-        begun = [
+        unfinished = [
             number for number, row in rows if column not in columns and _is_unfinished(heading, _get_cell(row, column))
         ]
-        if 0 < len(begun) < len(rows):
-            more = f" and {len(begun) - 1} more" if len(begun) > 1 else ""
-            notes.append(f"Line {begun[0]}{more}: the answer was started but not submitted, so it was not counted.")
-            rows = [(number, row) for number, row in rows if number not in set(begun)]
+        if 0 < len(unfinished) < len(rows):
+            more = f" and {len(unfinished) - 1} more" if len(unfinished) > 1 else ""
+            notes.append(
+                f"Line {unfinished[0]}{more}: the answer was started but not submitted, so it was not counted."
+            )
+            rows = [(number, row) for number, row in rows if number not in set(unfinished)]
     return _remove_duplicates(headings, rows, columns, notes), notes
 
 
@@ -84,8 +86,8 @@ def _is_unfinished(heading: str, cell: str) -> bool:
     if kind == "finished":
         return parse_tick(cell) is Tick.NO or cell == "0"
     if kind == "progress":
-        done = parse_number(cell.removesuffix("%").rstrip())
-        return done is not None and done < _COMPLETE_PERCENT
+        percent = parse_number(cell.removesuffix("%").rstrip())
+        return percent is not None and percent < _COMPLETE_PERCENT
     return kind == "status" and normalize_words(cell) in INCOMPLETE_WORDS
 
 
@@ -109,12 +111,12 @@ def _is_total_or_remark(rows: list[Row], columns: Sequence[int]) -> bool:
         and " " in last[filled[0]]
         and not any(map(str.isdigit, last[filled[0]]))
     ):
-        # A blank ballot has the same cells as others beside the votes. A remark only has a first cell.
+        # A blank ballot would still fill the columns about the voter, as other rows do. A remark fills one cell.
         return sum(map(bool, rows[0][1])) > 2
-    return _adds_up([row for _, row in rows[:-1]], last, columns)
+    return _is_sum_row([row for _, row in rows[:-1]], last, columns)
 
 
-def _adds_up(above: list[list[str]], last: list[str], columns: Sequence[int]) -> bool:
+def _is_sum_row(above: list[list[str]], last: list[str], columns: Sequence[int]) -> bool:
     """Return whether the row `last` contains the column sums of the rows `above`, and so is a total and not a ballot.
 
     Always False with fewer than three rows above.
@@ -136,20 +138,20 @@ def _adds_up(above: list[list[str]], last: list[str], columns: Sequence[int]) ->
 
 def _note_repeated_names(headings: list[str], rows: list[Row], columns: Sequence[int]) -> list[str]:
     """Return notes on names that occur twice. Two people can have the same name, or one can have voted twice."""
-    named = next(
+    name_column = next(
         (column for column, text in enumerate(headings) if column not in columns and is_name_heading(text)), None
     )
-    if named is None:
+    if name_column is None:
         return []
     lines: dict[str, list[tuple[int, str]]] = {}
     for number, row in rows:
-        if (person := _get_cell(row, named)) and normalize_words(person) not in ANONYMOUS_WORDS:
+        if (person := _get_cell(row, name_column)) and normalize_words(person) not in ANONYMOUS_WORDS:
             lines.setdefault(person.casefold(), []).append((number, person))
     return [
-        f"Lines {' and '.join(str(number) for number, _ in found)} are from '{shorten_text(found[0][1])}', and all count. If that is one "
+        f"Lines {' and '.join(str(number) for number, _ in entries)} are from '{shorten_text(entries[0][1])}', and all count. If that is one "
         "person, delete the lines that should not count."
-        for found in lines.values()
-        if len(found) > 1
+        for entries in lines.values()
+        if len(entries) > 1
     ]
 
 
@@ -162,25 +164,25 @@ def _remove_duplicates(headings: list[str], rows: list[Row], columns: Sequence[i
     columns: the indexes of the columns with votes.
     notes: the list to which notes for the user are added about removed rows, and about possible duplicates that stay.
     """
-    who = [
+    id_columns = [
         column for column, heading in enumerate(headings) if is_identifier_heading(heading) and column not in columns
     ]
-    named = [
+    name_columns = [
         column for column, heading in enumerate(headings) if is_part_of_name_heading(heading) and column not in columns
     ]
     dropped: set[int] = set()
-    for column in who:
-        first: dict[tuple[str, str], Row] = {}
+    for column in id_columns:
+        first_rows: dict[tuple[str, str], Row] = {}
         mailboxes: dict[str, list[int]] = {}
         for number, row in rows:
             person = _get_cell(row, column).casefold()
             if not person or person in ANONYMOUS_WORDS or number in dropped:
                 continue
             # A couple can share an email address, but no other identifier.
-            name = normalize_words(" ".join(_get_cell(row, one) for one in named)) if "@" in person else ""
-            if (person, name) not in first:
+            name = normalize_words(" ".join(_get_cell(row, part) for part in name_columns)) if "@" in person else ""
+            if (person, name) not in first_rows:
                 mailboxes.setdefault(person, []).append(number)
-            earlier = first.setdefault((person, name), (number, row))
+            earlier = first_rows.setdefault((person, name), (number, row))
             if earlier[0] == number:
                 continue
             if [_get_cell(row, vote) for vote in columns] != [_get_cell(earlier[1], vote) for vote in columns]:

@@ -30,12 +30,11 @@ def merge_headings(rows: list[Row]) -> tuple[Row, list[Row]]:
     heading, below = rows[0], rows[1:]
     if len(below) < 2:
         return heading, below
-    if any(
-        cell.startswith(_QUALTRICS_MARK) for cell in below[1][1]
-    ):  # Qualtrics has rows for codes, questions, and data for its own programs
+    # Qualtrics writes three rows of headings: codes, questions, and data for its own programs.
+    if any(cell.startswith(_QUALTRICS_MARK) for cell in below[1][1]):
         return below[0], below[2:]
     (line, first), (_, second) = heading, below[0]
-    if _is_joined(first, second, below[1:]):
+    if _has_subheadings(first, second, below[1:]):
         return (line, _join_headings(first, second)), below[1:]
     if second[0] and normalize_words(second[0]) not in _UNTIL_WORDS:
         return heading, below
@@ -55,7 +54,7 @@ def merge_headings(rows: list[Row]) -> tuple[Row, list[Row]]:
     return (line, joined), below[1:]
 
 
-def _is_joined(first: list[str], second: list[str], below: list[Row]) -> bool:
+def _has_subheadings(first: list[str], second: list[str], below: list[Row]) -> bool:
     """Return whether the second row is a part of the headings, with the candidates of a question in the first row.
 
     For example, ``Chair`` and an empty cell are above ``Ann`` and ``Bo``: the question is only written above its first
@@ -63,18 +62,22 @@ def _is_joined(first: list[str], second: list[str], below: list[Row]) -> bool:
 
     below: the rows after these two.
     """
-    named = [column for column, cell in enumerate(second) if cell]
-    under = [column for column in named if column >= len(first) or not first[column]]
-    labels = {normalize_words(second[column]) for column in named}
-    if second[0] or not (under or labels <= _ANSWER_HEADINGS) or any(column - 1 not in named for column in under):
+    filled = [column for column, cell in enumerate(second) if cell]
+    continued = [column for column in filled if column >= len(first) or not first[column]]
+    labels = {normalize_words(second[column]) for column in filled}
+    if (
+        second[0]
+        or not (continued or labels <= _ANSWER_HEADINGS)
+        or any(column - 1 not in filled for column in continued)
+    ):
         return False
     # A ballot names candidates, who occur in other columns further down. A form writes a ticked candidate below their
     # own name.
     return not any(
         column < len(row) and normalize_words(row[column]) in labels - {normalize_words(second[column])}
         for _, row in below
-        for column in named
-    ) and not any(is_blank(second[column]) or parse_mark(second[column]) is not None for column in named)
+        for column in filled
+    ) and not any(is_blank(second[column]) or parse_mark(second[column]) is not None for column in filled)
 
 
 def _join_headings(first: list[str], second: list[str]) -> list[str]:

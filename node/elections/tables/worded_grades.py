@@ -42,9 +42,11 @@ def read_worded_grades(
         tiers = sorted({step for step in grades if step is not None}, reverse=True)
         ranked.append((vote.weight, tuple(tuple(c for c, step in enumerate(grades) if step == tier) for tier in tiers)))
     score = ScoreElection(names, tuple(graded), max(order.values()), title=title)
-    written = {normalize_words(cell): cell for vote in reversed(votes) for cell in vote.cells}
+    spellings = {normalize_words(cell): cell for vote in reversed(votes) for cell in vote.cells}
     # A word may only occur in a row that does not count, such as a survey that was not submitted.
-    told = " > ".join(written[word] for word in sorted(written.keys() & order.keys(), key=lambda word: -order[word]))
+    scale = " > ".join(
+        spellings[word] for word in sorted(spellings.keys() & order.keys(), key=lambda word: -order[word])
+    )
     return TableBallots(
-        (score, RankedElection(names, tuple(ranked), title=title)), f"grades in words ({told})", in_words=True
+        (score, RankedElection(names, tuple(ranked), title=title)), f"grades in words ({scale})", in_words=True
     )
