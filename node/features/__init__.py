@@ -63,7 +63,7 @@ from typing import Any, Final, Literal, NamedTuple
 
 from node.isolated_tasks import FaultCounter
 
-_HERE: Final = Path(__file__).parent
+_FEATURES_DIR: Final = Path(__file__).parent
 
 
 class SharedItem(NamedTuple):
@@ -223,7 +223,7 @@ class OperationTexts(NamedTuple):
 
 def feature_files(pattern: str) -> list[Path]:
     """List the files in the features' folders whose names match a pattern, sorted."""
-    return sorted(_HERE.glob(f"*/{pattern}"))
+    return sorted(_FEATURES_DIR.glob(f"*/{pattern}"))
 
 
 @cache
@@ -232,8 +232,8 @@ def feature_modules(part: str) -> tuple[ModuleType, ...]:
 
     part: the name without `.py`. For example, `pages` finds `pages.py`, and also `minutes_pages.py`.
     """
-    called = (file for file in feature_files("*.py") if file.stem == part or file.stem.endswith(f"_{part}"))
-    return tuple(import_module(f"{__name__}.{file.parent.name}.{file.stem}") for file in called)
+    files = (file for file in feature_files("*.py") if file.stem == part or file.stem.endswith(f"_{part}"))
+    return tuple(import_module(f"{__name__}.{file.parent.name}.{file.stem}") for file in files)
 
 
 def feature_exports(part: str, name: str) -> list[Any]:
@@ -252,11 +252,11 @@ def collect_from_features(faults: FaultCounter, part: str, name: str, *args: Any
     part: the module of each feature that defines the hook, such as `queries`.
     most: the maximum number of results from each feature.
     """
-    found = list[Any]()
+    results = list[Any]()
     for export in feature_exports(part, name):
         with faults.isolate("features", f"{name} of {export.__module__}"):
-            found.extend(islice(export(*args), most))
-    return found
+            results.extend(islice(export(*args), most))
+    return results
 
 
 def find_in_features(
@@ -272,8 +272,8 @@ def find_in_features(
     """
     for export in feature_exports(part, name):
         with faults.isolate("features", f"{name} of {export.__module__}", expected):
-            if (found := export(*args)) is not None:
-                return found
+            if (result := export(*args)) is not None:
+                return result
     return None
 
 

@@ -47,13 +47,13 @@ def decode_app_html(data: bytes) -> str | None:
 
 def _transcode_to_utf8(data: bytes) -> bytes:
     """Convert a page to UTF-8 if it declares an older text encoding at its beginning."""
-    named = _CHARSET.search(data, 0, 1024)
-    if named is None:
+    charset = _CHARSET.search(data, 0, 1024)
+    if charset is None:
         return data
     try:
         data.decode()
     except UnicodeDecodeError:
-        return data.decode(named[1].decode(), "replace").encode()
+        return data.decode(charset[1].decode(), "replace").encode()
     return data
 
 
@@ -62,9 +62,9 @@ def insert_first_script(html: str, script: str) -> str:
 
     script: its JavaScript code.
     """
-    begin = _HTML_START.match(html)
-    at = 0 if begin is None or begin[1] is None else begin.end(1)
-    return f"{html[:at]}<script>{script}</script>{html[at:]}"
+    start = _HTML_START.match(html)
+    offset = 0 if start is None or start[1] is None else start.end(1)
+    return f"{html[:offset]}<script>{script}</script>{html[offset:]}"
 
 
 def list_scripts(html: str) -> Iterator[str]:
@@ -72,38 +72,38 @@ def list_scripts(html: str) -> Iterator[str]:
 
     Python's `html.parser` takes a minute for some pages of 30 KB. This reads each character once.
     """
-    at = 0
-    while (tag := _TAG_START.search(html, at)) is not None:
+    offset = 0
+    while (tag := _TAG_START.search(html, offset)) is not None:
         if tag[1] is None:
-            at = html.find("-->", tag.start() + 2)
-            if at < 0:
+            offset = html.find("-->", tag.start() + 2)
+            if offset < 0:
                 return
             continue
-        at = tag.end()
-        while (end := _TAG_END.match(html, at)) is None:
-            attribute = _ATTRIBUTE.match(html, at)
+        offset = tag.end()
+        while (end := _TAG_END.match(html, offset)) is None:
+            attribute = _ATTRIBUTE.match(html, offset)
             if attribute is None:
-                return  # the page ends inside a tag, which browsers ignore
-            at, value = attribute.end(), ""
-            if attribute[0].rstrip().endswith("=") and html[at : at + 1] in ("'", '"'):
-                close = html.find(html[at], at + 1)
+                return  # The page ends inside a tag, which browsers ignore.
+            offset, value = attribute.end(), ""
+            if attribute[0].rstrip().endswith("=") and html[offset : offset + 1] in ("'", '"'):
+                close = html.find(html[offset], offset + 1)
                 if close < 0:
                     return
-                value, at = html[at + 1 : close], close + 1
+                value, offset = html[offset + 1 : close], close + 1
             elif attribute[0].rstrip().endswith("="):
-                bare = _UNQUOTED_VALUE.match(html, at)
-                value, at = ("", at) if bare is None else (bare[0], bare.end())
+                unquoted = _UNQUOTED_VALUE.match(html, offset)
+                value, offset = ("", offset) if unquoted is None else (unquoted[0], unquoted.end())
             if attribute[1][:2].lower() == "on" and value:
                 yield unescape(value)
-        at = end.end()
-        text = _TEXT_ENDS.get(tag[1].lower())
-        if text is not None:
-            close_tag = text.search(html, at)
+        offset = end.end()
+        end_pattern = _TEXT_ENDS.get(tag[1].lower())
+        if end_pattern is not None:
+            close_tag = end_pattern.search(html, offset)
             if close_tag is None:
                 return
-            if tag[1].lower() == "script" and close_tag.start() > at:
-                yield html[at : close_tag.start()]
-            at = close_tag.end()
+            if tag[1].lower() == "script" and close_tag.start() > offset:
+                yield html[offset : close_tag.start()]
+            offset = close_tag.end()
 
 
 def build_app_headers(origin: str, html: str) -> dict[str, str]:
@@ -114,13 +114,14 @@ def build_app_headers(origin: str, html: str) -> dict[str, str]:
 
     origin: the origin of the council's pages, which show the app in a frame.
     """
-    hashes = sorted({f"'sha256-{b64encode(sha256(one.encode()).digest()).decode()}'" for one in list_scripts(html)})
+    hashes = sorted(
+        {f"'sha256-{b64encode(sha256(script.encode()).digest()).decode()}'" for script in list_scripts(html)}
+    )
     policy = (
         f"sandbox allow-scripts allow-forms; default-src 'none'; script-src {origin}/moot.js 'report-sample' 'unsafe-eval' 'unsafe-hashes' {' '.join(hashes)}; "
         f"worker-src blob:; connect-src data: blob:; style-src {origin}/moot.css 'unsafe-inline'; "
         f"img-src data: blob:; media-src data: blob:; font-src data: blob:; "
         f"form-action 'none'; base-uri 'none'; frame-ancestors {origin}"
     )
-    # Content policies do not cover calls (WebRTC). Browsers that know the second header, Chromium from 152 on, block
-    # them.
+    # A content security policy does not cover WebRTC. The second header blocks it in Chromium 152 and later.
     return {"content-security-policy": policy, "connection-allowlist": "(response-origin)"}

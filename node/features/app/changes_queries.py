@@ -75,20 +75,20 @@ class _EntryList:
         """
         if self.seen is service.changed:
             return
-        names, now = PeopleNames(service, council), self.number + 1
-        before, self.entries = self.entries, {}
+        names, next_number = PeopleNames(service, council), self.number + 1
+        previous, self.entries = self.entries, {}
         for annotation, body in council.beside.entries(proposal):
-            state, known = _get_entry_state(council, names, annotation), before.pop(annotation.id, None)
-            if known is None or known.state != state:
-                made = build_app_entry(service, council, names, annotation, body)
-                data = msgspec.json.encode(made)
-                since = known.since if known is not None and known.data == data else now
-                known = _CachedEntry(state if _is_complete(council, made, annotation, body) else None, data, since)
-            self.entries[annotation.id] = known
+            state, cached = _get_entry_state(council, names, annotation), previous.pop(annotation.id, None)
+            if cached is None or cached.state != state:
+                answer = build_app_entry(service, council, names, annotation, body)
+                data = msgspec.json.encode(answer)
+                since = cached.since if cached is not None and cached.data == data else next_number
+                cached = _CachedEntry(state if _is_complete(council, answer, annotation, body) else None, data, since)
+            self.entries[annotation.id] = cached
             self.gone.pop(annotation.id, None)
-        self.gone |= dict.fromkeys(before, now)
-        if before or any(one.since == now for one in self.entries.values()):
-            self.number = now
+        self.gone |= dict.fromkeys(previous, next_number)
+        if previous or any(entry.since == next_number for entry in self.entries.values()):
+            self.number = next_number
         self.seen = service.changed
 
     def get_changes_since(self, mark: str) -> Changes:
@@ -97,35 +97,38 @@ class _EntryList:
         mark: the `Changes.mark` that the page got then. If it is empty or from another cache, all posts are returned.
         """
         token, _, digits = mark.partition(".")
-        now = f"{self.token}.{self.number}"
+        current_mark = f"{self.token}.{self.number}"
         if token != self.token or not digits.isdecimal():
-            return Changes(now, [msgspec.Raw(one.data) for one in self.entries.values()])
-        had = int(digits)
-        new = [(place, one.data) for place, one in enumerate(self.entries.values()) if one.since > had]
-        gone = [format_operation_id(id) for id, when in self.gone.items() if when > had]
-        if not new and not gone:
-            return Changes(now, None)
-        return Changes(now, [msgspec.Raw(data) for _, data in new], [place for place, _ in new], gone)
+            return Changes(current_mark, [msgspec.Raw(entry.data) for entry in self.entries.values()])
+        last_number = int(digits)
+        changed = [
+            (index, entry.data) for index, entry in enumerate(self.entries.values()) if entry.since > last_number
+        ]
+        removed = [format_operation_id(id) for id, number in self.gone.items() if number > last_number]
+        if not changed and not removed:
+            return Changes(current_mark, None)
+        return Changes(
+            current_mark, [msgspec.Raw(data) for _, data in changed], [index for index, _ in changed], removed
+        )
 
 
 _ENTRY_LISTS: "WeakKeyDictionary[Council, dict[tuple[bytes, str], _EntryList]]" = WeakKeyDictionary()
 
 
-def get_app_changes(service: CouncilService, council: Council, proposal: bytes, have: str = "") -> Changes:
+def get_app_changes(service: CouncilService, council: Council, proposal: bytes, mark: str = "") -> Changes:
     """Return everything that members posted with the app of a proposal, or only what has changed.
 
     The app is an HTML file that came with the proposal.
 
-    have: the version of the list that the caller already has (`Changes.mark`); empty for the whole list.
+    mark: the version of the list that the caller already has (`Changes.mark`); empty for the whole list.
     """
-    made, place = _ENTRY_LISTS.setdefault(council, {}), (proposal, audience_language(service).code)
-    found = made[place] = (
-        made.pop(place) if place in made else _EntryList()
-    )  # moves the list to the end, as the one used last
-    for old in list(made)[:-_MAX_LISTS]:
-        del made[old]
-    found.refresh(service, council, proposal)
-    return found.get_changes_since(have)
+    cache, key = _ENTRY_LISTS.setdefault(council, {}), (proposal, audience_language(service).code)
+    # Reinserting the list moves it to the end, so that the least recently used lists are evicted.
+    entry_list = cache[key] = cache.pop(key) if key in cache else _EntryList()
+    for old_key in list(cache)[:-_MAX_LISTS]:
+        del cache[old_key]
+    entry_list.refresh(service, council, proposal)
+    return entry_list.get_changes_since(mark)
 
 
 def _get_entry_state(council: Council, names: PeopleNames, annotation: Annotation) -> tuple[Any, ...]:
@@ -147,17 +150,17 @@ def _get_entry_state(council: Council, names: PeopleNames, annotation: Annotatio
     )
 
 
-def _is_complete(council: Council, made: AppEntryAnswer, annotation: Annotation, body: SayInApp) -> bool:
+def _is_complete(council: Council, answer: AppEntryAnswer, annotation: Annotation, body: SayInApp) -> bool:
     """Return whether every part of an entry that a member posted with an app has arrived on this node.
 
-    made: the entry as it is sent to pages.
+    answer: the entry as it is sent to pages.
     annotation, body: the signed operation that contains it.
     """
-    gone = council.erased(annotation.id)
+    erased = council.erased(annotation.id)
     missing = [
-        made.title is None and body.title not in gone,
-        made.text is None and body.text is not None and body.text not in gone,
-        len(made.files) < sum(index not in gone for index in body.files or ()),
-        any(one.text is None and not council.erased(parse_operation_id(one.id)) for one in made.comments),
+        answer.title is None and body.title not in erased,
+        answer.text is None and body.text is not None and body.text not in erased,
+        len(answer.files) < sum(index not in erased for index in body.files or ()),
+        any(comment.text is None and not council.erased(parse_operation_id(comment.id)) for comment in answer.comments),
     ]
     return not any(missing)

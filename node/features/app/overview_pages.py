@@ -13,7 +13,7 @@ from protocol.council.discussion.annotations import Annotation
 from protocol.council.operations.annotations import SayInApp
 from protocol.ids import format_operation_id
 
-_MAX_LETTERS: Final = 90
+_MAX_TITLE_LENGTH: Final = 90
 
 
 def list_latest_events(visit: Visit, since: int) -> Iterator[PastEvent]:
@@ -24,11 +24,11 @@ def list_latest_events(visit: Visit, since: int) -> Iterator[PastEvent]:
     since: older posts are left out (ms).
     """
     for app in list_used_apps(visit.service, visit.council, visit.names):
-        if said := _list_new_entries(visit, app, since):
-            last, title = said[-1]
-            shown = title if len(title) <= _MAX_LETTERS else f"{title[: _MAX_LETTERS - 1]}…"
-            words = f"{visit.names.person(last.author).name}: {shown}"
-            yield PastEvent(last.time, app.title, words, f"{visit.path}/{app.page}")
+        if entries := _list_new_entries(visit, app, since):
+            last, title = entries[-1]
+            shown = title if len(title) <= _MAX_TITLE_LENGTH else f"{title[: _MAX_TITLE_LENGTH - 1]}…"
+            summary = f"{visit.names.person(last.author).name}: {shown}"
+            yield PastEvent(last.time, app.title, summary, f"{visit.path}/{app.page}")
 
 
 def _list_new_entries(visit: Visit, app: App, after: int) -> list[tuple[Annotation, str]]:
@@ -38,12 +38,12 @@ def _list_new_entries(visit: Visit, app: App, after: int) -> list[tuple[Annotati
 
     after: only later posts are listed (ms).
     """
-    found = []
+    entries = []
     for annotation, body in visit.council.beside.entries(app.proposal, after):
         title = attachment_text(visit.service, visit.council, annotation.id, body.title)
         if annotation.author != visit.me and title is not None and not is_hidden(visit.council, annotation.id):
-            found.append((annotation, " ".join(title.split())))
-    return found
+            entries.append((annotation, " ".join(title.split())))
+    return entries
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:

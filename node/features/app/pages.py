@@ -44,8 +44,8 @@ def list_shared_items(visit: Visit) -> list[SharedItem]:
     """Return a row for the council's overview page ("Us") for each app (a member's HTML file) that it has adopted."""
     language = get_reader(visit).language
     return [
-        SharedItem(9, one.page, one.title, language.gettext("An app by %(name)s", name=one.author.name))
-        for one in list_used_apps(visit.service, visit.council, visit.names)
+        SharedItem(9, used_app.page, used_app.title, language.gettext("An app by %(name)s", name=used_app.author.name))
+        for used_app in list_used_apps(visit.service, visit.council, visit.names)
     ]
 
 
@@ -80,11 +80,11 @@ def _find_requested_app(visit: Visit, proposal: str, text: str | None) -> App | 
 
     Raises `AccessDenied` if the proposal, or its version `text`, is not in this council.
     """
-    one = visit.council.talk.proposals.get(parse_operation_id(proposal))
+    stored = visit.council.talk.proposals.get(parse_operation_id(proposal))
     version = None if text is None else parse_operation_id(text)
-    if one is None or (version is not None and version not in one.versions):
+    if stored is None or (version is not None and version not in stored.versions):
         raise AccessDenied
-    return find_app(visit.service, visit.council, visit.names, one, version)
+    return find_app(visit.service, visit.council, visit.names, stored, version)
 
 
 @get(_BASE, sync_to_thread=False)
@@ -93,27 +93,28 @@ def app(visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | N
 
     text: the version of the proposal that it was attached to; by default the one in force, or otherwise the latest.
     """
-    found, trying = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
+    requested_app, trial_file = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
     path = f"{visit.path}/a/{proposal}"
-    answer = render_page(
+    response = render_page(
         visit,
         "app.html",
         "us",
-        app=found,
+        app=requested_app,
         proposal=proposal,
-        version=None if found is None else format_operation_id(found.version),
-        src=None if found is None else f"{path}/page?text={format_operation_id(found.version)}",
-        told=found is not None and (trying is not None or found.author.membership == format_operation_id(visit.me)),
-        broken=trying is not None and _load_trial_html(trying) is None,
+        version=None if requested_app is None else format_operation_id(requested_app.version),
+        src=None if requested_app is None else f"{path}/page?text={format_operation_id(requested_app.version)}",
+        told=requested_app is not None
+        and (trial_file is not None or requested_app.author.membership == format_operation_id(visit.me)),
+        broken=trial_file is not None and _load_trial_html(trial_file) is None,
         readers=visit.council.charter.visibility,
     )
     # The policy contains the whole path, so that an app cannot replace itself with another one or with a page
     # elsewhere.
     origin = visit.hall.address.origin
-    answer.headers["content-security-policy"] = (
+    response.headers["content-security-policy"] = (
         f"{CONTENT_SECURITY_POLICY.format(origin=origin)}; frame-src {origin}{path}/page"
     )
-    return answer
+    return response
 
 
 @get(f"{_BASE}/page")
@@ -126,16 +127,20 @@ async def serve_app_frame(
 
     text: the id of the proposal's version to which the app is attached; by default the one in force, or the latest.
     """
-    found, trying = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
-    if found is None or request.headers.get("sec-fetch-dest") != "iframe":
+    requested_app, trial_file = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
+    if requested_app is None or request.headers.get("sec-fetch-dest") != "iframe":
         raise AccessDenied
-    html = load_app_html(visit.service, visit.council, found) if trying is None else _load_trial_html(trying)
+    html = (
+        load_app_html(visit.service, visit.council, requested_app)
+        if trial_file is None
+        else _load_trial_html(trial_file)
+    )
     if html is None:
         raise AccessDenied
     html = insert_first_script(html, _FIRST_SCRIPT)
     # Parsing a large page takes a second or two, so it is done in a thread.
-    policy = await trio.to_thread.run_sync(build_app_headers, visit.hall.address.origin, html)
-    return Response(html, media_type="text/html; charset=utf-8", headers=policy)
+    headers = await trio.to_thread.run_sync(build_app_headers, visit.hall.address.origin, html)
+    return Response(html, media_type="text/html; charset=utf-8", headers=headers)
 
 
 @get(f"{_BASE}/entries", sync_to_thread=False)
@@ -151,7 +156,7 @@ def serve_app_entries(visit: VisitDependency, proposal: FromPath[str], have: Fro
 def serve_people(visit: VisitDependency) -> Response[bytes]:
     """Return the names and membership ids of all members as JSON, for apps (HTML files that members share)."""
     return _build_json_response(
-        [{"member": one.membership, "name": one.name} for one in list_members(visit.service, visit.council)]
+        [{"member": member.membership, "name": member.name} for member in list_members(visit.service, visit.council)]
     )
 
 
@@ -161,20 +166,20 @@ def serve_open_items(visit: VisitDependency) -> Response[bytes]:
 
     The scripts of apps (HTML files that members share) use this.
     """
-    found = list_pending_items(visit.service, visit.council, get_reader(visit).language.zone)
-    return _build_json_response([_build_open_item(visit, one) for one in found])
+    items = list_pending_items(visit.service, visit.council, get_reader(visit).language.zone)
+    return _build_json_response([_build_open_item(visit, item) for item in items])
 
 
-def _build_open_item(visit: Visit, one: PendingItem) -> dict[str, Any]:
-    ask = next((ask for ask in one.requests if visit.me in ask.members), None)
-    own = "" if ask is None else load_item_kinds()[ask.kind].page.format(id=one.id)
+def _build_open_item(visit: Visit, item: PendingItem) -> dict[str, Any]:
+    request = next((request for request in item.requests if visit.me in request.members), None)
+    page = "" if request is None else load_item_kinds()[request.kind].page.format(id=item.id)
     return {
-        "id": one.id,
-        "title": one.title,
-        "until": one.until,
-        "asked": ask is not None,
-        "can": sorted(deed for deed, who in one.can.items() if visit.me in who),
-        "address": f"{visit.path}/{own}" if own else visit.get_page_path(parse_operation_id(one.id)),
+        "id": item.id,
+        "title": item.title,
+        "until": item.until,
+        "asked": request is not None,
+        "can": sorted(action for action, members in item.can.items() if visit.me in members),
+        "address": f"{visit.path}/{page}" if page else visit.get_page_path(parse_operation_id(item.id)),
     }
 
 
@@ -185,12 +190,12 @@ def serve_app_module(request: BrowserRequest) -> Response[bytes]:
     The addresses never change, and always serve this server's current version.
     """
     name = request.url.path.lstrip("/")
-    sort = "text/javascript" if name.endswith(".js") else "text/css"
-    return Response(_FILES[name], media_type=f"{sort}; charset=utf-8", headers=_CROSS_ORIGIN_HEADERS)
+    media_type = "text/javascript" if name.endswith(".js") else "text/css"
+    return Response(_FILES[name], media_type=f"{media_type}; charset=utf-8", headers=_CROSS_ORIGIN_HEADERS)
 
 
-def _build_json_response(what: Any) -> Response[bytes]:
-    return Response(msgspec.json.encode(what), media_type="application/json")
+def _build_json_response(value: Any) -> Response[bytes]:
+    return Response(msgspec.json.encode(value), media_type="application/json")
 
 
 ROUTES = [app, serve_app_frame, serve_app_module, serve_open_items, serve_people, serve_app_entries]

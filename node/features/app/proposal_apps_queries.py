@@ -13,7 +13,7 @@ from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
 from protocol.ids import format_operation_id
 
-_MAX_KNOWN: Final = 10_000
+_MAX_CACHED_FILES: Final = 10_000
 _APP_FILES: Final = dict[tuple[bytes, int], bool]()
 """Maps each attachment that was checked on this node to whether it is an app.
 
@@ -52,23 +52,24 @@ def find_app(
     It is the one in `version`, by default in the text in force, or otherwise in the latest. None if there is no app, or
     if it has not arrived yet.
     """
-    holds = council.head.in_force(proposal.id)
-    chosen = version or (list_latest_versions(council, proposal)[-1].id if holds is None else holds.version)
-    one = proposal.versions.get(chosen)
-    # A changed text keeps its files unless its author removes them, and new ones are added at the end. So the last one
-    # is the app.
-    if chosen in _TEXTS_WITHOUT_APP:
+    in_force = council.head.in_force(proposal.id)
+    version_id = version or (list_latest_versions(council, proposal)[-1].id if in_force is None else in_force.version)
+    stored = proposal.versions.get(version_id)
+    if version_id in _TEXTS_WITHOUT_APP:
         return None
-    files = () if one is None else one.body.files or ()
+    files = () if stored is None else stored.body.files or ()
+    # A new version keeps the earlier files and appends new ones, so the last HTML file is the app.
     for file in reversed(files):
-        known = _is_app(service, council, chosen, file)
-        if known is None:
-            return None  # this may be the app, missing or erased, so no earlier file takes its place
-        if known and one is not None:
-            title, author = format_version_title(service, council, chosen), names.person(one.author)
-            return App(proposal.id, chosen, file, title, author, holds is not None and holds.version == chosen)
-    if one is not None:
-        _TEXTS_WITHOUT_APP.add(chosen)
+        is_app = _is_app(service, council, version_id, file)
+        if is_app is None:
+            return None  # This missing or erased file may be the app, so do not fall back to an earlier one.
+        if is_app and stored is not None:
+            title, author = format_version_title(service, council, version_id), names.person(stored.author)
+            return App(
+                proposal.id, version_id, file, title, author, in_force is not None and in_force.version == version_id
+            )
+    if stored is not None:
+        _TEXTS_WITHOUT_APP.add(version_id)
     return None
 
 
@@ -77,24 +78,24 @@ def _is_app(service: CouncilService, council: Council, version: bytes, file: int
 
     version, file: the version of a proposal that it is attached to, and its index there.
     """
-    place = (version, file)
-    if _APP_FILES.get(place) is False:
-        return False  # nearly all files, even after they were erased
+    key = (version, file)
+    if _APP_FILES.get(key) is False:
+        return False  # This is the common case, and it stays valid after the file is erased.
     if file in council.erased(version):
         return None
-    if place not in _APP_FILES:
-        said = service.find_envelope(council.id, version)
-        if said is None:
+    if key not in _APP_FILES:
+        envelope = service.find_envelope(council.id, version)
+        if envelope is None:
             return None
-        if said.operation.contents[file].size > MAX_APP_BYTES:
+        if envelope.operation.contents[file].size > MAX_APP_BYTES:
             return False
         content = service.find_attachment(council.id, version, file)
         if content is None:
             return None
-        while len(_APP_FILES) >= _MAX_KNOWN:
+        while len(_APP_FILES) >= _MAX_CACHED_FILES:
             del _APP_FILES[next(iter(_APP_FILES))]
-        _APP_FILES[place] = decode_app_html(content.data) is not None
-    return _APP_FILES[place]
+        _APP_FILES[key] = decode_app_html(content.data) is not None
+    return _APP_FILES[key]
 
 
 def load_app_html(service: CouncilService, council: Council, app: App) -> str | None:
@@ -118,18 +119,18 @@ def preload_data(service: CouncilService, council: Council) -> Iterator[None]:
 @cached_by_epochs
 def _list_adopted_versions(council: Council) -> list[tuple[bytes, bytes]]:
     """List the proposals with a text in force: the id of each, and that of the version in force."""
-    held = ((id, council.head.in_force(id)) for id in council.head.adopted if id in council.talk.proposals)
-    return [(id, one.version) for id, one in held if one is not None]
+    adoptions = ((id, council.head.in_force(id)) for id in council.head.adopted if id in council.talk.proposals)
+    return [(id, adoption.version) for id, adoption in adoptions if adoption is not None]
 
 
 def list_used_apps(service: CouncilService, council: Council, names: PeopleNames) -> list[App]:
     """List the apps (members' HTML files) that the council decided to use, sorted by title."""
 
-    def found() -> Iterator[App]:
+    def iter_apps() -> Iterator[App]:
         for proposal, version in _list_adopted_versions(council):
             if version not in _TEXTS_WITHOUT_APP:
                 app = find_app(service, council, names, council.talk.proposals[proposal])
                 if app is not None:
                     yield app
 
-    return sorted(found(), key=lambda app: (app.title.casefold(), app.proposal))
+    return sorted(iter_apps(), key=lambda app: (app.title.casefold(), app.proposal))

@@ -37,7 +37,7 @@ def build_app_entry(
 
     annotation, body: the signed operation that contains the entry.
     """
-    title, gone = attachment_text(service, council, annotation.id, body.title), council.erased(annotation.id)
+    title, erased = attachment_text(service, council, annotation.id, body.title), council.erased(annotation.id)
     attached = [index for index in (body.title, body.text, *(body.files or ())) if index is not None]
     return AppEntryAnswer(
         id=format_operation_id(annotation.id),
@@ -46,23 +46,23 @@ def build_app_entry(
         author=names.person(annotation.author).name,
         member=format_operation_id(annotation.author),
         time=annotation.time,
-        title=None if title is None or body.title in gone else " ".join(title.split())[:_MAX_TITLE],
+        title=None if title is None or body.title in erased else " ".join(title.split())[:_MAX_TITLE],
         text=None
-        if body.text in gone
+        if body.text in erased
         else (attachment_text(service, council, annotation.id, body.text) or "")[:_MAX_TEXT] or None,
-        erased=body.title in gone,
+        erased=body.title in erased,
         folded=is_hidden(council, annotation.id),
         data=body.own or {},
         files=[index for index in body.files or () if content_state(service, council, annotation.id, index) == "here"],
-        attachments=[index for index in dict.fromkeys(attached) if index not in gone],
+        attachments=[index for index in dict.fromkeys(attached) if index not in erased],
         comments=[_build_comment(service, council, names, id) for id in _list_comment_ids(council, annotation.id)],
     )
 
 
-def _list_comment_ids(council: Council, on: bytes) -> list[bytes]:
-    """List the ids of the comments on the app entry with the id `on`, in the log's order."""
+def _list_comment_ids(council: Council, entry: bytes) -> list[bytes]:
+    """List the ids of the comments on the app entry `entry`, in the log's order."""
     remarks = council.talk.remarks
-    return sorted(council.talk.thread.get(on, ()), key=lambda id: (remarks[id].depth, id))
+    return sorted(council.talk.thread.get(entry, ()), key=lambda id: (remarks[id].depth, id))
 
 
 def _build_comment(service: CouncilService, council: Council, names: PeopleNames, id: bytes) -> AppRemarkAnswer:

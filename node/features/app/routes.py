@@ -16,11 +16,11 @@ def app_entries(local: NodeDependency, council: FromPath[str], proposal: FromPat
 
     proposal: the id of any of its versions.
     """
-    found = local.get_council(council)
-    named = found.talk.proposal_of.get(parse_operation_id(proposal))
-    if named is None:
+    loaded_council = local.get_council(council)
+    proposal_id = loaded_council.talk.proposal_of.get(parse_operation_id(proposal))
+    if proposal_id is None:
         raise Refused("unknown-proposal", "There is no such proposal in this council. To see them: moot show")
-    return given.list_app_entries(local.service, found, named)
+    return given.list_app_entries(local.service, loaded_council, proposal_id)
 
 
 ROUTES = [app_entries]

@@ -21,10 +21,10 @@ from protocol.codec import decode
 from protocol.errors import Malformed
 
 _MAX_BODY_BYTES: Final = MAX_SOURCE_BYTES + (1 << 20)
-_FREE_BYTES: Final = 200_000_000
-"""The space on the hall's disk that an archive leaves free. The node stops when the disk is full."""
+_RESERVED_BYTES: Final = 200_000_000
+"""The disk space that an import has to leave free. The node stops when the disk is full."""
 _DISK_FACTOR: Final = 2
-"""How much space a text needs on the disk, compared with its length, until the database has tidied up."""
+"""The ratio of the disk space that a new text needs to its length, until the database reclaims the excess."""
 _MAX_PEOPLE: Final = 200
 
 
@@ -63,19 +63,19 @@ class FoundTexts(msgspec.Struct, frozen=True):
 @get("/c/{council:str}/archive/new", sync_to_thread=False)
 def show_archive_import(visit: VisitDependency) -> Response[str]:
     """Show the form for uploading files, such as old minutes, to the council's archive."""
-    return render_page(visit, "archive_import.html", "us", room=_measure_room(visit))
+    return render_page(visit, "archive_import.html", "us", room=_measure_free_space(visit))
 
 
-def _measure_room(visit: Visit) -> int:
+def _measure_free_space(visit: Visit) -> int:
     """Return how many bytes of text this member can still add, given the disk, the charter and any hosting quota."""
     hall = visit.hall
-    rooms = [
-        (shutil.disk_usage(hall.local.config.home).free - _FREE_BYTES) // _DISK_FACTOR,
+    limits = [
+        (shutil.disk_usage(hall.local.config.home).free - _RESERVED_BYTES) // _DISK_FACTOR,
         visit.service.get_author_room(visit.council.id, visit.device),
     ]
     if hall.space is not None:
-        rooms.append(hall.space.measure_room())
-    return int(max(0, min(*rooms, 1 << 50)))
+        limits.append(hall.space.measure_room())
+    return int(max(0, min(*limits, 1 << 50)))
 
 
 @post("/c/{council:str}/archive/new", status_code=200, request_max_body_size=_MAX_BODY_BYTES)
@@ -88,36 +88,36 @@ async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[
     with visit.hall.upload_slots.reserve(visit.me):
         try:
             source = await trio.to_thread.run_sync(read_source, _parse_files(body))
-        except Malformed as fault:
-            message = describe_file_error(fault, language, FILE_ERRORS)
-            return Response({"rule": fault.rule, "message": message}, status_code=400)
-        compared = await compare_with_archives(visit.service, visit.council, visit.me, source)
+        except Malformed as error:
+            message = describe_file_error(error, language, FILE_ERRORS)
+            return Response({"rule": error.rule, "message": message}, status_code=400)
+        comparison = await compare_with_archives(visit.service, visit.council, visit.me, source)
     several = len(source.groups) > 1
-    authors = Counter(one.by for group in source.groups for entry in group.entries for one in entry.posts if one.by)
+    authors = Counter(post.by for group in source.groups for entry in group.entries for post in entry.posts if post.by)
     return Response(
         FoundTexts(
             title=source.title or language.gettext("Archive"),
-            archive=compared.archive,
+            archive=comparison.archive,
             groups=[
                 FoundGroup(_describe_group(group, pages, language, several=several), not group.is_closed, pages)
-                for group, pages in zip(source.groups, compared.groups, strict=True)
+                for group, pages in zip(source.groups, comparison.groups, strict=True)
                 if pages
             ],
-            told=describe_source(source, compared.known, compared.changed, language),
+            told=describe_source(source, comparison.known, comparison.changed, language),
             authors=sorted((name for name, _ in authors.most_common(_MAX_PEOPLE)), key=str.casefold),
             people=source.people,
-            room=_measure_room(visit),
+            room=_measure_free_space(visit),
         )
     )
 
 
 def _parse_files(body: bytes) -> list[File]:
-    found = decode(body, _MAX_BODY_BYTES)
-    if not isinstance(found, list) or not found:
+    items = decode(body, _MAX_BODY_BYTES)
+    if not isinstance(items, list) or not items:
         raise Malformed("archive.files", "The body must be a list of files.")
     files = []
-    for one in found:
-        match one:
+    for item in items:
+        match item:
             case [str(name), bytes(data)]:
                 files.append((name, data))
             case _:
@@ -130,18 +130,18 @@ def _describe_group(group: SourceGroup, pages: list[NewPage], language: Language
 
     several: whether the import has other groups too. If so, the description begins with the group's name.
     """
-    number = len({one.entry for one in pages})
-    years = sorted({one.day[:4] for one in pages if one.day})
-    words = language.ngettext("%(number)s text", "%(number)s texts", number, number=language.number(number))
+    count = len({page.entry for page in pages})
+    years = sorted({page.day[:4] for page in pages if page.day})
+    text = language.ngettext("%(number)s text", "%(number)s texts", count, number=language.number(count))
     if years and years[0] != years[-1]:
-        words = language.gettext("%(texts)s from %(first)s to %(last)s", texts=words, first=years[0], last=years[-1])
+        text = language.gettext("%(texts)s from %(first)s to %(last)s", texts=text, first=years[0], last=years[-1])
     elif years:
-        words = language.gettext("%(texts)s from %(year)s", texts=words, year=years[0])
+        text = language.gettext("%(texts)s from %(year)s", texts=text, year=years[0])
     if not several:
-        return words
+        return text
     name = group.name or language.gettext("Not in a group")
-    words = f"{name}: {words}"
-    return language.gettext("%(group)s. Only some people could read this.", group=words) if group.is_closed else words
+    text = f"{name}: {text}"
+    return language.gettext("%(group)s. Only some people could read this.", group=text) if group.is_closed else text
 
 
 ROUTES = [read_archive_files, show_archive_import]

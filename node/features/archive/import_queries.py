@@ -20,7 +20,7 @@ from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import Membership, format_operation_id
 
-_STEP: int = 200
+_BATCH_SIZE: int = 200
 """The number of texts that are processed before other requests get their turn."""
 
 
@@ -76,34 +76,34 @@ async def compare_with_archives(
     If the member `me` has imported an earlier copy of the files, the pages go to the same archive. Posts that were
     removed from that archive stay removed.
     """
-    sources = [[_hide_source(entry) for entry in group.entries] for group in source.groups]
-    known = await _load_known_entries(service, council, {one.source for group in sources for one in group})
-    mine = Counter(one.archive.id for found in known.values() for one in found if one.archive.by == me)
-    target = council.archives.find(mine.most_common(1)[0][0]) if mine else None
-    compared = Comparison(None if target is None else format_operation_id(target.id), [])
+    sources = [[_hash_source(entry) for entry in group.entries] for group in source.groups]
+    known = await _load_known_entries(service, council, {entry.source for group in sources for entry in group})
+    own_archives = Counter(copy.archive.id for copies in known.values() for copy in copies if copy.archive.by == me)
+    target = council.archives.find(own_archives.most_common(1)[0][0]) if own_archives else None
+    comparison = Comparison(None if target is None else format_operation_id(target.id), [])
     number = 0 if target is None else 1 + max((entry for entry, _ in target.pages), default=-1)
     for group in sources:
         pages = list[NewPage]()
-        for place, entry in enumerate(group):
-            if place % _STEP == 0:
+        for index, entry in enumerate(group):
+            if index % _BATCH_SIZE == 0:
                 await trio.lowlevel.checkpoint()
-            found = known.get(entry.source, ())
-            before = next((one for one in found if target is not None and one.archive.id == target.id), None)
-            texts = split_pages(entry if before is None else _leave_out_removed(entry, before))
-            if any(list(one.pages.values()) == texts for one in found) or (before and _is_removed(before)):
-                compared.known += 1
-            elif before is None:
-                compared.added += 1
+            copies = known.get(entry.source, ())
+            previous = next((copy for copy in copies if target is not None and copy.archive.id == target.id), None)
+            texts = split_pages(entry if previous is None else _leave_out_removed(entry, previous))
+            if any(list(copy.pages.values()) == texts for copy in copies) or (previous and _is_removed(previous)):
+                comparison.known += 1
+            elif previous is None:
+                comparison.added += 1
                 pages += [NewPage(text, number, page, entry.day) for page, text in enumerate(texts)]
                 number += 1
             else:
-                compared.changed += 1
-                pages += _replace_pages(before, texts, entry.day)
-        compared.groups.append(pages)
-    return compared
+                comparison.changed += 1
+                pages += _replace_pages(previous, texts, entry.day)
+        comparison.groups.append(pages)
+    return comparison
 
 
-def _hide_source(entry: ArchiveEntry) -> ArchiveEntry:
+def _hash_source(entry: ArchiveEntry) -> ArchiveEntry:
     """Return an archive entry with its `source` hashed, so that a file name does not remain once the text is erased."""
     return structs.replace(entry, source=sha256(entry.source.encode()).hexdigest()[:24])
 
@@ -112,45 +112,47 @@ async def _load_known_entries(
     service: CouncilService, council: Council, sources: set[str]
 ) -> dict[str, list[_KnownEntry]]:
     """Load the archived discussions and documents whose `source` (hashed origin) is in `sources`, grouped by it."""
-    found: dict[str, list[_KnownEntry]] = {}
+    by_source: dict[str, list[_KnownEntry]] = {}
     for archive in council.archives.all():
         entries: dict[int, _KnownEntry] = {}
         for count, ((entry, page), stored) in enumerate(sorted(archive.pages.items())):
-            if count % _STEP == 0:
+            if count % _BATCH_SIZE == 0:
                 await trio.lowlevel.checkpoint()
-            written = attachment_text(service, council, stored.operation, stored.text)
-            if written is None:
+            text = attachment_text(service, council, stored.operation, stored.text)
+            if text is None:
                 continue
             if entry not in entries:
                 entries[entry] = _KnownEntry(archive, entry, {})
-                source = parse_page(written).source
+                source = parse_page(text).source
                 if source in sources:
-                    found.setdefault(source, []).append(entries[entry])
-            entries[entry].pages[page] = written
-    return found
+                    by_source.setdefault(source, []).append(entries[entry])
+            entries[entry].pages[page] = text
+    return by_source
 
 
-def _leave_out_removed(entry: ArchiveEntry, before: _KnownEntry) -> ArchiveEntry:
+def _leave_out_removed(entry: ArchiveEntry, previous: _KnownEntry) -> ArchiveEntry:
     """Return a reimported archive entry with placeholders for the posts that were removed from its earlier import."""
-    gone = {post.id: post for text in before.pages.values() for post in parse_page(text).posts if post.gone and post.id}
-    return structs.replace(entry, posts=[gone.get(post.id, post) for post in entry.posts])
+    removed = {
+        post.id: post for text in previous.pages.values() for post in parse_page(text).posts if post.gone and post.id
+    }
+    return structs.replace(entry, posts=[removed.get(post.id, post) for post in entry.posts])
 
 
-def _is_removed(before: _KnownEntry) -> bool:
-    return all(post.gone for text in before.pages.values() for post in parse_page(text).posts)
+def _is_removed(previous: _KnownEntry) -> bool:
+    return all(post.gone for text in previous.pages.values() for post in parse_page(text).posts)
 
 
-def _replace_pages(before: _KnownEntry, texts: Sequence[str], day: str | None) -> Iterable[NewPage]:
-    """Yield the pages of a reimported archive entry that differ from its earlier import, `before`.
+def _replace_pages(previous: _KnownEntry, texts: Sequence[str], day: str | None) -> Iterable[NewPage]:
+    """Yield the pages of a reimported archive entry that differ from its earlier import, `previous`.
 
     If the entry has become shorter, its surplus pages are replaced with empty ones.
 
     texts: the new pages as JSON.
     """
     empty = msgspec.json.encode(ArchiveEntry("")).decode()
-    for place in range(max(len(texts), 1 + max(before.pages))):
-        text = texts[place] if place < len(texts) else empty
-        if before.pages.get(place) != text:
-            stored = before.archive.pages.get((before.number, place))
+    for page in range(max(len(texts), 1 + max(previous.pages))):
+        text = texts[page] if page < len(texts) else empty
+        if previous.pages.get(page) != text:
+            stored = previous.archive.pages.get((previous.number, page))
             old = None if stored is None else (format_operation_id(stored.operation), stored.text)
-            yield NewPage(text, before.number, place, day, old)
+            yield NewPage(text, previous.number, page, day, old)

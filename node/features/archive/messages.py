@@ -44,51 +44,51 @@ def describe_source(source: Source, known: int, changed: int, language: Language
     source: what was read from the imported files.
     known, changed: the number of entries that are in an archive already, without and with later changes.
     """
-    told, left = list[str](), source.left_out
+    notes, left = list[str](), source.left_out
     if known:
-        told.append(
+        notes.append(
             language.ngettext(
                 "%(number)s text is in the archive already.", "%(number)s texts are in the archive already.", known, number=language.number(known)
             )
         )  # fmt: skip
     if changed:
-        told.append(
+        notes.append(
             language.ngettext(
                 "%(number)s text has changed since, and replaces the earlier copy.", "%(number)s texts have changed since, and replace the earlier copies.", changed, number=language.number(changed)
             )
         )  # fmt: skip
     if left["deleted"]:
-        told.append(
+        notes.append(
             language.ngettext(
                 "%(number)s text had been deleted there, and is left out.", "%(number)s texts had been deleted there, and are left out.", left["deleted"], number=language.number(left["deleted"])
             )
         )  # fmt: skip
     if left["files"]:
-        told.append(
+        notes.append(
             language.ngettext(
                 "%(number)s attached file is not in the export, only its name. Download it there if you still need it.", "%(number)s attached files are not in the export, only their names. Download them there if you still need them.", left["files"], number=language.number(left["files"])
             )
         )  # fmt: skip
     if left["lost"]:
-        told.append(
+        notes.append(
             language.ngettext(
                 "%(number)s comment belongs to no discussion in the file, and is left out.", "%(number)s comments belong to no discussion in the file, and are left out.", left["lost"], number=language.number(left["lost"])
             )
         )  # fmt: skip
     if left["damaged"]:
-        told.append(language.gettext("Part of the file is damaged or missing. Download it again to get everything."))
+        notes.append(language.gettext("Part of the file is damaged or missing. Download it again to get everything."))
     if source.unread:
         names = [name.rpartition("/")[2] for name in source.unread[:_MAX_NAMES]]
         more = len(source.unread) - len(names)
         if more:
             names.append(language.gettext("%(number)s more", number=language.number(more)))
-        told.append(
+        notes.append(
             language.gettext(
                 "These files cannot be read here: %(files)s. Save documents as .docx, .odt or .pdf, and tables as .xlsx, .ods or .csv.",
                 files=language.join_parts(names),
             )
         )
-    return told
+    return notes
 
 
 def describe_post(post: ArchivedPost, language: Language) -> str:

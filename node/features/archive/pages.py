@@ -32,8 +32,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 def show_archives(visit: VisitDependency) -> Response[str]:
     """Show the list of the council's archives (imported discussions and documents), and how to add one."""
     rows = [
-        (format_operation_id(one.archive.id), one, visit.names.person(one.archive.by))
-        for one in list_archives(visit.service, visit.council)
+        (format_operation_id(summary.archive.id), summary, visit.names.person(summary.archive.by))
+        for summary in list_archives(visit.service, visit.council)
     ]
     return render_page(visit, "archives.html", "us", rows=rows)
 
@@ -51,23 +51,23 @@ def show_archive(visit: VisitDependency, archive: FromPath[str], after: FromQuer
 
     after: how many of them to skip, for paging.
     """
-    found = _find_archive(visit, archive)
-    numbers, begin = sort_entries(visit.council, found), max(0, after)
-    shown = numbers[begin : begin + ENTRIES_PER_PAGE]
+    stored = _find_archive(visit, archive)
+    numbers, start = sort_entries(visit.council, stored), max(0, after)
+    shown = numbers[start : start + ENTRIES_PER_PAGE]
     years = dict[str, int]()
-    for place, number in enumerate(numbers):
-        years.setdefault((found.pages[number, 0].day or "")[:4], place)
+    for index, number in enumerate(numbers):
+        years.setdefault((stored.pages[number, 0].day or "")[:4], index)
     return render_page(
         visit,
         "archive.html",
         "us",
         id=archive,
-        title=get_archive_title(visit.service, visit.council, found),
-        by=visit.names.person(found.by),
-        time=found.time,
-        rows=list(list_entries(visit.service, visit.council, found, shown)),
-        years=[(year, place) for year, place in years.items() if year],
-        next=begin + ENTRIES_PER_PAGE if begin + ENTRIES_PER_PAGE < len(numbers) else None,
+        title=get_archive_title(visit.service, visit.council, stored),
+        by=visit.names.person(stored.by),
+        time=stored.time,
+        rows=list(list_entries(visit.service, visit.council, stored, shown)),
+        years=[(year, index) for year, index in years.items() if year],
+        next=start + ENTRIES_PER_PAGE if start + ENTRIES_PER_PAGE < len(numbers) else None,
         entries=len(numbers),
     )
 
@@ -80,28 +80,30 @@ def show_entry_page(
 
     entry: its number in the archive.
     """
-    found = _find_archive(visit, archive)
-    if (entry, page) not in found.pages:
+    stored_archive = _find_archive(visit, archive)
+    if (entry, page) not in stored_archive.pages:
         raise AccessDenied
-    stored, language = found.pages[entry, page], get_reader(visit).language
-    read = read_page(visit.service, visit.council, found, entry, page)
-    posts = [] if read is None else read.posts
+    stored, language = stored_archive.pages[entry, page], get_reader(visit).language
+    content = read_page(visit.service, visit.council, stored_archive, entry, page)
+    posts = [] if content is None else content.posts
     return render_page(
         visit,
         "archive_entry.html",
         "us",
         id=archive,
         entry=entry,
-        archive=get_archive_title(visit.service, visit.council, found),
-        by=visit.names.person(found.by),
-        is_mine=found.by == visit.me,
-        has_left=found.by not in visit.council.head.members,
-        title="" if read is None else read.title,
+        archive=get_archive_title(visit.service, visit.council, stored_archive),
+        by=visit.names.person(stored_archive.by),
+        is_mine=stored_archive.by == visit.me,
+        has_left=stored_archive.by not in visit.council.head.members,
+        title="" if content is None else content.title,
         erased=stored.text in visit.council.erased(stored.operation),
-        posts=_group_answers([(one, describe_post(one, language), _get_day(one.time)) for one in posts]),
-        people=sorted({one.by for one in posts if one.by}, key=str.casefold),
+        posts=_group_replies(
+            [(archived, describe_post(archived, language), _get_day(archived.time)) for archived in posts]
+        ),
+        people=sorted({archived.by for archived in posts if archived.by}, key=str.casefold),
         page=page,
-        pages=count_pages(found, entry),
+        pages=count_pages(stored_archive, entry),
         operation=format_operation_id(stored.operation),
         text=stored.text,
     )
@@ -111,15 +113,15 @@ _ShownPost = tuple[ArchivedPost, str, str | None]
 """A post with its heading and its day."""
 
 
-def _group_answers(posts: Sequence[_ShownPost]) -> list[tuple[_ShownPost, list[_ShownPost]]]:
+def _group_replies(posts: Sequence[_ShownPost]) -> list[tuple[_ShownPost, list[_ShownPost]]]:
     """Group posts into threads: each top-level post, with all replies below it."""
-    found = list[tuple[_ShownPost, list[_ShownPost]]]()
-    for one in posts:
-        if one[0].depth > 1 and found:
-            found[-1][1].append(one)
+    threads = list[tuple[_ShownPost, list[_ShownPost]]]()
+    for item in posts:
+        if item[0].depth > 1 and threads:
+            threads[-1][1].append(item)
         else:
-            found.append((one, []))
-    return found
+            threads.append((item, []))
+    return threads
 
 
 def _get_day(time: str) -> str | None:
@@ -161,20 +163,22 @@ def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[
     An archive stores its texts in signed pages. Return a replacement for each page that changes. Nothing is removed
     until the archive's owner signs these. Raises `AccessDenied` for other members.
     """
-    found = _find_archive(visit, archive)
-    if found.by != visit.me:
+    stored_archive = _find_archive(visit, archive)
+    if stored_archive.by != visit.me:
         raise AccessDenied
     changed = list[ChangedPage]()
-    for (number, page), stored in found.pages.items():
-        read = (
-            None if data.entry not in (None, number) else read_page(visit.service, visit.council, found, number, page)
+    for (number, page), stored in stored_archive.pages.items():
+        content = (
+            None
+            if data.entry not in (None, number)
+            else read_page(visit.service, visit.council, stored_archive, number, page)
         )
-        if read is None:
+        if content is None:
             continue
-        # Without its source, a newer copy of the archive would bring it back.
-        left = ArchiveEntry("", read.source) if data.entry is not None else remove_posts(read, data.by)
-        if left != read:
-            text = msgspec.json.encode(left).decode()
+        # Keep the entry's source, or importing a newer export would bring the entry back.
+        remaining = ArchiveEntry("", content.source) if data.entry is not None else remove_posts(content, data.by)
+        if remaining != content:
+            text = msgspec.json.encode(remaining).decode()
             old = (format_operation_id(stored.operation), stored.text)
             changed.append(ChangedPage(text, number, page, stored.day, old))
     return changed
@@ -183,9 +187,9 @@ def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the archive's row on the overview page "Us", with the number of imported discussions and documents."""
     language, archives = get_reader(visit).language, list_archives(visit.service, visit.council)
-    number = sum(one.entries for one in archives)
-    words = language.ngettext("%(number)s text", "%(number)s texts", number, number=language.number(number))
-    yield SharedItem(9, "archive", language.gettext("Archive"), words if number else "", bool(archives))
+    count = sum(summary.entries for summary in archives)
+    note = language.ngettext("%(number)s text", "%(number)s texts", count, number=language.number(count))
+    yield SharedItem(9, "archive", language.gettext("Archive"), note if count else "", bool(archives))
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:
@@ -193,8 +197,8 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 
     None if the operation is not part of an archive.
     """
-    said: Any = council.archives.said.get(id)
-    return None if said is None else f"archive/{format_operation_id(getattr(said.body, 'on', id))}"
+    posting: Any = council.archives.said.get(id)
+    return None if posting is None else f"archive/{format_operation_id(getattr(posting.body, 'on', id))}"
 
 
 ROUTES = [remove_texts, show_archive, show_archives, show_entry_page]

@@ -45,14 +45,14 @@ class ListedEntry(NamedTuple):
 
 def list_archives(service: CouncilService, council: Council) -> list[ArchiveSummary]:
     """Summarize the council's non-empty archives (imported discussions and documents), the newest first."""
-    found = []
+    summaries = []
     for archive in reversed(council.archives.all()):
         days = [archive.pages[entry, 0].day for entry in sort_entries(council, archive)]
-        known = sorted(day for day in days if day is not None and is_day(day))
+        valid_days = sorted(day for day in days if day is not None and is_day(day))
         if days:
-            years = (int(known[0][:4]), int(known[-1][:4])) if known else None
-            found.append(ArchiveSummary(archive, get_archive_title(service, council, archive), len(days), years))
-    return found
+            years = (int(valid_days[0][:4]), int(valid_days[-1][:4])) if valid_days else None
+            summaries.append(ArchiveSummary(archive, get_archive_title(service, council, archive), len(days), years))
+    return summaries
 
 
 def get_archive_title(service: CouncilService, council: Council, archive: Archive) -> str:
@@ -71,9 +71,9 @@ def is_day(day: str) -> bool:
 
 def sort_entries(council: Council, archive: Archive) -> list[int]:
     """Return the numbers of the discussions and documents in an archive, the newest first and undated ones last."""
-    first = {entry: stored for (entry, page), stored in archive.pages.items() if page == 0}
-    left = [entry for entry, stored in first.items() if stored.text not in council.erased(stored.operation)]
-    return sorted(left, key=lambda entry: (first[entry].day or "", entry), reverse=True)
+    first_pages = {entry: stored for (entry, page), stored in archive.pages.items() if page == 0}
+    remaining = [entry for entry, stored in first_pages.items() if stored.text not in council.erased(stored.operation)]
+    return sorted(remaining, key=lambda entry: (first_pages[entry].day or "", entry), reverse=True)
 
 
 def read_page(
@@ -84,8 +84,8 @@ def read_page(
     Returns None if the page does not exist, was deleted, or has not reached this node yet.
     """
     stored = archive.pages.get((entry, page))
-    written = None if stored is None else attachment_text(service, council, stored.operation, stored.text)
-    return None if written is None else parse_page(written)
+    text = None if stored is None else attachment_text(service, council, stored.operation, stored.text)
+    return None if text is None else parse_page(text)
 
 
 def list_entries(
@@ -96,17 +96,17 @@ def list_entries(
     An entry is skipped if its first page is missing, or all posts on that page were removed.
     """
     for number in numbers:
-        found = read_page(service, council, archive, number, 0)
-        if found is not None and has_posts(found):
+        page = read_page(service, council, archive, number, 0)
+        if page is not None and has_posts(page):
             day = archive.pages[number, 0].day
-            by = found.posts[0].by if found.posts else ""
-            posts = sum(not one.gone for one in found.posts)
-            yield ListedEntry(number, found.title, day if day and is_day(day) else None, by, posts)
+            by = page.posts[0].by if page.posts else ""
+            posts = sum(not post.gone for post in page.posts)
+            yield ListedEntry(number, page.title, day if day and is_day(day) else None, by, posts)
 
 
 def has_posts(page: ArchiveEntry) -> bool:
     """Return whether a page of an archived discussion has any post that was not removed."""
-    return any(not one.gone for one in page.posts)
+    return any(not post.gone for post in page.posts)
 
 
 def count_pages(archive: Archive, entry: int) -> int:
@@ -131,5 +131,5 @@ def remove_posts(page: ArchiveEntry, by: str) -> ArchiveEntry:
     import of the same archive leaves these posts out too.
     """
     title = "" if page.posts and page.posts[0].depth == 0 and page.posts[0].by == by else page.title
-    posts = [ArchivedPost(depth=one.depth, id=one.id, gone=True) if one.by == by else one for one in page.posts]
+    posts = [ArchivedPost(depth=post.depth, id=post.id, gone=True) if post.by == by else post for post in page.posts]
     return ArchiveEntry(title, page.source, posts)

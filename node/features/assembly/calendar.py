@@ -16,9 +16,9 @@ def list_events(
 ) -> Iterator[CalendarEvent]:
     """Yield a calendar event for each upcoming assembly, and for one in progress."""
     reader = Reader(service.clock(), format_operation_id(me), language)
-    for one in queries.list_assemblies(council):
-        if queries.get_stage(one, reader.now) in ("called", "on"):
-            where = queries.load_place(service, council, one)
-            words = language.gettext("General assembly")
-            title = f"{words}: {where}" if where else words
-            yield CalendarEvent(one.id, "assembly", title, at=one.body.begins)
+    for assembly in queries.list_assemblies(council):
+        if queries.get_stage(assembly, reader.now) in ("called", "on"):
+            place = queries.load_place(service, council, assembly)
+            label = language.gettext("General assembly")
+            title = f"{label}: {place}" if place else label
+            yield CalendarEvent(assembly.id, "assembly", title, at=assembly.body.begins)

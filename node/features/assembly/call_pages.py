@@ -22,12 +22,12 @@ from protocol.ids import format_operation_id, parse_operation_id
 _HOUR: Final = 3_600_000  # ms
 _NOON: Final = 12 * _HOUR
 _HOURS: Final = range(7 * _HOUR, 23 * _HOUR, _HOUR // 2)
-_USUAL_HOUR: Final = 19 * _HOUR
+_DEFAULT_HOUR: Final = 19 * _HOUR
 _DAYS_OFFERED: Final = 90
 _WRITING_TIME: Final = _HOUR
 """Time in addition to the charter's notice, for people who write the agenda slowly."""
 _MAX_TEXTS: Final = 12
-"""The most proposals that each item of the form offers."""
+"""The maximum number of proposals that each item of the form offers."""
 
 
 class _ProposedText(NamedTuple):
@@ -59,12 +59,14 @@ def show_call_form(visit: VisitDependency, text: FromQuery[str] = "") -> Respons
         notice=format_span(rules.notice, reader.language) if rules.notice else None,
         **_list_times(rules, reader),
         texts=texts,
-        first=next((one for one in texts if one.proposal == text), None),
-        majorities=[(one.name, describe_majority(one.settings, reader.language)) for one in rules.majorities],
+        first=next((proposed for proposed in texts if proposed.proposal == text), None),
+        majorities=[
+            (majority.name, describe_majority(majority.settings, reader.language)) for majority in rules.majorities
+        ],
         offices=_list_offices(visit, reader),
         most=MAX_ITEMS,
         members=visit.people,
-        chairs=[format_operation_id(one) for one in chairs],
+        chairs=[format_operation_id(chair) for chair in chairs],
         supporters=queries.count_needed_callers(visit.council, visit.me),
     )
 
@@ -77,15 +79,15 @@ def _list_times(rules: AssemblyRules, reader: Reader) -> dict[str, Any]:
     language, zone = reader.language, reader.language.zone
     earliest = reader.now + 1000 * rules.notice + _WRITING_TIME
     first = today(earliest, zone)
-    if day_start(f"{first} 12:00", zone) - _NOON + _USUAL_HOUR < earliest:
+    if day_start(f"{first} 12:00", zone) - _NOON + _DEFAULT_HOUR < earliest:
         first += timedelta(days=1)
     days = [(first + timedelta(days=number)).isoformat() for number in range(_DAYS_OFFERED)]
-    # Clocks are changed at night, so at noon the time of every hour of the day is known.
+    # Daylight saving time changes at night, so the offered hours have the same offset from noon on every day.
     noon = day_start(f"{days[0]} 12:00", zone)
     return {
         "first_day": language.format_weekday_date(days[0], reader.now),
-        "days": [(day_start(f"{one} 12:00", zone), language.format_weekday_date(one, reader.now)) for one in days],
-        "hours": [(one - _NOON, language.hour(noon + one - _NOON), one == _USUAL_HOUR) for one in _HOURS],
+        "days": [(day_start(f"{day} 12:00", zone), language.format_weekday_date(day, reader.now)) for day in days],
+        "hours": [(hour - _NOON, language.hour(noon + hour - _NOON), hour == _DEFAULT_HOUR) for hour in _HOURS],
         "notice_ms": 1000 * rules.notice,
     }
 
@@ -95,15 +97,15 @@ def _list_texts(visit: Visit, wanted: str) -> list[_ProposedText]:
 
     wanted: the id of a proposal to put first, so that this limit does not cut it off.
     """
-    lines = [one for one in proposals.list_proposals(visit.service, visit.council) if one.state == "open"]
-    lines = [*(one for one in lines if one.proposal == wanted), *(one for one in lines if one.proposal != wanted)]
-    found = []
-    for one in lines[:_MAX_TEXTS]:
-        version = list_latest_versions(visit.council, visit.council.talk.proposals[parse_operation_id(one.proposal)])[
+    lines = [line for line in proposals.list_proposals(visit.service, visit.council) if line.state == "open"]
+    lines = [*(line for line in lines if line.proposal == wanted), *(line for line in lines if line.proposal != wanted)]
+    texts = []
+    for line in lines[:_MAX_TEXTS]:
+        version = list_latest_versions(visit.council, visit.council.talk.proposals[parse_operation_id(line.proposal)])[
             -1
         ]
-        found.append(_ProposedText(one.proposal, format_operation_id(version.id), one.title or ""))
-    return found
+        texts.append(_ProposedText(line.proposal, format_operation_id(version.id), line.title or ""))
+    return texts
 
 
 def _list_offices(visit: Visit, reader: Reader) -> list[str]:
@@ -111,8 +113,8 @@ def _list_offices(visit: Visit, reader: Reader) -> list[str]:
 
     The names are in the reader's language.
     """
-    held = [one.office for one in councils.list_offices(visit.service, visit.council)]
-    return [format_task(name, reader.language) for name in dict.fromkeys([*held, *TASKS])]
+    existing = [line.office for line in councils.list_offices(visit.service, visit.council)]
+    return [format_task(name, reader.language) for name in dict.fromkeys([*existing, *TASKS])]
 
 
 ROUTES = [show_call_form]

@@ -10,10 +10,10 @@ from protocol.council.assembly.charter_rules import Counted
 
 _DAY: Final = 86_400
 _HALF_HOUR: Final = 1800
-_ONE: Final = ["at_least", 1, 1_000_000]
+_ONE_PERSON: Final = ["at_least", 1, 1_000_000]
 """A quorum that one person meets."""
 QUORUMS: Final = {
-    "one": (gettext_noop("however few take part"), _ONE),
+    "one": (gettext_noop("however few take part"), _ONE_PERSON),
     "tenth": (gettext_noop("a tenth of us"), ["at_least", 1, 10]),
     "quarter": (gettext_noop("a quarter of us"), ["at_least", 1, 4]),
     "third": (gettext_noop("a third of us"), ["at_least", 1, 3]),
@@ -66,12 +66,12 @@ class SuggestedRules(NamedTuple):
 _THREE_QUARTERS: Final = ["at_least", 3, 4]
 _TWO_THIRDS: Final = ["at_least", 2, 3]
 SUGGESTED_RULES: Final = {
-    "coop-de": SuggestedRules(gettext_noop("A co-op in Germany"), gettext_noop("eG: two weeks’ notice, and each member can vote for two others"), 14, _ONE, None, _THREE_QUARTERS, 2),
-    "association-de": SuggestedRules(gettext_noop("An association in Germany"), gettext_noop("e. V.: members vote themselves unless the statutes say otherwise"), 14, _ONE, None, _THREE_QUARTERS, 0),
-    "owners-de": SuggestedRules(gettext_noop("Flat owners in Germany"), gettext_noop("WEG: three weeks’ notice. You can count owners, or their shares"), 21, _ONE, None, _THREE_QUARTERS, 20),
-    "coop-at": SuggestedRules(gettext_noop("A co-op in Austria"), gettext_noop("A tenth of the members, or anyone half an hour later"), 14, ["at_least", 1, 10], _ONE, _TWO_THIRDS, 1),
+    "coop-de": SuggestedRules(gettext_noop("A co-op in Germany"), gettext_noop("eG: two weeks’ notice, and each member can vote for two others"), 14, _ONE_PERSON, None, _THREE_QUARTERS, 2),
+    "association-de": SuggestedRules(gettext_noop("An association in Germany"), gettext_noop("e. V.: members vote themselves unless the statutes say otherwise"), 14, _ONE_PERSON, None, _THREE_QUARTERS, 0),
+    "owners-de": SuggestedRules(gettext_noop("Flat owners in Germany"), gettext_noop("WEG: three weeks’ notice. You can count owners, or their shares"), 21, _ONE_PERSON, None, _THREE_QUARTERS, 20),
+    "coop-at": SuggestedRules(gettext_noop("A co-op in Austria"), gettext_noop("A tenth of the members, or anyone half an hour later"), 14, ["at_least", 1, 10], _ONE_PERSON, _TWO_THIRDS, 1),
     "coop-es": SuggestedRules(gettext_noop("A co-op in Spain"), gettext_noop("More than half of the members, or a tenth half an hour later"), 15, ["more_than", 1, 2], ["at_least", 1, 10], _TWO_THIRDS, 2),
-    "coop-gb": SuggestedRules(gettext_noop("A co-op in Britain"), gettext_noop("A quarter of the members, or anyone half an hour later"), 15, ["at_least", 1, 4], _ONE, _THREE_QUARTERS, 1),
+    "coop-gb": SuggestedRules(gettext_noop("A co-op in Britain"), gettext_noop("A quarter of the members, or anyone half an hour later"), 15, ["at_least", 1, 4], _ONE_PERSON, _THREE_QUARTERS, 1),
     "other": SuggestedRules(gettext_noop("Another group"), gettext_noop("Two weeks’ notice, and half of the members have to take part"), 14, ["at_least", 1, 2], None, _TWO_THIRDS, 1),
 }  # fmt: skip
 """The name of a kind of group, as in the address of the page -> the rules that are suggested to it."""
@@ -79,27 +79,27 @@ SUGGESTED_RULES: Final = {
 
 def build_assembly_rules(rules: SuggestedRules) -> dict[str, Any]:
     """Return the charter's part about assemblies that these rules stand for, as plain data."""
-    of = {} if rules.counts == "heads" else {"of": rules.counts}
+    basis = {} if rules.counts == "heads" else {"of": rules.counts}
     majorities = {
-        ORDINARY: {"base": "decided", "threshold": ["more_than", 1, 2], **of},
-        SPECIAL: {"base": "decided", "threshold": rules.special, **of},
+        ORDINARY: {"base": "decided", "threshold": ["more_than", 1, 2], **basis},
+        SPECIAL: {"base": "decided", "threshold": rules.special, **basis},
     }
-    second = {} if rules.again is None else {"second": _build_quorum(rules.again, of) | {"after": _HALF_HOUR}}
+    second = {} if rules.again is None else {"second": _build_quorum(rules.again, basis) | {"after": _HALF_HOUR}}
     return {
         "notice": rules.notice * _DAY,
         "vote": SHORTEST_VOTE,
-        **_build_quorum(rules.quorum, of),
+        **_build_quorum(rules.quorum, basis),
         "majorities": [[name, majorities[name]] for name in sorted(majorities)],
         "proxies": rules.proxies,
         **second,
     }
 
 
-def _build_quorum(quorum: list[Any], of: dict[str, Any]) -> dict[str, Any]:
+def _build_quorum(quorum: list[Any], basis: dict[str, Any]) -> dict[str, Any]:
     """Return the charter's fields that say how many have to take part in an assembly's vote.
 
     quorum: the required share, such as `["at_least", 1, 4]` for a quarter.
-    of: `{"of": "shares"}` or `{"of": "both"}` if members' shares are counted, or empty if only members are. A quorum
+    basis: `{"of": "shares"}` or `{"of": "both"}` if members' shares are counted, or empty if only members are. A quorum
         that one person meets always counts members.
     """
-    return {"quorum": quorum, **(of and {"of": "heads" if quorum == _ONE else of["of"]})}
+    return {"quorum": quorum, **(basis and {"of": "heads" if quorum == _ONE_PERSON else basis["of"]})}

@@ -31,7 +31,7 @@ VOTE_MINUTES: Final = (1, 2, 3, 5, 10)
 """The lengths of a vote that the chair can choose, in minutes."""
 USUAL_MINUTES: Final = 2
 _SIMPLE_SHAPES: Final = ("answer", "ticks")
-"""The forms in which members can answer for themselves and for others at once."""
+"""The types of ballot form in which members can vote for themselves and as proxies on one page."""
 
 
 def list_vote_minutes(rules: AssemblyRules) -> list[int]:
@@ -80,8 +80,8 @@ class OpenVote(NamedTuple):
 
 def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus]) -> list[OpenVote]:
     """List the votes that are open now on an assembly's agenda items, the earliest deadline first."""
-    found = [_build_open_vote(visit, assembly, one) for one in items if one.state == "open"]
-    return sorted(found, key=lambda one: (one.ends, one.status.place))
+    votes = [_build_open_vote(visit, assembly, status) for status in items if status.state == "open"]
+    return sorted(votes, key=lambda vote: (vote.ends, vote.status.place))
 
 
 def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> OpenVote:
@@ -89,8 +89,10 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> Op
     assert ballot is not None, "an open vote is shown"
     answered = queries.list_answered(council, ballot)
     question = get_ballot_question(ballot.body, ballot.charter)
-    own = choose_casts(proxies.list_own_votes(council, ballot, visit.me))
-    answerers = [Answerer(None, build_ballot_form(question, visit.me, ballot.id, own[0].choice if own else None))]
+    own_votes = choose_casts(proxies.list_own_votes(council, ballot, visit.me))
+    answerers = [
+        Answerer(None, build_ballot_form(question, visit.me, ballot.id, own_votes[0].choice if own_votes else None))
+    ]
     for owner in proxies.list_owners(council, assembly, visit.me):
         if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner):
             vote = proxies.find_proxy_vote(council, ballot, owner, visit.me)
@@ -99,7 +101,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> Op
     shares = count_shares(ballot, answered)
     return OpenVote(
         status,
-        [format_operation_id(one.id) for one in queries.list_open_ballots(visit.service, council, status)],
+        [format_operation_id(other.id) for other in queries.list_open_ballots(visit.service, council, status)],
         ballot.get_end(ballot.current, visit.service.earliest_clock()),
         len(answered),
         len(ballot.roll),
@@ -110,18 +112,18 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> Op
         answerers if visit.me in ballot.roll else answerers[1:],
         answerers[0].form.shape in _SIMPLE_SHAPES,
         ballot.secret,
-        _list_missing(visit, ballot),
+        _list_non_voters(visit, ballot),
     )
 
 
-def _list_missing(visit: Visit, ballot: ItemBallot) -> list[str]:
+def _list_non_voters(visit: Visit, ballot: ItemBallot) -> list[str]:
     """List the names of the members who have not voted on an agenda item, with "(away)" after absent ones."""
     language, away = get_reader(visit).language, list_absent_members(visit.council)
-    found = []
-    for one in queries.list_unanswered(visit.council, ballot):
-        name = visit.names.person(one).name
-        found.append(language.gettext("%(name)s (away)", name=name) if one in away else name)
-    return sorted(found, key=str.casefold)
+    names = []
+    for member in queries.list_unanswered(visit.council, ballot):
+        name = visit.names.person(member).name
+        names.append(language.gettext("%(name)s (away)", name=name) if member in away else name)
+    return sorted(names, key=str.casefold)
 
 
 class ProxyDraft(Struct, frozen=True):
@@ -142,21 +144,23 @@ class ProxyDraft(Struct, frozen=True):
 @post("/c/{council:str}/b/{ballot:str}/proxy/{owner:str}", status_code=200, sync_to_thread=False)
 def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromPath[str]) -> ProxyDraft:
     """Return the fields of the vote that the signed-in member casts as the proxy of the member `owner`."""
-    found, who = visit.council.box.ballots.get(parse_operation_id(ballot)), Membership(parse_operation_id(owner))
-    if not isinstance(found, ItemBallot):
+    item_ballot, member = (
+        visit.council.box.ballots.get(parse_operation_id(ballot)),
+        Membership(parse_operation_id(owner)),
+    )
+    if not isinstance(item_ballot, ItemBallot):
         raise Refused("ballot", "That vote belongs to no assembly.")
-    assembly = queries.get_assembly(visit.council, found.body.call)
-    draft = build_vote_draft(
-        visit.service, visit.council, found, who, None
-    )  # refuses what is over, or does not ask her
-    given = proxies.find_given_proxy(visit.council, assembly, who)
-    if given is None or proxies.find_proxy(visit.council, assembly, who) != visit.me:
+    assembly = queries.get_assembly(visit.council, item_ballot.body.call)
+    # This raises `Refused` if the vote has ended, or if the member cannot vote in it.
+    draft = build_vote_draft(visit.service, visit.council, item_ballot, member, None)
+    appointment = proxies.find_given_proxy(visit.council, assembly, member)
+    if appointment is None or proxies.find_proxy(visit.council, assembly, member) != visit.me:
         raise Refused("cast-proxy", "That member did not ask the reader to vote.")
-    last = proxies.find_replaced_proxy_vote(found, who, visit.me)
+    replaced = proxies.find_replaced_proxy_vote(item_ballot, member, visit.me)
     return ProxyDraft(
-        0 if last is None else last.revision + 1,
-        None if last is None else format_operation_id(last.id),
-        format_operation_id(given.id),
+        0 if replaced is None else replaced.revision + 1,
+        None if replaced is None else format_operation_id(replaced.id),
+        format_operation_id(appointment.id),
         draft.secret,
     )
 
@@ -194,15 +198,15 @@ def draft_openings(
     visit: VisitDependency, assembly: FromPath[str], data: JSONBody[OpeningRequest]
 ) -> list[OpeningDraft]:
     """Draft the operations that an assembly's chair signs to open the votes on the requested agenda items."""
-    found = queries.get_assembly(visit.council, parse_operation_id(assembly))
-    notice, rules = queries.build_notice(visit.council, found), visit.council.charter.assembly
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    notice, rules = queries.build_notice(visit.council, called), visit.council.charter.assembly
     if rules is None or not notice.ids:
         raise Refused("item-notice", "The counting computers did not have the invitation in time.")
-    items = queries.list_items(visit.service, visit.council, found)
+    items = queries.list_items(visit.service, visit.council, called)
     return [
-        _draft_opening(visit, found, items[place], notice.ids, 1000 * rules.vote, data)
-        for place in data.items
-        if 0 <= place < len(items)
+        _draft_opening(visit, called, items[index], notice.ids, 1000 * rules.vote, data)
+        for index in data.items
+        if 0 <= index < len(items)
     ]
 
 
@@ -210,35 +214,35 @@ def _draft_opening(
     visit: Visit,
     assembly: Assembly,
     status: ItemStatus,
-    noticed: tuple[bytes, ...],
-    shortest: int,
+    confirmations: tuple[bytes, ...],
+    min_duration: int,
     data: OpeningRequest,
 ) -> OpeningDraft:
     """Draft the operation that opens the vote on one agenda item.
 
-    noticed: the ids of the tellers' confirmations of the invitation.
-    shortest: the minimum duration of a vote, in ms.
+    confirmations: the ids of the tellers' confirmations of the invitation.
+    min_duration: the minimum duration of a vote, in ms.
     """
     title = visit.service.find_attachment(visit.council.id, assembly.id, assembly.body.titles[status.place])
     if title is None:
         raise Refused("call", "The title of this item is not here yet.")
-    none = get_reader(visit).language.gettext("None of them")
-    terms = queries.build_terms(visit.council, status.item, _list_candidates(visit, data), data.seats, none)
+    none_label = get_reader(visit).language.gettext("None of them")
+    terms = queries.build_terms(visit.council, status.item, _list_candidates(visit, data), data.seats, none_label)
     again = {} if status.again is None else {"again": status.again}
-    body = {**terms, "title": 0, "call": assembly.id, "item": status.place, "noticed": [*noticed], **again}
+    body = {**terms, "title": 0, "call": assembly.id, "item": status.place, "noticed": [*confirmations], **again}
     return OpeningDraft(
         encode(body).hex(),
         (title.salt.hex(), title.data.hex()),
-        [format_operation_id(one) for one in (assembly.id, *noticed, *again.values(), *queries.list_texts(terms))],
-        max(assembly.body.begins + shortest, visit.service.clock() + shortest, status.after),
+        [format_operation_id(id) for id in (assembly.id, *confirmations, *again.values(), *queries.list_texts(terms))],
+        max(assembly.body.begins + min_duration, visit.service.clock() + min_duration, status.after),
     )
 
 
 def _list_candidates(visit: Visit, data: OpeningRequest) -> list[tuple[str, Membership]]:
     """Return the candidates of an election with their names."""
     members = visit.council.head.members
-    chosen = [Membership(parse_operation_id(one)) for one in data.candidates]
-    return [(visit.names.person(one).name, one) for one in chosen if one in members]
+    chosen = [Membership(parse_operation_id(candidate)) for candidate in data.candidates]
+    return [(visit.names.person(candidate).name, candidate) for candidate in chosen if candidate in members]
 
 
 ROUTES = [draft_openings, draft_proxy_vote]

@@ -21,29 +21,31 @@ def show_letters(
 
     who: the membership ids of the recipients.
     """
-    found = queries.get_assembly(visit.council, parse_operation_id(assembly))
-    reader = build_paper_reader(found.body.begins, visit.hall.get_language(visit.browser))
-    items = queries.list_items(visit.service, visit.council, found)
-    place = visit.hall.public_address
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    reader = build_paper_reader(called.body.begins, visit.hall.get_language(visit.browser))
+    items = queries.list_items(visit.service, visit.council, called)
+    address = visit.hall.public_address
     over = [
-        format_operation_id(one.id)
-        for one in queries.list_assemblies(visit.council)
-        if queries.is_over(one, visit.service.clock())
+        format_operation_id(other.id)
+        for other in queries.list_assemblies(visit.council)
+        if queries.is_over(other, visit.service.clock())
     ]
     return render_page(
         visit,
         "assembly_letters.html",
         "us",
-        **build_invitation(visit, found, reader),
-        agenda=list_agenda(visit, found, items, reader),
+        **build_invitation(visit, called, reader),
+        agenda=list_agenda(visit, called, items, reader),
         members=visit.people,
-        letters=[one for one in visit.people if one.membership in (who or [])],
+        letters=[person for person in visit.people if person.membership in (who or [])],
         over=over,
         poster={
-            "address": place.host,
-            "code": Markup(segno.make_qr(place.origin, error="m").svg_inline(border=0, omitsize=True)),  # only squares
+            "address": address.host,
+            "code": Markup(
+                segno.make_qr(address.origin, error="m").svg_inline(border=0, omitsize=True)
+            ),  # no user text
         }
-        if place.secure
+        if address.secure
         else None,
     )
 

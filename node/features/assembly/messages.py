@@ -66,18 +66,18 @@ def describe_notice(begins: int, confirmed_at: int, rules: AssemblyRules, reader
     begins: when the assembly begins, in ms.
     confirmed_at: when the tellers (the computers that count votes) confirmed receipt of the invitation, in ms.
     """
-    language, before = reader.language, (begins - confirmed_at) // _SECOND
-    time = format_span(before // _DAY * _DAY if before >= _DAY else before, language)
-    told = language.gettext(
+    language, seconds = reader.language, (begins - confirmed_at) // _SECOND
+    time = format_span(seconds // _DAY * _DAY if seconds >= _DAY else seconds, language)
+    sentence = language.gettext(
         "The hall had the invitation on %(date)s at %(hour)s, %(time)s before the assembly.",
         date=language.date(confirmed_at, reader.now),
         hour=language.hour(confirmed_at),
         time=time,
     )
     if not rules.notice:
-        return told
-    needed = language.gettext("Required: %(time)s.", time=format_span(rules.notice, language))
-    return f"{told} {needed}"
+        return sentence
+    required = language.gettext("Required: %(time)s.", time=format_span(rules.notice, language))
+    return f"{sentence} {required}"
 
 
 def describe_result(line: ResultLine, language: Language) -> ResultText:
@@ -111,12 +111,12 @@ def describe_result(line: ResultLine, language: Language) -> ResultText:
 def format_figures(answers: dict[str, str], language: Language) -> str:
     """Format the number of votes for each answer: `24 yes, 8 no, 2 abstentions`."""
     counts = {answer: int(answers.get(answer, "0")) for answer in VOTE_LABELS}
-    told = [
+    parts = [
         language.gettext("%(number)s yes", number=language.number(counts["yes"])),
         language.gettext("%(number)s no", number=language.number(counts["no"])),
     ]
     if counts["abstain"]:
-        told.append(
+        parts.append(
             language.ngettext(
                 "%(number)s abstention",
                 "%(number)s abstentions",
@@ -124,7 +124,7 @@ def format_figures(answers: dict[str, str], language: Language) -> str:
                 number=language.number(counts["abstain"]),
             )
         )
-    return language.join_parts(told)
+    return language.join_parts(parts)
 
 
 REFUSED: Final = {

@@ -87,8 +87,8 @@ def _describe_vote(visit: Visit, ballot: ItemBallot) -> ResultText:
         voters = [cast.voter for cast in (find_counted_votes(ballot) or {}).values()]
         return add_shares(describe_result(line, reader.language), ballot, voters, reader.language)
     off, held = get_counting_status(visit.hall.local, visit.council)
-    shown = build_ballot_line(visit.service, visit.council, visit.names, ballot)
-    state = describe_ballot_status(shown, reader, off=off, held=held)
+    ballot_line = build_ballot_line(visit.service, visit.council, visit.names, ballot)
+    state = describe_ballot_status(ballot_line, reader, off=off, held=held)
     return ResultText(str(state))
 
 
@@ -118,14 +118,22 @@ def render_minutes(
         begins=assembly.body.begins,
         where=queries.load_place(visit.service, visit.council, assembly),
         caller=visit.names.person(assembly.caller).name,
-        chairs=[visit.names.person(one).name for one in assembly.body.chairs],
+        chairs=[visit.names.person(chair).name for chair in assembly.body.chairs],
         told=None if notice.at is None else describe_notice(assembly.body.begins, notice.at, rules, reader),
-        items=[_build_item(visit, rules, one, reader, without if one.place == item else frozenset()) for one in items],
+        items=[
+            _build_item(visit, rules, status, reader, without if status.place == item else frozenset())
+            for status in items
+        ],
         members=visit.people,
-        excluded={format_operation_id(one) for one in without},
+        excluded={format_operation_id(member) for member in without},
         chosen=item,
         keys=sorted(
-            {format_did_key(key) for one in items if one.shown and one.shown.final for key in one.shown.tellers}
+            {
+                format_did_key(key)
+                for status in items
+                if status.shown and status.shown.final
+                for key in status.shown.tellers
+            }
         ),
     )
 
@@ -141,33 +149,39 @@ def _build_item(
         status.title,
         describe_item(status.item, rules, language),
         None if ballot is None else _describe_vote(visit, ballot),
-        [_describe_vote(visit, one) for one in status.votes if one is not ballot],
+        [_describe_vote(visit, other) for other in status.votes if other is not ballot],
         "" if changed is None else _describe_change(visit, changed, reader),
         "" if changed is None else f"p/{format_operation_id(visit.council.talk.proposal_of[changed])}",
         votes,
-        sum(1 for one in votes if one.proxy),
+        sum(1 for vote in votes if vote.proxy),
         ballot is not None and ballot.secret,
         "" if ballot is None else format_operation_id(ballot.id),
-        _describe_without(visit, rules, status, votes, without, reader) if without and votes else None,
+        _describe_result_without(visit, rules, status, votes, without, reader) if without and votes else None,
     )
 
 
 def _list_votes(visit: Visit, ballot: ItemBallot, reader: Reader) -> list[CountedVote]:
     """List the counted votes on an agenda item, sorted by the voter's name. Empty until the ballot has a result."""
     question = build_question(ballot.body.question, len(ballot.roll))
-    found = []
+    votes = []
     for id, cast in (find_counted_votes(ballot) or {}).items():
         signer = ballot.now(Membership(ballot.cast(id).voter))
         proxy = "" if signer == cast.voter else visit.names.person(signer).name
-        words = VOTE_LABELS.get(str(cast.choice))
-        said = reader.language.gettext(words) if words else format_choice(question, cast.choice, reader.language)
+        label = VOTE_LABELS.get(str(cast.choice))
+        choice_text = reader.language.gettext(label) if label else format_choice(question, cast.choice, reader.language)
         member = Membership(cast.voter)
-        found.append(
+        votes.append(
             CountedVote(
-                format_operation_id(member), member, signer, visit.names.person(member).name, proxy, cast.choice, said
+                format_operation_id(member),
+                member,
+                signer,
+                visit.names.person(member).name,
+                proxy,
+                cast.choice,
+                choice_text,
             )
         )
-    return sorted(found, key=lambda one: one.name.casefold())
+    return sorted(votes, key=lambda vote: vote.name.casefold())
 
 
 def _describe_change(visit: Visit, version: bytes, reader: Reader) -> str:
@@ -185,7 +199,7 @@ def _describe_change(visit: Visit, version: bytes, reader: Reader) -> str:
     )
 
 
-def _describe_without(
+def _describe_result_without(
     visit: Visit,
     rules: AssemblyRules,
     status: ItemStatus,
@@ -203,12 +217,14 @@ def _describe_without(
     language, majority = reader.language, rules.find_majority(status.item.how)
     if majority is None or status.shown is None:
         return None
-    left = {one.member: one.choice for one in votes if one.member not in without and one.signer not in without}
-    counts = count_answers(status.shown, left, without)
-    is_approved = all(one.is_met(majority) for one in counts.values())
+    remaining = {
+        vote.member: vote.choice for vote in votes if vote.member not in without and vote.signer not in without
+    }
+    counts = count_answers(status.shown, remaining, without)
+    is_approved = all(count.is_met(majority) for count in counts.values())
     return language.gettext(
         "Without %(people)s: %(figures)s. %(result)s",
-        people=language.format_list(sorted(visit.names.person(one).name for one in without)),
+        people=language.format_list(sorted(visit.names.person(member).name for member in without)),
         figures=format_counts(counts, language),
         result=language.gettext("Approved.") if is_approved else language.gettext("Rejected."),
     )
@@ -226,17 +242,17 @@ def show_minutes(
     item: the position of an agenda item whose result is also given without the votes of some members.
     without: the ids of these members, such as the board in the vote on approving its own work.
     """
-    found = queries.get_assembly(visit.council, parse_operation_id(assembly))
-    left = frozenset(parse_operation_id(one) for one in without or ()) & visit.council.head.members.keys()
-    return render_minutes(visit, found, without=left, item=item)
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    excluded = frozenset(parse_operation_id(id) for id in without or ()) & visit.council.head.members.keys()
+    return render_minutes(visit, called, without=excluded, item=item)
 
 
 @get("/c/{council:str}/assembly/{assembly:str}/sheet", sync_to_thread=False)
 def show_minutes_sheet(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show the minutes on a sheet for printing, with lines for signatures."""
-    found = queries.get_assembly(visit.council, parse_operation_id(assembly))
-    reader = build_paper_reader(found.body.begins, get_reader(visit).language)
-    return render_minutes(visit, found, "paper_assembly.html", reader=reader)
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    reader = build_paper_reader(called.body.begins, get_reader(visit).language)
+    return render_minutes(visit, called, "paper_assembly.html", reader=reader)
 
 
 ROUTES = [show_minutes, show_minutes_sheet]

@@ -16,12 +16,14 @@ from protocol.ids import format_operation_id
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield a row for the council's overview page ("Us"), with the date of the next assembly."""
     reader = get_reader(visit)
-    coming = [
-        one for one in queries.list_assemblies(visit.council) if queries.get_stage(one, reader.now) in ("called", "on")
+    upcoming = [
+        assembly
+        for assembly in queries.list_assemblies(visit.council)
+        if queries.get_stage(assembly, reader.now) in ("called", "on")
     ]
-    words = format_time(coming[0].body.begins, reader) if coming else ""
+    next_date = format_time(upcoming[0].body.begins, reader) if upcoming else ""
     is_used = visit.council.charter.assembly is not None
-    yield SharedItem(2, "assembly", reader.language.gettext("General assemblies"), words, is_used)
+    yield SharedItem(2, "assembly", reader.language.gettext("General assemblies"), next_date, is_used)
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
@@ -39,25 +41,27 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
     """
     reader = get_reader(visit)
     language = reader.language
-    for one in queries.list_assemblies(visit.council):
-        day = today(one.body.begins, language.zone)
-        if 0 <= (day - first).days < days and queries.get_stage(one, reader.now) != "cancelled":
-            page = f"assembly/{format_operation_id(one.id)}"
-            where = queries.load_place(visit.service, visit.council, one)
-            parts = [DayPart(language.hour(one.body.begins), page), *([DayPart(where)] if where else [])]
+    for assembly in queries.list_assemblies(visit.council):
+        day = today(assembly.body.begins, language.zone)
+        if 0 <= (day - first).days < days and queries.get_stage(assembly, reader.now) != "cancelled":
+            page = f"assembly/{format_operation_id(assembly.id)}"
+            place = queries.load_place(visit.service, visit.council, assembly)
+            parts = [DayPart(language.hour(assembly.body.begins), page), *([DayPart(place)] if place else [])]
             yield DayEntry(day, "ours", language.gettext("Assembly"), parts)
 
 
 def list_past_events(visit: Visit) -> Iterator[PastEvent]:
     """Yield a link to the minutes of each past assembly, for the page that lists the council's decisions."""
     reader = get_reader(visit)
-    for one in reversed(queries.list_assemblies(visit.council)):
-        if queries.get_stage(one, reader.now) == "held":
+    for assembly in reversed(queries.list_assemblies(visit.council)):
+        if queries.get_stage(assembly, reader.now) == "held":
             title = reader.language.gettext(
-                "Minutes of the assembly on %(date)s", date=reader.language.date(one.body.begins, reader.now)
+                "Minutes of the assembly on %(date)s", date=reader.language.date(assembly.body.begins, reader.now)
             )
-            where = queries.load_place(visit.service, visit.council, one) or ""
-            yield PastEvent(one.body.begins, title, where, f"{visit.path}/assembly/{format_operation_id(one.id)}")
+            place = queries.load_place(visit.service, visit.council, assembly) or ""
+            yield PastEvent(
+                assembly.body.begins, title, place, f"{visit.path}/assembly/{format_operation_id(assembly.id)}"
+            )
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:

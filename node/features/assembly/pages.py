@@ -55,49 +55,51 @@ def show_assemblies(visit: VisitDependency) -> Response[str]:
     """List the assemblies to come and the past ones."""
     if visit.council.charter.assembly is None and not visit.council.assemblies:
         return render_page(visit, "no_assemblies.html", "us")
-    reader, coming, past = get_reader(visit), list[_AssemblyRow](), list[_AssemblyRow]()
-    for one in queries.list_assemblies(visit.council):
-        stage = queries.get_stage(one, reader.now)
-        row = _AssemblyRow(format_operation_id(one.id), format_time(one.body.begins, reader), stage, len(one.agenda))
-        (coming if stage in ("called", "on") else past).append(row)
-    return render_page(visit, "assemblies.html", "us", coming=coming, past=past[::-1])
+    reader, upcoming, past = get_reader(visit), list[_AssemblyRow](), list[_AssemblyRow]()
+    for assembly in queries.list_assemblies(visit.council):
+        stage = queries.get_stage(assembly, reader.now)
+        row = _AssemblyRow(
+            format_operation_id(assembly.id), format_time(assembly.body.begins, reader), stage, len(assembly.agenda)
+        )
+        (upcoming if stage in ("called", "on") else past).append(row)
+    return render_page(visit, "assemblies.html", "us", coming=upcoming, past=past[::-1])
 
 
 @get("/c/{council:str}/assembly/{assembly:str}", sync_to_thread=False)
 def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show an assembly's page: the invitation before it begins, the votes while it is in session, then the minutes."""
-    found, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
-    stage = queries.get_stage(found, reader.now)
+    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
+    stage = queries.get_stage(called, reader.now)
     if stage == "held":
-        return render_minutes(visit, found)
-    items = queries.list_items(visit.service, visit.council, found)
-    what = {
-        **build_invitation(visit, found, reader),
+        return render_minutes(visit, called)
+    items = queries.list_items(visit.service, visit.council, called)
+    context = {
+        **build_invitation(visit, called, reader),
         "stage": stage,
         "has_vote": visit.council.head.members[visit.me].has_vote,
-        "agenda": list_agenda(visit, found, items, reader),
-        "proxy": _find_proxy_name(visit, found),
-        "owners": [visit.names.person(one).name for one in proxies.list_owners(visit.council, found, visit.me)],
+        "agenda": list_agenda(visit, called, items, reader),
+        "proxy": _find_proxy_name(visit, called),
+        "owners": [visit.names.person(owner).name for owner in proxies.list_owners(visit.council, called, visit.me)],
     }
     if stage != "on":
-        return render_page(visit, "assembly.html", "now", **what)
-    votes, rules = list_open_votes(visit, found, items), queries.get_rules(visit.council, found)
-    results = {one.place: build_result_text(visit, one) for one in items if one.state not in ("waiting", "open")}
-    ready = [one for one in items if queries.can_open(visit.council, one)]
+        return render_page(visit, "assembly.html", "now", **context)
+    votes, rules = list_open_votes(visit, called, items), queries.get_rules(visit.council, called)
+    results = {item.place: build_result_text(visit, item) for item in items if item.state not in ("waiting", "open")}
+    ready = [item for item in items if queries.can_open(visit.council, item)]
     return render_page(
         visit,
         "assembly_evening.html",
         "now",
-        **what,
+        **context,
         votes=votes,
         results=results,
         last=queries.find_last_ended(items),
         ready=ready,
         second=None
         if rules.second is None or rules.second.of in ("shares", "both")
-        else rules.second.quorum.needed(sum(one.has_vote for one in visit.council.head.members.values())),
-        states={one.place: one.state for one in items},
-        is_chair=visit.me in queries.list_chairs(visit.council, found),
+        else rules.second.quorum.needed(sum(member.has_vote for member in visit.council.head.members.values())),
+        states={item.place: item.state for item in items},
+        is_chair=visit.me in queries.list_chairs(visit.council, called),
         minutes=list_vote_minutes(rules),
         usual=USUAL_MINUTES,
         labels=VOTE_LABELS,
@@ -120,7 +122,7 @@ def build_invitation(visit: Visit, assembly: Assembly, reader: Reader) -> dict[s
         "where": queries.load_place(visit.service, council, assembly),
         "text": attachment_text(visit.service, council, assembly.id, body.text),
         "caller": visit.names.person(assembly.caller).name,
-        "chairs": [visit.names.person(one).name for one in body.chairs],
+        "chairs": [visit.names.person(chair).name for chair in body.chairs],
         "proxies": rules.proxies,
         "notice": notice,
         "state": state,
@@ -148,13 +150,13 @@ def list_agenda(visit: Visit, assembly: Assembly, items: list[ItemStatus], reade
     rules, proposals = queries.get_rules(visit.council, assembly), visit.council.talk.proposal_of
     return [
         AgendaLine(
-            one.place + 1,
-            one.title,
-            describe_item(one.item, rules, reader.language),
-            f"p/{format_operation_id(proposals[one.item.version])}" if one.item.version in proposals else "",
-            one.item.changeable,
+            status.place + 1,
+            status.title,
+            describe_item(status.item, rules, reader.language),
+            f"p/{format_operation_id(proposals[status.item.version])}" if status.item.version in proposals else "",
+            status.item.changeable,
         )
-        for one in items
+        for status in items
     ]
 
 

@@ -51,20 +51,21 @@ def _build_item(
     language, begins = snapshot.names.language, assembly.body.begins
     rules = snapshot.council.charter.assembly
     day = language.format_weekday_date(today(begins, snapshot.zone).isoformat(), snapshot.now)
-    words = language.gettext("%(day)s, %(hour)s", day=day, hour=language.hour(begins))
-    is_off, chairs = kind == "assembly-off", snapshot.members & queries.list_chairs(snapshot.council, assembly)
+    when = language.gettext("%(day)s, %(hour)s", day=day, hour=language.hour(begins))
+    is_cancelled, chairs = kind == "assembly-off", snapshot.members & queries.list_chairs(snapshot.council, assembly)
     voters = snapshot.members & queries.list_voters(snapshot.council)
-    can_cancel = not is_off and assembly.needed <= 1 and not assembly.votes and not snapshot.has_passed(begins)
+    can_cancel = not is_cancelled and assembly.needed <= 1 and not assembly.votes and not snapshot.has_passed(begins)
     return PendingItem(
         format_operation_id(assembly.id),
-        (ActionRequest(kind, members, assembly.time, assembly.caller, words, fresh=fresh),),
+        (ActionRequest(kind, members, assembly.time, assembly.caller, when, fresh=fresh),),
         language.gettext("General assembly"),
         can={
-            "proxy.give": NO_MEMBERS if is_off or rules is None or not rules.proxies else voters,
+            "proxy.give": NO_MEMBERS if is_cancelled or rules is None or not rules.proxies else voters,
             "assembly.open": chairs if kind == "assembly-on" and _can_open_vote(snapshot, assembly) else NO_MEMBERS,
         },
         undoable={"assembly.call": snapshot.members & {assembly.caller} if can_cancel else NO_MEMBERS},
-        page=f"assembly/{format_operation_id(assembly.id)}",  # as for its votes, so that all are shown as one question
+        # The assembly's votes have the same page, so that they are all shown as one item.
+        page=f"assembly/{format_operation_id(assembly.id)}",
         is_optional=True,
     )
 
@@ -74,7 +75,7 @@ def _can_open_vote(snapshot: CouncilSnapshot, assembly: Assembly) -> bool:
     council = snapshot.council
     if not queries.has_present_rules(council, assembly) or not queries.build_notice(council, assembly).ids:
         return False
-    return any(queries.can_open(council, one) for one in queries.list_items(snapshot.service, council, assembly))
+    return any(queries.can_open(council, item) for item in queries.list_items(snapshot.service, council, assembly))
 
 
 FEATURE: Final = Feature(

@@ -21,18 +21,18 @@ _SCRIPT: Final = "check_proof"
 @get("/c/{council:str}/assembly/{assembly:str}/proof", sync_to_thread=False)
 def download_proof(visit: VisitDependency, assembly: FromPath[str]) -> Response[bytes]:
     """Download one file with the invitation and all votes, with which anyone can check and count them again."""
-    council, found = visit.council, queries.get_assembly(visit.council, parse_operation_id(assembly))
+    council, called = visit.council, queries.get_assembly(visit.council, parse_operation_id(assembly))
 
     def load(operation: bytes) -> Envelope:
         envelope = visit.service.find_envelope(council.id, operation)
         assert envelope is not None, "what a certificate rests on is kept"
         return envelope
 
-    if not any(vote.final is not None for vote in found.votes.values()):
+    if not any(vote.final is not None for vote in called.votes.values()):
         raise Refused("ballot-uncertified", "This assembly has no result yet.")
-    data = build_assembly_file(found, council.branch.links, load, casts=True).encode()
-    named = f'attachment; filename="assembly-{format_operation_id(found.id)[-8:]}.cbor"'
-    return Response(data, media_type="application/cbor", headers={"content-disposition": named})
+    data = build_assembly_file(called, council.branch.links, load, casts=True).encode()
+    disposition = f'attachment; filename="assembly-{format_operation_id(called.id)[-8:]}.cbor"'
+    return Response(data, media_type="application/cbor", headers={"content-disposition": disposition})
 
 
 @get("/check", sync_to_thread=False)
@@ -47,7 +47,7 @@ def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[
 @get("/check/page", sync_to_thread=False)
 def download_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[str]:
     """Return the page that verifies proofs of votes as a self-contained HTML download that works offline."""
-    style, program = (Markup(load_static_text(name)) for name in ("hall.css", f"{_SCRIPT}.js"))  # our own
+    style, program = (Markup(load_static_text(name)) for name in ("hall.css", f"{_SCRIPT}.js"))  # trusted files
     page = render_public_page(hall, request, "check_proof_file.html", alone=True, style=style, program=program)
     page.headers["content-disposition"] = 'attachment; filename="folkmoot-check.html"'
     return page

@@ -36,39 +36,39 @@ class _Candidate(NamedTuple):
 def _list_candidates(visit: Visit, assembly: Assembly, owner: Membership) -> list[_Candidate]:
     """List the other members as possible proxies, who would vote for the member `owner` at an assembly."""
     rules = visit.council.charter.assembly
-    most, counts = (
+    limit, counts = (
         0 if rules is None else rules.proxies,
         Counter(proxy for _, proxy in proxies.list_proxies(visit.council, assembly)),
     )
     chosen = proxies.find_proxy(visit.council, assembly, owner)
-    found = []
+    candidates = []
     for person in visit.people:
         member = Membership(parse_operation_id(person.membership or ""))
         if member == owner:
             continue
-        number = counts[member] - (member == chosen)
-        found.append(
+        count = counts[member] - (member == chosen)
+        candidates.append(
             _Candidate(
-                person.membership or "", person.name, number, number >= most and member != chosen, member == chosen
+                person.membership or "", person.name, count, count >= limit and member != chosen, member == chosen
             )
         )
-    return found
+    return candidates
 
 
 @get("/c/{council:str}/assembly/{assembly:str}/proxy", sync_to_thread=False)
 def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show the form with which the reader says who votes for them."""
-    found, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
-    last, rules = proxies.find_replaced_proxy(found, visit.me), visit.council.charter.assembly
+    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
+    replaced, rules = proxies.find_replaced_proxy(called, visit.me), visit.council.charter.assembly
     return render_page(
         visit,
         "proxy.html",
         "now",
         assembly=assembly,
-        when=format_time(found.body.begins, reader),
-        candidates=_list_candidates(visit, found, visit.me),
-        revision=0 if last is None else last.revision + 1,
-        replaces=None if last is None else format_operation_id(last.id),
+        when=format_time(called.body.begins, reader),
+        candidates=_list_candidates(visit, called, visit.me),
+        revision=0 if replaced is None else replaced.revision + 1,
+        replaces=None if replaced is None else format_operation_id(replaced.id),
         most=0 if rules is None else rules.proxies,
         has_vote=visit.council.head.members[visit.me].has_vote,
     )
@@ -77,23 +77,28 @@ def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response
 @get("/c/{council:str}/assembly/{assembly:str}/slips", sync_to_thread=False)
 def show_slip_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show the form with which an assembly's chair records, from a signed letter, who votes on a member's behalf."""
-    found, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
-    pairs, rules = list(proxies.list_proxies(visit.council, found)), queries.get_rules(visit.council, found)
+    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
+    pairs, rules = list(proxies.list_proxies(visit.council, called)), queries.get_rules(visit.council, called)
     entered = [(visit.names.person(owner).name, visit.names.person(proxy).name) for owner, proxy in pairs]
-    full = [proxy for proxy, number in Counter(proxy for _, proxy in pairs).items() if number >= rules.proxies]
-    # A change has to name the last one, which the phone cannot know.
-    last = {format_operation_id(one): proxies.find_replaced_proxy(found, one) for one in visit.council.head.members}
+    full = [proxy for proxy, count in Counter(proxy for _, proxy in pairs).items() if count >= rules.proxies]
+    # A new appointment has to name the one that it replaces, so the page needs each member's latest.
+    latest = {
+        format_operation_id(member): proxies.find_replaced_proxy(called, member)
+        for member in visit.council.head.members
+    }
     return render_page(
         visit,
         "proxy_slips.html",
         "now",
         assembly=assembly,
-        when=format_time(found.body.begins, reader),
+        when=format_time(called.body.begins, reader),
         members=visit.people,
-        entered=sorted(entered, key=lambda one: one[0].casefold()),
-        full={format_operation_id(one) for one in full},
+        entered=sorted(entered, key=lambda pair: pair[0].casefold()),
+        full={format_operation_id(proxy) for proxy in full},
         given={
-            owner: [give.revision + 1, format_operation_id(give.id)] for owner, give in last.items() if give is not None
+            owner: [appointment.revision + 1, format_operation_id(appointment.id)]
+            for owner, appointment in latest.items()
+            if appointment is not None
         },
     )
 

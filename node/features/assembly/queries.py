@@ -73,16 +73,16 @@ class ItemStatus(NamedTuple):
 
 def list_assemblies(council: Council) -> list[Assembly]:
     """List the assemblies by their start time. Those with a time beyond the range of calendar dates are left out."""
-    found = [one for one in council.assemblies.values() if one.body.begins <= LAST_CALENDAR_TIME]
-    return sorted(found, key=lambda one: (one.body.begins, one.id))
+    assemblies = [assembly for assembly in council.assemblies.values() if assembly.body.begins <= LAST_CALENDAR_TIME]
+    return sorted(assemblies, key=lambda assembly: (assembly.body.begins, assembly.id))
 
 
 def get_assembly(council: Council, id: bytes) -> Assembly:
     """Return the assembly with this id. Raises `Refused` if there is none."""
-    found = council.assemblies.get(id)
-    if found is None:
+    assembly = council.assemblies.get(id)
+    if assembly is None:
         raise Refused("unknown-assembly", f"This computer has no assembly {format_operation_id(id)} in this council.")
-    return found
+    return assembly
 
 
 def get_stage(assembly: Assembly, now: int) -> Stage:
@@ -109,8 +109,8 @@ def get_end(assembly: Assembly) -> int:
     """Return when an assembly is over, ms: a day after it begins, unless a vote runs longer or can be repeated."""
     end, votes = assembly.body.begins + DAY, assembly.votes.values()
     running = [vote.current.deadline for vote in votes if vote.final is None and vote.accepted()]
-    seconds = [vote.assembly.second for vote in votes if vote.assembly is not None and _is_repeatable(vote)]
-    return max([end, *running, *(end + 1000 * second.after for second in seconds if second is not None)])
+    second_votes = [vote.assembly.second for vote in votes if vote.assembly is not None and _is_repeatable(vote)]
+    return max([end, *running, *(end + 1000 * second.after for second in second_votes if second is not None)])
 
 
 def get_rules(council: Council, assembly: Assembly) -> AssemblyRules:
@@ -122,18 +122,18 @@ def get_rules(council: Council, assembly: Assembly) -> AssemblyRules:
 
 def list_chairs(council: Council, assembly: Assembly) -> frozenset[bytes]:
     """Return the current membership ids of an assembly's chairs, leaving out any who have left the council."""
-    return frozenset(filter(None, (find_present_member(council, one) for one in assembly.body.chairs)))
+    return frozenset(filter(None, (find_present_member(council, chair) for chair in assembly.body.chairs)))
 
 
 def list_voters(council: Council) -> frozenset[bytes]:
     """Return the membership ids of the council's members who have the right to vote."""
-    return frozenset(who for who, member in council.head.members.items() if member.has_vote)
+    return frozenset(id for id, member in council.head.members.items() if member.has_vote)
 
 
 def is_over(assembly: Assembly, now: int) -> bool:
     """Return whether nothing can be decided at an assembly any more.
 
-    now: ms.
+    now: the current time, in ms.
     """
     return get_stage(assembly, now) in ("held", "cancelled")
 
@@ -155,17 +155,21 @@ def needs_support(council: Council, assembly: Assembly) -> bool:
 
 def count_needed_callers(council: Council, me: Membership) -> int:
     """Return how many members, including `me`, have to support the call for an assembly that `me` writes."""
-    counts = council.head.members[me].has_vote or me in council.head.offices.get(council.charter.ballots.openers, ())
-    return count_callers(me, council.branch.links[-1], council.charter) + (not counts)
+    is_counted = council.head.members[me].has_vote or me in council.head.offices.get(
+        council.charter.ballots.openers, ()
+    )
+    return count_callers(me, council.branch.links[-1], council.charter) + (not is_counted)
 
 
 def suggest_chairs(council: Council, me: Membership) -> list[Membership]:
     """Suggest two members who chair an assembly: those of the last one, or `me` and someone who holds an office."""
     members = council.head.members
-    last = next((one.body.chairs for one in reversed(list_assemblies(council))), [])
-    held = [holder for _, holders in sorted(council.head.offices.items()) for holder in holders]
-    found = dict.fromkeys(Membership(one) for one in (*last, me, *held, *members) if one in members)
-    return [*found][:2]
+    last_chairs = next((assembly.body.chairs for assembly in reversed(list_assemblies(council))), [])
+    officers = [holder for _, holders in sorted(council.head.offices.items()) for holder in holders]
+    candidates = dict.fromkeys(
+        Membership(member) for member in (*last_chairs, me, *officers, *members) if member in members
+    )
+    return [*candidates][:2]
 
 
 def build_notice(council: Council, assembly: Assembly) -> Notice:
@@ -177,13 +181,13 @@ def build_notice(council: Council, assembly: Assembly) -> Notice:
     in_time = sorted((time, id, teller) for id, (teller, time) in assembly.confirmed.items() if time <= latest)
     best = Notice(0, TELLER_PROFILES[council.branch.links[-1].profile].q, None, ())
     for link in council.branch.links[assembly.epoch :]:
-        tellers, needed = {one.key for one in link.tellers}, TELLER_PROFILES[link.profile].q
-        first = {teller: (time, id) for time, id, teller in reversed(in_time) if teller in tellers}
-        chosen = sorted(first.values())[:needed]
+        tellers, needed = {teller.key for teller in link.tellers}, TELLER_PROFILES[link.profile].q
+        earliest = {teller: (time, id) for time, id, teller in reversed(in_time) if teller in tellers}
+        chosen = sorted(earliest.values())[:needed]
         if len(chosen) == needed:
-            return Notice(len(first), needed, chosen[-1][0], tuple(sorted(id for _, id in chosen)))
-        if len(first) > best.confirmed:
-            best = Notice(len(first), needed, None, ())
+            return Notice(len(earliest), needed, chosen[-1][0], tuple(sorted(id for _, id in chosen)))
+        if len(earliest) > best.confirmed:
+            best = Notice(len(earliest), needed, None, ())
     return best
 
 
@@ -198,36 +202,37 @@ def has_present_rules(council: Council, assembly: Assembly) -> bool:
 def list_items(service: CouncilService, council: Council, assembly: Assembly) -> list[ItemStatus]:
     """List the items of an agenda with the votes on them."""
     return [
-        _build_item(service, council, assembly, place, item, title)
-        for place, (item, title) in enumerate(zip(assembly.agenda, assembly.body.titles, strict=True))
+        _build_item(service, council, assembly, index, item, title)
+        for index, (item, title) in enumerate(zip(assembly.agenda, assembly.body.titles, strict=True))
     ]
 
 
 def _build_item(
-    service: CouncilService, council: Council, assembly: Assembly, place: int, item: AgendaItem, title: int
+    service: CouncilService, council: Council, assembly: Assembly, index: int, item: AgendaItem, title: int
 ) -> ItemStatus:
     votes = sorted(
-        (one for one in assembly.votes.values() if one.body.item == place), key=lambda one: (one.body.deadline, one.id)
+        (vote for vote in assembly.votes.values() if vote.body.item == index),
+        key=lambda vote: (vote.body.deadline, vote.id),
     )
-    states = {one.id: _get_vote_state(service, council, one) for one in votes}
-    rank = ("decided", "open", "counting", "sent", "no quorum", "declined")
-    shown = min(reversed(votes), key=lambda one: rank.index(states[one.id]), default=None)
+    states = {vote.id: _get_vote_state(service, council, vote) for vote in votes}
+    priority = ("decided", "open", "counting", "sent", "no quorum", "declined")
+    shown = min(reversed(votes), key=lambda vote: priority.index(states[vote.id]), default=None)
     state: ItemState = "waiting" if shown is None else states[shown.id]
-    words = attachment_text(service, council, assembly.id, title)
-    found = ItemStatus(place, item, None if words is None else " ".join(words.split()), tuple(votes), shown, state)
+    text = attachment_text(service, council, assembly.id, title)
+    status = ItemStatus(index, item, None if text is None else " ".join(text.split()), tuple(votes), shown, state)
     rules = council.charter.assembly
     if state != "no quorum" or rules is None or rules.second is None:
-        return found
-    first = next((one for one in votes if one.body.again is None and _is_repeatable(one)), None)
+        return status
+    first = next((vote for vote in votes if vote.body.again is None and _is_repeatable(vote)), None)
     if first is None or first.final is None:
-        return found
-    return found._replace(again=first.final.operation, after=first.body.deadline + 1000 * rules.second.after)
+        return status
+    return status._replace(again=first.final.operation, after=first.body.deadline + 1000 * rules.second.after)
 
 
 def find_last_ended(items: list[ItemStatus]) -> ItemStatus | None:
     """Return the item on an assembly's agenda whose vote ended last, or None if no vote has ended."""
-    ended = [one for one in items if one.state in ("decided", "no quorum", "counting")]
-    return max(ended, key=lambda one: one.shown.body.deadline if one.shown else 0, default=None)
+    ended = [item for item in items if item.state in ("decided", "no quorum", "counting")]
+    return max(ended, key=lambda item: item.shown.body.deadline if item.shown else 0, default=None)
 
 
 def list_open_ballots(service: CouncilService, council: Council, status: ItemStatus) -> list[ItemBallot]:
@@ -235,34 +240,34 @@ def list_open_ballots(service: CouncilService, council: Council, status: ItemSta
 
     There are several only if two chairs opened the vote at the same moment.
     """
-    return [one for one in status.votes if _get_vote_state(service, council, one) == "open"]
+    return [vote for vote in status.votes if _get_vote_state(service, council, vote) == "open"]
 
 
 def build_terms(
-    council: Council, item: AgendaItem, candidates: list[tuple[str, Membership]], seats: int, none: str
+    council: Council, item: AgendaItem, candidates: list[tuple[str, Membership]], seats: int, none_label: str
 ) -> dict[str, Any]:
     """Return the fields `question`, `effect` and `of` for the operation that opens the vote on an agenda item.
 
     candidates: for an election, the names and memberships.
     seats: how many are elected.
-    none: the label of the option that elects no one.
+    none_label: the label of the option that elects no one.
     """
     rules = council.charter.assembly
     majority = None if rules is None else rules.find_majority(item.how)
     if majority is not None:
         question: dict[str, Any] = {"rule": "majority-qualified/1", "settings": to_builtins(replace(majority, of=None))}
-        of = {} if majority.of in (None, "heads") else {"of": majority.of}
+        basis = {} if majority.of in (None, "heads") else {"of": majority.of}
     else:
-        of, options = {}, [name for name, _ in candidates]
-        question = {"rule": item.how, "options": [*options, none], "seats": max(1, min(seats, len(options)))}
+        basis, options = {}, [name for name, _ in candidates]
+        question = {"rule": item.how, "options": [*options, none_label], "seats": max(1, min(seats, len(options)))}
         if item.how in _GRADED_RULES:
             question["settings"] = {"best": _BEST_GRADE}
     if item.version is not None:
-        return {"question": question, **of, "effect": _build_adoption(council, item.version, latest=item.changeable)}
+        return {"question": question, **basis, "effect": _build_adoption(council, item.version, latest=item.changeable)}
     if item.office is not None:
         chosen = [*(member for _, member in candidates), None]
         return {"question": question, "effect": {"kind": "elect", "office": item.office, "candidates": chosen}}
-    return {"question": question, **of}
+    return {"question": question, **basis}
 
 
 def list_texts(terms: Mapping[str, Any]) -> list[bytes]:
@@ -318,7 +323,7 @@ def _is_repeatable(ballot: ItemBallot) -> bool:
     record = None if ballot.final is None else read_decision(ballot.final.record)
     if record is None or record["outcome"] != "no quorum" or not record["voted"] or ballot.withdrawn():
         return False
-    # A secret vote also fails if fewer than three people signed, and is then opened again like the first time.
+    # A secret vote can meet the quorum and still fail, with fewer than three voters. Its repeat is a first vote.
     by_heads = ballot.quorum_rules is None or ballot.quorum_rules.of in (None, "heads")
     return not (by_heads and ballot.quorum.met(record["voted"], record["people"]))
 
@@ -343,7 +348,7 @@ def list_answered(council: Council, ballot: ItemBallot) -> frozenset[bytes]:
 
 def list_asked(council: Council, ballot: ItemBallot) -> frozenset[bytes]:
     """Return the members who are entitled to vote on an agenda item and have not left the council."""
-    return frozenset(filter(None, (find_present_member(council, one) for one in ballot.roll)))
+    return frozenset(filter(None, (find_present_member(council, voter) for voter in ballot.roll)))
 
 
 def list_unanswered(council: Council, ballot: ItemBallot) -> frozenset[bytes]:

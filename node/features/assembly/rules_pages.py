@@ -26,7 +26,7 @@ _DAY: Final = 86_400
 _MAX_DAYS: Final = 365
 _MAX_PROXIES: Final = 20
 _NO_SECOND_VOTE: Final = "no"
-_USUAL_SHARES: Final = 1
+_DEFAULT_SHARES: Final = 1
 """The shares of members for whom the council has set no other number, so that no one loses their vote by mistake."""
 
 
@@ -55,7 +55,7 @@ def show_assembly_rules(
     charter, language = visit.council.coming().charter, get_reader(visit).language
     people, suggested = len(visit.council.head.members), SUGGESTED_RULES.get(kind)
     if suggested is not None:
-        suggested = _change_suggestion(suggested, notice, quorum, again, special, proxies, counts)
+        suggested = _apply_form_values(suggested, notice, quorum, again, special, proxies, counts)
     chosen = None if suggested is None else build_assembly_rules(suggested)
     obstacle = _find_obstacle(visit)
     return render_page(
@@ -64,11 +64,14 @@ def show_assembly_rules(
         "us",
         has_shares=charter.shares is not None,
         counted=[
-            (name, language.gettext(words), suggested is not None and name == suggested.counts)
-            for name, words in COUNTED.items()
+            (name, language.gettext(label), suggested is not None and name == suggested.counts)
+            for name, label in COUNTED.items()
         ],
         present=None if charter.assembly is None else describe_assembly_rules(charter.assembly, people, language),
-        kinds=[(name, language.gettext(one.name), language.gettext(one.hint)) for name, one in SUGGESTED_RULES.items()],
+        kinds=[
+            (name, language.gettext(suggestion.name), language.gettext(suggestion.hint))
+            for name, suggestion in SUGGESTED_RULES.items()
+        ],
         kind=kind if suggested else "",
         obstacle=obstacle,
         filled=suggested,
@@ -83,7 +86,7 @@ def show_assembly_rules(
     )
 
 
-def _change_suggestion(
+def _apply_form_values(
     rules: SuggestedRules, notice: int | None, quorum: str, again: str, special: str, proxies: int | None, counts: str
 ) -> SuggestedRules:
     """Return the suggested rules for assemblies with the values from the submitted form applied.
@@ -106,7 +109,7 @@ def _change_suggestion(
         rules = rules._replace(special=SPECIAL_MAJORITIES[special])
     if proxies is not None:
         rules = rules._replace(proxies=min(max(proxies, 0), _MAX_PROXIES))
-    return rules._replace(counts=next((one for one in COUNTED if one == counts), rules.counts))
+    return rules._replace(counts=next((basis for basis in COUNTED if basis == counts), rules.counts))
 
 
 def _list_quorums(rules: SuggestedRules, language: Any) -> list[tuple[str, str, bool]]:
@@ -114,12 +117,15 @@ def _list_quorums(rules: SuggestedRules, language: Any) -> list[tuple[str, str, 
 
     An example of a label is "a third of us". The selected option is the quorum of `rules`.
     """
-    return [(name, language.gettext(words), share == rules.quorum) for name, (words, share) in QUORUMS.items()]
+    return [(name, language.gettext(label), share == rules.quorum) for name, (label, share) in QUORUMS.items()]
 
 
 def _list_second_quorums(rules: SuggestedRules, language: Any) -> list[tuple[str, str, bool]]:
-    none = (_NO_SECOND_VOTE, language.gettext("there is no second vote"), rules.again is None)
-    return [none, *((name, language.gettext(words), share == rules.again) for name, (words, share) in QUORUMS.items())]
+    no_vote = (_NO_SECOND_VOTE, language.gettext("there is no second vote"), rules.again is None)
+    return [
+        no_vote,
+        *((name, language.gettext(label), share == rules.again) for name, (label, share) in QUORUMS.items()),
+    ]
 
 
 def _list_majorities(rules: SuggestedRules, language: Any) -> list[tuple[str, str, bool]]:
@@ -149,8 +155,8 @@ def _build_offer(visit: Visit, assembly: dict[str, Any]) -> RulesOffer:
     rules = [NEWEST_RULES, *others, ASSEMBLY_RULES]
     if "of" not in assembly:
         return build_rules_offer(visit, rules, assembly=assembly, shares=None)
-    usual = _USUAL_SHARES if charter.shares is None else charter.shares
-    return build_rules_offer(visit, [*rules, SHARES_RULES], assembly=assembly, shares=usual)
+    default_shares = _DEFAULT_SHARES if charter.shares is None else charter.shares
+    return build_rules_offer(visit, [*rules, SHARES_RULES], assembly=assembly, shares=default_shares)
 
 
 ROUTES = [show_assembly_rules]

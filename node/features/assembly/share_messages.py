@@ -33,9 +33,9 @@ def count_shares(ballot: ItemBallot, people: Iterable[bytes]) -> ShareCount | No
     if rules is None or rules.of in (None, "heads"):
         return None
     shares = ballot.list_shares()
-    voted = {ballot.place(Membership(one)) for one in people} & shares.keys()
+    voted = {ballot.place(Membership(voter)) for voter in people} & shares.keys()
     total = int(sum(shares.values()))
-    return ShareCount(int(sum(shares[one] for one in voted)), total, rules.quorum.needed(total))
+    return ShareCount(int(sum(shares[voter] for voter in voted)), total, rules.quorum.needed(total))
 
 
 def is_quorate(ballot: ItemBallot, people: Iterable[bytes]) -> bool:
@@ -43,7 +43,7 @@ def is_quorate(ballot: ItemBallot, people: Iterable[bytes]) -> bool:
 
     people: those who have answered.
     """
-    return ballot.quorate({ballot.place(Membership(one)) for one in people} & ballot.roll.keys())
+    return ballot.quorate({ballot.place(Membership(voter)) for voter in people} & ballot.roll.keys())
 
 
 def describe_needed_shares(count: ShareCount, language: Language) -> str:
@@ -100,8 +100,8 @@ class AnswerCount(NamedTuple):
     def is_met(self, majority: MajoritySettings) -> bool:
         """Return whether the yes votes reach the required `majority`."""
         voted = sum(self.answers.values())
-        of = {"decided": voted - self.answers["abstain"], "cast": voted, "roll": self.asked}[majority.base]
-        return majority.threshold.met(self.answers["yes"], of)
+        base = {"decided": voted - self.answers["abstain"], "cast": voted, "roll": self.asked}[majority.base]
+        return majority.threshold.met(self.answers["yes"], base)
 
 
 def count_answers(
@@ -111,28 +111,32 @@ def count_answers(
 
     without: the members to exclude from the electorate.
     """
-    shares = {who: int(number) for who, number in ballot.list_shares().items()}
-    asked = [who for who in ballot.roll if ballot.now(who) not in without]
+    shares = {member: int(number) for member, number in ballot.list_shares().items()}
+    asked = [member for member in ballot.roll if ballot.now(member) not in without]
 
     def count(weigh: Callable[[Membership], int]) -> AnswerCount:
         answers = {
-            answer: sum(weigh(ballot.place(who)) for who, choice in choices.items() if choice == answer)
+            answer: sum(weigh(ballot.place(member)) for member, choice in choices.items() if choice == answer)
             for answer in VOTE_LABELS
         }
         return AnswerCount(answers, sum(map(weigh, asked)))
 
-    found: dict[Literal["shares", "heads"], AnswerCount] = {}
+    counts: dict[Literal["shares", "heads"], AnswerCount] = {}
     if ballot.of in ("shares", "both"):
-        found["shares"] = count(lambda who: shares[who])
+        counts["shares"] = count(lambda member: shares[member])
     if ballot.of in ("heads", "both"):
-        found["heads"] = count(lambda _: 1)
-    return found
+        counts["heads"] = count(lambda _: 1)
+    return counts
 
 
 def format_counts(counts: Mapping[Literal["shares", "heads"], AnswerCount], language: Language) -> str:
     """Format the number of votes for each answer, by shares and by members if both count."""
-    told = {
-        of: format_figures({answer: str(number) for answer, number in one.answers.items()}, language)
-        for of, one in counts.items()
+    figures = {
+        basis: format_figures({answer: str(number) for answer, number in count.answers.items()}, language)
+        for basis, count in counts.items()
     }
-    return _join_figures(told["shares"], told["heads"], language) if len(told) > 1 else next(iter(told.values()))
+    return (
+        _join_figures(figures["shares"], figures["heads"], language)
+        if len(figures) > 1
+        else next(iter(figures.values()))
+    )

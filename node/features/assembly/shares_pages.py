@@ -12,9 +12,9 @@ def show_shares(visit: VisitDependency) -> Response[str]:
     """Show each member's shares, such as thousandths of a house, by which votes at assemblies can be weighted."""
     members = visit.council.head.members
     people = [
-        (one, members[Membership(parse_operation_id(one.membership))].shares)
-        for one in visit.people
-        if one.membership is not None
+        (person, members[Membership(parse_operation_id(person.membership))].shares)
+        for person in visit.people
+        if person.membership is not None
     ]
     return render_page(
         visit,

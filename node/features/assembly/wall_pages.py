@@ -17,20 +17,20 @@ from protocol.ids import parse_operation_id
 @get("/c/{council:str}/assembly/{assembly:str}/wall", sync_to_thread=False)
 def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show the page for the big screen at an assembly: the open vote that ends first, or else the latest result."""
-    found, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
-    items = queries.list_items(visit.service, visit.council, found)
-    votes, place = list_open_votes(visit, found, items), visit.hall.public_address
+    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
+    items = queries.list_items(visit.service, visit.council, called)
+    votes, address = list_open_votes(visit, called, items), visit.hall.public_address
     last = queries.find_last_ended(items)
-    code = segno.make_qr(place.origin, error="m").svg_inline(border=0, omitsize=True)
+    qr_svg = segno.make_qr(address.origin, error="m").svg_inline(border=0, omitsize=True)
     return render_page(
         visit,
         "assembly_wall.html",
-        agenda=list_agenda(visit, found, items, reader),
+        agenda=list_agenda(visit, called, items, reader),
         vote=votes[0] if votes else None,
         others=votes[1:],
         last=last,
         result=None if last is None else build_result_text(visit, last),
-        poster={"address": place.host, "code": Markup(code)} if place.secure else None,  # only squares
+        poster={"address": address.host, "code": Markup(qr_svg)} if address.secure else None,  # no user text
     )
 
 

@@ -31,7 +31,7 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
         name, id = " ".join(group.charter.name.split()), format_operation_id(group.id)
         if move is not None:
             council = visit.service.councils[move.council]
-            what = {
+            context = {
                 "id": f"move-{id}",
                 "group": id,
                 "keeper": PeopleNames(visit.service, council).administrator(move.node) or language.gettext("Someone"),
@@ -41,10 +41,10 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
             }
             title = (
                 language.gettext("The group “%(name)s” moves along to the new computer.", name=name)
-                if what["comes"]
+                if context["comes"]
                 else language.gettext("Should the group “%(name)s” move along to the new computer?", name=name)
             )
-            yield AnswerForm("group_move.html", what, title)
+            yield AnswerForm("group_move.html", context, title)
         elif group_moves.has_lost_its_server(visit.service, group):
             page = _find_teller_page(Visit(visit.hall, visit.browser, group, me, visit.device))
             if page is not None:
@@ -83,8 +83,8 @@ async def take_group_along(visit: VisitDependency) -> NodeKeyProof:
     With the proof, the reader registers the computer in the group, so that it may keep a copy. Raises `Refused` if the
     computer does not answer.
     """
-    move, ask = _get_move(visit), visit.hall.ask_to_follow
-    proof = None if ask is None else await ask(move.node, visit.council.id, visit.me)
+    move, ask_to_follow = _get_move(visit), visit.hall.ask_to_follow
+    proof = None if ask_to_follow is None else await ask_to_follow(move.node, visit.council.id, visit.me)
     if proof is None:
         raise Refused("group-computer", "The new computer does not answer.")
     return NodeKeyProof(move.node.hex(), proof[0].hex(), proof[1])

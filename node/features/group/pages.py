@@ -26,14 +26,14 @@ from protocol.ids import Membership, format_did_key, format_operation_id, parse_
 from protocol.log.operation import MAX_ENVELOPE, Operation, decode_envelope
 
 MAX_GROUPS: Final = 60
-"""The number of groups on a node from which on members can start no more, since each needs disk space and memory."""
+"""The number of groups on a node at which members can start no more, since each needs disk space and memory."""
 MAX_FOUNDED: Final = 10
-"""The number of groups that one person can have started, so that no one uses up the places of all others."""
+"""The maximum number of groups that one person can found, so that no one uses up `MAX_GROUPS` alone."""
 _MAX_PEOPLE: Final = 50
 _MAX_BYTES: Final = 1 << 20
-_PATIENCE: Final = 10.0
-"""The time in seconds for which someone who accepts waits for the counting computer to admit them."""
-_REASON: Final = "a group among the members of another council"
+_ADMISSION_TIMEOUT: Final = 10.0
+"""How long a request to join waits for the teller to admit the new member, in seconds."""
+_SIZE_REASON: Final = "a group among the members of another council"
 
 
 class NewGroup(msgspec.Struct, frozen=True):
@@ -96,7 +96,7 @@ class _GroupLine(NamedTuple):
     people: list[str]
 
 
-class _AskedPerson(NamedTuple):
+class _InvitedPerson(NamedTuple):
     """A person who was invited to a group and has not joined.
 
     state: "asked", "refused", or "waiting" if they have accepted and the members still have to agree.
@@ -122,25 +122,25 @@ def list_member_sections(visit: Visit) -> Iterator[AnswerForm]:
     if is_common_council(council) or council.head.members[visit.me].seat is not None:
         return
     if council.charter.chooses:
-        asked = [
-            _AskedPerson(
-                queries.find_person_name(service, one.person) or get_reader(visit).language.gettext("Someone"),
-                one.state,
-                format_operation_id(one.id),
+        invited = [
+            _InvitedPerson(
+                queries.find_person_name(service, choice.person) or get_reader(visit).language.gettext("Someone"),
+                choice.state,
+                format_operation_id(choice.id),
             )
-            for one in queries.list_choices(service, council)
-            if one.state != "waiting"
+            for choice in queries.list_choices(service, council)
+            if choice.state != "waiting"
         ]
-        yield AnswerForm("group_people.html", {"asked": asked, "keeper": _find_keeper(visit)})
+        yield AnswerForm("group_people.html", {"asked": invited, "keeper": _find_administrator(visit)})
     elif len(council.head.members) > 1 and not visit.is_for_download:
         yield AnswerForm("group_list.html", {"groups": _list_groups(visit)})
 
 
 def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
     """Yield a card for each group to which the reader is invited, until they have joined or declined."""
-    for one in _list_own_choices(visit):
-        if one.state != "refused":
-            yield _build_choice_card(visit, one)
+    for choice in _list_own_choices(visit):
+        if choice.state != "refused":
+            yield _build_choice_card(visit, choice)
 
 
 def _list_own_choices(visit: Visit) -> list[queries.Choice]:
@@ -152,13 +152,13 @@ def _build_choice_card(visit: Visit, choice: queries.Choice) -> AnswerForm:
     language, group = get_reader(visit).language, choice.group
     names = PeopleNames(visit.service, group)
     name = " ".join(group.charter.name.split())
-    others = {names.person(one).name for one in group.head.members} | {
-        queries.find_person_name(visit.service, one.person) or ""
-        for one in queries.list_choices(visit.service, group)
-        if one.person != visit.person
+    others = {names.person(member).name for member in group.head.members} | {
+        queries.find_person_name(visit.service, other.person) or ""
+        for other in queries.list_choices(visit.service, group)
+        if other.person != visit.person
     }
     envelope = visit.service.find_envelope(group.id, choice.id)
-    what = {
+    context = {
         "id": format_operation_id(choice.id),
         "group": format_operation_id(group.id),
         "name": name,
@@ -172,17 +172,18 @@ def _build_choice_card(visit: Visit, choice: queries.Choice) -> AnswerForm:
     title = language.gettext(
         "%(person)s asks you to join the group “%(name)s”.", person=names.person(choice.by).name, name=name
     )
-    return AnswerForm("group_choice.html", what, title)
+    return AnswerForm("group_choice.html", context, title)
 
 
 def _list_groups(visit: Visit) -> list[_GroupLine]:
-    """List the groups in which the reader is, sorted by name."""
+    """List the groups of which the reader is a member, sorted by name."""
     return [
         _GroupLine(
             " ".join(group.charter.name.split()),
             f"/c/{format_operation_id(group.id)}",
             sorted(
-                (PeopleNames(visit.service, group).person(one).name for one in group.head.members), key=str.casefold
+                (PeopleNames(visit.service, group).person(member).name for member in group.head.members),
+                key=str.casefold,
             ),
         )
         for group, _ in visit.hall.list_device_memberships(visit.device)
@@ -190,13 +191,13 @@ def _list_groups(visit: Visit) -> list[_GroupLine]:
     ]
 
 
-def _find_keeper(visit: Visit) -> str | None:
+def _find_administrator(visit: Visit) -> str | None:
     """Return the names of the members who run this node, as one text, or None if no council lists it under a member."""
     node = visit.service.node
     # In a group that has moved here, the computer is listed under the member who took the group along.
-    councils = sorted(visit.service.councils.values(), key=lambda one: one.charter.chooses)
-    found = (PeopleNames(visit.service, one).administrator(node) for one in councils)
-    return next(filter(None, found), None)
+    councils = sorted(visit.service.councils.values(), key=lambda council: council.charter.chooses)
+    names = (PeopleNames(visit.service, council).administrator(node) for council in councils)
+    return next(filter(None, names), None)
 
 
 def _list_candidates(visit: Visit) -> list[_Candidate]:
@@ -204,33 +205,33 @@ def _list_candidates(visit: Visit) -> list[_Candidate]:
 
     These are the members of the reader's councils on this node who are neither in the group nor invited yet.
     """
-    group, found = visit.council, dict[bytes, str]()
-    taken = {*group.head.persons(), *(one.person for one in queries.list_choices(visit.service, group))}
+    group, by_person = visit.council, dict[bytes, str]()
+    excluded = {*group.head.persons(), *(choice.person for choice in queries.list_choices(visit.service, group))}
     for council, _ in visit.hall.list_device_memberships(visit.device):
         names = PeopleNames(visit.service, council)
         for membership, member in council.head.members.items():
-            if member.seat is None and member.person not in taken:
-                found.setdefault(member.person, names.person(membership).name)
-    people = [_Candidate(name, format_did_key(person)) for person, name in found.items()]
-    return sorted(people, key=lambda one: one.name.casefold())
+            if member.seat is None and member.person not in excluded:
+                by_person.setdefault(member.person, names.person(membership).name)
+    people = [_Candidate(name, format_did_key(person)) for person, name in by_person.items()]
+    return sorted(people, key=lambda candidate: candidate.name.casefold())
 
 
 @get("/c/{council:str}/groups", sync_to_thread=False)
 def show_groups(visit: VisitDependency) -> Response[str]:
     """Show the form that starts a group, the reader's groups, and those that they can join."""
     others = [
-        _Candidate(visit.names.person(one).name, format_operation_id(one))
-        for one, member in visit.council.head.members.items()
-        if one != visit.me and member.seat is None
+        _Candidate(visit.names.person(id).name, format_operation_id(id))
+        for id, member in visit.council.head.members.items()
+        if id != visit.me and member.seat is None
     ]
     return render_page(
         visit,
         "groups.html",
         "us",
         groups=_list_groups(visit),
-        cards=[_build_choice_card(visit, one) for one in _list_own_choices(visit)],
-        others=sorted(others, key=lambda one: one.name.casefold()),
-        keeper=_find_keeper(visit),
+        cards=[_build_choice_card(visit, choice) for choice in _list_own_choices(visit)],
+        others=sorted(others, key=lambda candidate: candidate.name.casefold()),
+        keeper=_find_administrator(visit),
     )
 
 
@@ -249,7 +250,7 @@ def draft_group(visit: VisitDependency, data: JSONBody[NewGroup]) -> GroupDraft:
     It reuses the signature that authorized the phone, so the member does not have to enter their recovery words.
     """
     members = visit.council.head.members
-    chosen = {Membership(parse_operation_id(one)) for one in data.people} - {visit.me}
+    chosen = {Membership(parse_operation_id(id)) for id in data.people} - {visit.me}
     if not chosen or len(chosen) >= _MAX_PEOPLE:
         raise Refused("group-people", "A group needs between 2 and 50 people.")
     if not data.name.strip():
@@ -262,19 +263,19 @@ def draft_group(visit: VisitDependency, data: JSONBody[NewGroup]) -> GroupDraft:
         " ".join(data.name.split()),
         " ".join(data.purpose.split()),
         rules=[NEWEST_RULES, GROUP_RULES],
-        size={"min": 2, "max": _MAX_PEOPLE, "reason": _REASON},
+        size={"min": 2, "max": _MAX_PEOPLE, "reason": _SIZE_REASON},
         limits={"storage": visit.council.charter.limits.storage},
     )
     body = build_founding_body(visit.hall.local, charter, proof.context, listed=False)
     body |= {"person": visit.person, "grant": proof.grant, "name": 0}
-    return GroupDraft(encode(body).hex(), [format_did_key(members[one].person) for one in sorted(chosen)])
+    return GroupDraft(encode(body).hex(), [format_did_key(members[id].person) for id in sorted(chosen)])
 
 
 def _find_grant(visit: Visit) -> queries.DeviceGrant:
-    found = queries.find_device_grant(visit.service, visit.council, visit.me, visit.device)
-    if found is None:
+    grant = queries.find_device_grant(visit.service, visit.council, visit.me, visit.device)
+    if grant is None:
         raise Refused("group-phone", "The operation that added this device is not on this node.")
-    return found
+    return grant
 
 
 @post("/c/{council:str}/groups", status_code=200, request_max_body_size=_MAX_BYTES)
@@ -284,50 +285,50 @@ async def submit_group(visit: VisitDependency, body: RawBody) -> FoundedGroup:
     They have to be signed by the member who sends them, so that no one can store another council on this disk.
     """
     signed = decode(body, _MAX_BYTES)
-    if not isinstance(signed, list) or not signed or not all(isinstance(one, bytes) for one in signed):
+    if not isinstance(signed, list) or not signed or not all(isinstance(item, bytes) for item in signed):
         raise Malformed("operations", "The body must be a list of envelopes.")
-    first, *choices = [decode_envelope(one).operation for one in signed]
-    if not _is_own_founding(visit, first) or any(
-        one.kind not in ("council.choose", "merge") or (one.council, one.author) != (first.id, visit.device)
-        for one in choices
+    founding, *choices = [decode_envelope(item).operation for item in signed]
+    if not _is_own_founding(visit, founding) or any(
+        choice.kind not in ("council.choose", "merge") or (choice.council, choice.author) != (founding.id, visit.device)
+        for choice in choices
     ):
         raise AccessDenied
     service = visit.hall.local.service
-    if first.id not in service.councils:
+    if founding.id not in service.councils:
         _check_capacity(visit)
-    came = [*await service.submit(signed[:1]), *await service.submit(signed[1:])]
-    visit.hall.local.arrival_counts.note_submitted(came)
-    for one in came:
-        if isinstance(one, Rejected):
-            raise Refused(one.refusal.rule, one.refusal.message)
-    return FoundedGroup(format_operation_id(first.id))
+    outcomes = [*await service.submit(signed[:1]), *await service.submit(signed[1:])]
+    visit.hall.local.arrival_counts.note_submitted(outcomes)
+    for outcome in outcomes:
+        if isinstance(outcome, Rejected):
+            raise Refused(outcome.refusal.rule, outcome.refusal.message)
+    return FoundedGroup(format_operation_id(founding.id))
 
 
-def _is_own_founding(visit: Visit, said: Operation) -> bool:
+def _is_own_founding(visit: Visit, operation: Operation) -> bool:
     """Return whether an operation founds a group, with the reader as its founder and this node as its only teller."""
-    charter, tellers = said.body.get("charter"), said.body.get("tellers")
+    charter, tellers = operation.body.get("charter"), operation.body.get("tellers")
     return (
-        said.kind == "council.found"
-        and (said.author, said.body.get("person")) == (visit.device, visit.person)
+        operation.kind == "council.found"
+        and (operation.author, operation.body.get("person")) == (visit.device, visit.person)
         and isinstance(charter, dict)
         and GROUP_RULES in (charter.get("rules") or ())
         and isinstance(tellers, list)
-        and [isinstance(one, dict) and one.get("node") for one in tellers] == [visit.service.node]
+        and [isinstance(teller, dict) and teller.get("node") for teller in tellers] == [visit.service.node]
     )
 
 
 def _check_capacity(visit: Visit) -> None:
     """Raise `Refused` if the reader cannot start another group on this node.
 
-    That is so if the node has `MAX_GROUPS` groups, if the reader has founded `MAX_FOUNDED` of them, or if there is no
-    disk space for another.
+    That is the case if the node has `MAX_GROUPS` groups, if the reader has founded `MAX_FOUNDED` of them, or if there
+    is no disk space for another.
     """
     if visit.hall.space is not None:
         visit.hall.space.check_operation("council.found")
-    groups = [one for one in visit.service.councils.values() if one.charter.chooses]
+    groups = [council for council in visit.service.councils.values() if council.charter.chooses]
     if len(groups) >= MAX_GROUPS:
         raise Refused("group-full", "This node has as many groups as it can store.")
-    if sum(_get_founder(one) == visit.person for one in groups) >= MAX_FOUNDED:
+    if sum(_get_founder(group) == visit.person for group in groups) >= MAX_FOUNDED:
         raise Refused("group-many", "This member has started as many groups as one person can.")
 
 
@@ -340,37 +341,40 @@ def _get_founder(group: Council) -> bytes | None:
 @post("/c/{council:str}/groups/grant", status_code=200, sync_to_thread=False)
 def get_phone_grant(visit: VisitDependency) -> PhoneGrant:
     """Return the signature by which the reader once enrolled this phone. The council's log contains it."""
-    found = _find_grant(visit)
-    return PhoneGrant(found.context.hex(), found.grant.hex())
+    grant = _find_grant(visit)
+    return PhoneGrant(grant.context.hex(), grant.grant.hex())
 
 
 @post("/c/{council:str}/groups/join", status_code=200, request_max_body_size=MAX_ENVELOPE)
 async def join_group(visit: VisitDependency, body: RawBody) -> Admission:
     """Submit the reader's consent to join a group, and wait for a moment until they are a member."""
-    said, service = decode_envelope(body).operation, visit.hall.local.service
-    if (said.kind, said.author) != ("council.accept", visit.device) or said.council not in service.councils:
+    operation, service = decode_envelope(body).operation, visit.hall.local.service
+    if (operation.kind, operation.author) != (
+        "council.accept",
+        visit.device,
+    ) or operation.council not in service.councils:
         raise AccessDenied
-    group = service.councils[said.council]
+    group = service.councils[operation.council]
     if visit.device in group.head.devices_ever:
         raise Refused("group-left", "A device that was removed from a council can never be added again.")
-    came = await service.submit([body])
-    visit.hall.local.arrival_counts.note_submitted(came)
-    if isinstance(came[0], Rejected):
-        raise Refused(came[0].refusal.rule, came[0].refusal.message)
-    if said.deps:
-        service.save_fact(queries.get_refusal_fact(said.deps[0]), None)
-    with trio.move_on_after(_PATIENCE if _is_admitted_at_once(group, said) else 0):
+    outcomes = await service.submit([body])
+    visit.hall.local.arrival_counts.note_submitted(outcomes)
+    if isinstance(outcomes[0], Rejected):
+        raise Refused(outcomes[0].refusal.rule, outcomes[0].refusal.message)
+    if operation.deps:
+        service.save_fact(queries.get_refusal_fact(operation.deps[0]), None)
+    with trio.move_on_after(_ADMISSION_TIMEOUT if _is_admitted_at_once(group, operation) else 0):
         while visit.hall.find_membership(group, visit.device) is None:
             await service.changed.wait()
     return Admission(visit.hall.find_membership(group, visit.device) is not None)
 
 
-def _is_admitted_at_once(group: Council, said: Operation) -> bool:
+def _is_admitted_at_once(group: Council, acceptance: Operation) -> bool:
     """Return whether accepting an invitation to a group admits the person without further agreement.
 
-    said: the operation with which they accept.
+    acceptance: the operation with which they accept.
     """
-    invitation = group.pending().invitations.get(said.deps[0])
+    invitation = group.pending().invitations.get(acceptance.deps[0])
     return invitation is not None and invitation.decided
 
 
@@ -381,7 +385,7 @@ def refuse_group(visit: VisitDependency, data: JSONBody[ChoiceReference]) -> Acc
     The group's members see that, and the invitation stays valid.
     """
     choice = parse_operation_id(data.choice)
-    if choice not in {one.id for one in _list_own_choices(visit)}:
+    if choice not in {own.id for own in _list_own_choices(visit)}:
         raise AccessDenied
     visit.hall.local.service.save_fact(queries.get_refusal_fact(choice), b"1")
     visit.hall.local.service.signal_change()

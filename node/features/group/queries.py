@@ -55,12 +55,13 @@ def find_device_grant(
         envelope = service.find_envelope(council.id, id)
         if envelope is None:
             continue
-        said = envelope.operation
-        fields = said.body.get("effect", said.body)  # a motion or a ballot about new keys contains their proofs
-        if said.kind == "council.found":
+        operation = envelope.operation
+        # In a motion or a ballot about new keys, the proofs are in the effect.
+        fields = operation.body.get("effect", operation.body)
+        if operation.kind == "council.found":
             return DeviceGrant(fields["nonce"], fields["grant"])
-        body = parse_body(said)
-        context = body.context if isinstance(body, Accept) else said.deps[0] if id == member else member
+        body = parse_body(operation)
+        context = body.context if isinstance(body, Accept) else operation.deps[0] if id == member else member
         return DeviceGrant(context, fields["grant"])
     return None
 
@@ -84,13 +85,13 @@ def list_choices(service: CouncilService, group: Council) -> Iterator[Choice]:
 
 def list_choices_of(service: CouncilService, person: bytes) -> list[Choice]:
     """List a person's invitations to groups on this node, one for each group."""
-    found = {
+    by_group = {
         choice.group.id: choice
         for group in service.councils.values()
         for choice in list_choices(service, group)
         if choice.person == person
     }
-    return list(found.values())
+    return list(by_group.values())
 
 
 def list_own_requests(service: CouncilService, person: bytes) -> Iterator[str]:
@@ -98,9 +99,9 @@ def list_own_requests(service: CouncilService, person: bytes) -> Iterator[str]:
 
     These are invitations to join a group, and questions whether a group should follow its council to a new computer.
     """
-    for one in list_choices_of(service, person):
-        if one.state == "asked":
-            yield format_operation_id(one.id)
+    for choice in list_choices_of(service, person):
+        if choice.state == "asked":
+            yield format_operation_id(choice.id)
     move = find_planned_move(service)
     for group in service.councils.values():
         member = group.head.persons().get(person) if group.charter.chooses else None

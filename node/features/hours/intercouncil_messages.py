@@ -32,20 +32,20 @@ def describe_balance(answer: AboveHours, reader: Reader) -> str:
     )
 
 
-def describe_help(one: ApartAnswer, beside: BesideAnswer, reader: Reader) -> str:
+def describe_help(entry: ApartAnswer, other: BesideAnswer, reader: Reader) -> str:
     """Describe in a sentence which council helped which, when, and for how long.
 
-    one: an accounting entry about hours between our council and `beside`, the other one.
+    entry: an accounting entry about hours between our council and the council `other`.
     """
     language = reader.language
-    what = {
-        "name": beside.name,
-        "long": format_duration(abs(one.minutes), language),
-        "date": language.format_calendar_day(one.day, reader.now),
+    values = {
+        "name": other.name,
+        "long": format_duration(abs(entry.minutes), language),
+        "date": language.format_calendar_day(entry.day, reader.now),
     }
-    if one.minutes > 0:
-        return language.gettext("%(name)s helped us for %(long)s on %(date)s.", **what)
-    return language.gettext("We helped %(name)s for %(long)s on %(date)s.", **what)
+    if entry.minutes > 0:
+        return language.gettext("%(name)s helped us for %(long)s on %(date)s.", **values)
+    return language.gettext("We helped %(name)s for %(long)s on %(date)s.", **values)
 
 
 def describe_missing_in_parent(answer: AboveHours, reader: Reader) -> str:
@@ -74,12 +74,14 @@ def describe_differences(answer: AboveHours, reader: Reader) -> str:
 
     If there are none, say that the records match.
     """
-    language, found = reader.language, [one for one in answer.beside if one.apart]
-    if not found:
+    language, differing = reader.language, [other for other in answer.beside if other.apart]
+    if not differing:
         return language.gettext("Our own records match.")
     return language.gettext(
         "Our own records differ: %(what)s. Talk about it, and add what is missing.",
-        what=language.format_list([f"{one.name} ({format_duration(abs(one.apart), language)})" for one in found]),
+        what=language.format_list(
+            [f"{other.name} ({format_duration(abs(other.apart), language)})" for other in differing]
+        ),
     )
 
 

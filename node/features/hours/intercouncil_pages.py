@@ -24,7 +24,8 @@ def show_intercouncil_hours(visit: VisitDependency) -> Response[str]:
         "intercouncil.html",
         "us",
         above=[
-            _build_parent_view(visit, one) for one in views.list_parent_hours(visit.service, visit.council, visit.me)
+            _build_parent_view(visit, hours)
+            for hours in views.list_parent_hours(visit.service, visit.council, visit.me)
         ],
         how=language.gettext(words.INSTRUCTIONS),
         promise=language.gettext(HOURS_NOTICE),
@@ -43,22 +44,22 @@ def _build_parent_view(visit: Visit, hours: AboveHours) -> dict[str, Any]:
     """
     reader = get_reader(visit)
 
-    def sides(which: str) -> list[Any]:
+    def list_rows(field: str) -> list[Any]:
         return [
             (other, entry, words.describe_help(entry, other, reader))
             for other in hours.beside
-            for entry in getattr(other, which)
+            for entry in getattr(other, field)
         ]
 
     return {
         "it": hours,
         "balance": words.describe_balance(hours, reader),
-        "asked": sides("asked"),
+        "asked": list_rows("asked"),
         "asks": words.describe_questions(hours, reader),
-        "lacks": sides("lacks"),
+        "lacks": list_rows("lacks"),
         "lacking": words.describe_missing_in_parent(hours, reader),
         "speaks": words.describe_delegates(hours, reader),
-        "ours": sides("ours"),
+        "ours": list_rows("ours"),
         "apart": words.describe_differences(hours, reader),
         "whose": words.describe_missing_in_child(hours, reader),
     }

@@ -24,30 +24,30 @@ def list_parent_hours(service: CouncilService, council: Council, me: Membership)
 
     me: the reader, whose items are marked `mine` if they are the council's delegate in that parent.
     """
-    speaking = {parent.id for parent, _ in list_delegate_seats(service, council, me)}
-    found = []
+    delegated = {parent.id for parent, _ in list_delegate_seats(service, council, me)}
+    answers = []
     for id in sorted(council.head.parents & service.councils.keys()):
         parent = service.councils[id]
         seat, names = find_seat(parent, council.id), PeopleNames(service, parent)
         if seat is None:
             continue
-        every = [
+        siblings = [
             _compare_with_seat(council, parent, names, seat, other)
             for other in _list_other_seats(council, parent, names) - {seat}
         ]
-        if every:
-            found.append(
+        if siblings:
+            answers.append(
                 AboveHours(
                     parent=format_operation_id(id),
                     parent_name=" ".join(parent.charter.name.split()),
                     seat=format_operation_id(seat),
                     balance=parent.book.balances()[Account(MEMBER_ACCOUNT, seat)],
                     speaks=_list_delegates(service, parent, council, seat),
-                    mine=id in speaking,
-                    beside=sorted(every, key=lambda one: (one.name.casefold(), one.seat)),
+                    mine=id in delegated,
+                    beside=sorted(siblings, key=lambda sibling: (sibling.name.casefold(), sibling.seat)),
                 )
             )
-    return found
+    return answers
 
 
 def _list_other_seats(council: Council, parent: Council, names: PeopleNames) -> set[bytes]:
@@ -55,11 +55,11 @@ def _list_other_seats(council: Council, parent: Council, names: PeopleNames) -> 
 
     These are all member councils that are not suspended, and former ones that have an account in the book of `council`.
     """
-    here = {id for id, member in parent.head.members.items() if member.seat is not None and not member.seat.suspended}
-    return here | {
-        one.name
-        for one in council.book.balances()
-        if one.sort == COUNCIL_ACCOUNT and names.find_member(one.name) is not None
+    active = {id for id, member in parent.head.members.items() if member.seat is not None and not member.seat.suspended}
+    return active | {
+        account.name
+        for account in council.book.balances()
+        if account.sort == COUNCIL_ACCOUNT and names.find_member(account.name) is not None
     }
 
 
@@ -74,36 +74,38 @@ def _compare_with_seat(
     council: Council, parent: Council, names: PeopleNames, seat: bytes, other: bytes
 ) -> BesideAnswer:
     account = Account(COUNCIL_ACCOUNT, other)
-    here, there = (
+    in_child, in_parent = (
         list(_list_given_hours(council, account)),
         list(_list_given_hours(parent, Account(MEMBER_ACCOUNT, other), Account(MEMBER_ACCOUNT, seat))),
     )
-    lacks, ours = list_unmatched(here, there)
+    only_child, only_parent = list_unmatched(in_child, in_parent)
     asked = {entry.id for entry in parent.book.asked(Membership(seat))}
     return BesideAnswer(
         seat=format_operation_id(other),
         name=names.person(other).name,
         minutes=council.book.balances()[account],
-        apart=sum(one.minutes for one in here) - sum(one.minutes for one in there),
-        lacks=_build_entries(lacks),
-        ours=_build_entries([one for one in ours if one.id not in asked]),
-        asked=_build_entries([one for one in there if one.id in asked]),
+        apart=sum(record.minutes for record in in_child) - sum(record.minutes for record in in_parent),
+        lacks=_build_entries(only_child),
+        ours=_build_entries([record for record in only_parent if record.id not in asked]),
+        asked=_build_entries([record for record in in_parent if record.id in asked]),
     )
 
 
-def _list_given_hours(council: Council, who: Account, whom: Account | None = None) -> Iterator[HelpRecord]:
-    """Yield the hours that the account `who` gave or received, optionally only those between it and the account `whom`.
+def _list_given_hours(council: Council, account: Account, counterpart: Account | None = None) -> Iterator[HelpRecord]:
+    """Yield the hours that an account gave or received, optionally only those exchanged with `counterpart`.
 
     This includes entries that are not confirmed yet, unless someone denies them.
     """
     book = council.book
     for entry in book.entries():
-        lines = {Account(sort, name): amount for sort, name, amount in entry.body.lines}
-        if entry.body.unit != MINUTES or who not in lines or (whom is not None and whom not in lines):
+        lines = {Account(kind, name): amount for kind, name, amount in entry.body.lines}
+        if entry.body.unit != MINUTES or account not in lines or (counterpart is not None and counterpart not in lines):
             continue
         if book.counts(entry.id) or not book.said(entry.id, no=True):
-            yield HelpRecord(entry.body.day, entry.id, lines[who], entry.body.mark)
+            yield HelpRecord(entry.body.day, entry.id, lines[account], entry.body.mark)
 
 
-def _build_entries(given: list[HelpRecord]) -> list[ApartAnswer]:
-    return [ApartAnswer(entry=format_operation_id(one.id), day=one.day, minutes=one.minutes) for one in given]
+def _build_entries(records: list[HelpRecord]) -> list[ApartAnswer]:
+    return [
+        ApartAnswer(entry=format_operation_id(record.id), day=record.day, minutes=record.minutes) for record in records
+    ]

@@ -13,7 +13,7 @@ from node.i18n.languages import gettext_noop
 
 HOURS_NOTICE: Final = gettext_noop("An hour here is a promise among us. It is not money, and no one can demand it.")
 MAX_ENTRY_MINUTES: Final = 780
-"""The highest number of minutes that pages and commands accept in one entry about help.
+"""The maximum duration that pages and commands accept for one time bank entry, in minutes.
 
 No one helps longer in a day, and someone who means 30m may type 30h.
 """
@@ -24,70 +24,70 @@ def describe_balance(answer: HoursAnswer, reader: Reader) -> str:
     """Tell a member their own time bank balance, such as `You have 2 hours to give back.`"""
     language, minutes = reader.language, answer.balance
     if not minutes:
-        stands = language.gettext("You have given as much time as you have received.")
+        balance = language.gettext("You have given as much time as you have received.")
     elif minutes < 0:
-        stands = language.gettext("You have %(long)s to give back.", long=format_duration(-minutes, language))
+        balance = language.gettext("You have %(long)s to give back.", long=format_duration(-minutes, language))
     else:
-        stands = language.gettext(
+        balance = language.gettext(
             "You have given %(long)s more than you have received.", long=format_duration(minutes, language)
         )
     if not answer.denied:
-        return stands
+        return balance
     denied = language.gettext("You say that %(long)s of this is wrong.", long=format_duration(answer.denied, language))
-    return f"{stands} {denied}"
+    return f"{balance} {denied}"
 
 
 def describe_entry(answer: EntryAnswer, reader: Reader) -> str:
     """Describe who helped whom, and for how long. If neither of them recorded it, add who did."""
     language, author = reader.language, answer.author
-    there = {answer.gave.membership, None if answer.had is None else answer.had.membership}
-    helped = _describe_help(answer, reader)
-    if author.membership in there:
-        return helped
+    involved = {answer.gave.membership, None if answer.had is None else answer.had.membership}
+    sentence = _describe_help(answer, reader)
+    if author.membership in involved:
+        return sentence
     if author.membership == reader.me:
-        by = language.gettext("You recorded this.")
+        attribution = language.gettext("You recorded this.")
     else:
-        by = language.gettext("%(name)s recorded this.", name=author.name)
-    return f"{helped} {by}"
+        attribution = language.gettext("%(name)s recorded this.", name=author.name)
+    return f"{sentence} {attribution}"
 
 
 def _describe_help(answer: EntryAnswer, reader: Reader) -> str:
-    language, gave, had = reader.language, answer.gave, answer.had
-    what = {"long": format_duration(answer.minutes, language), "people": gave.name}
-    mine = gave.membership == reader.me
-    if answer.undoes and had is not None:
-        first = _describe_help(replace(answer, gave=had, had=gave, on=None, undoes=False), reader)
+    language, giver, receiver = reader.language, answer.gave, answer.had
+    values = {"long": format_duration(answer.minutes, language), "people": giver.name}
+    is_giver = giver.membership == reader.me
+    if answer.undoes and receiver is not None:
+        original = _describe_help(replace(answer, gave=receiver, had=giver, on=None, undoes=False), reader)
         if answer.author.membership == reader.me:
-            return language.gettext("You say this was wrong after all: %(words)s", words=first)
+            return language.gettext("You say this was wrong after all: %(words)s", words=original)
         return language.gettext(
-            "%(name)s says this was wrong after all: %(words)s", name=answer.author.name, words=first
+            "%(name)s says this was wrong after all: %(words)s", name=answer.author.name, words=original
         )
-    if answer.gift and had is not None:
-        return _describe_gift(gave.name, had.name, answer, reader)
+    if answer.gift and receiver is not None:
+        return _describe_gift(giver.name, receiver.name, answer, reader)
     if answer.on is not None:
         return _describe_transfer(answer, reader)
-    if had is None:
-        if mine:
-            return language.gettext("You spent %(long)s on something for all of us.", **what)
-        return language.gettext("%(people)s spent %(long)s on something for all of us.", **what)
-    if mine:
-        return language.gettext("You helped %(others)s for %(long)s.", others=had.name, **what)
-    if had.membership == reader.me:
-        return language.gettext("%(people)s helped you for %(long)s.", **what)
-    return language.gettext("%(people)s helped %(others)s for %(long)s.", others=had.name, **what)
+    if receiver is None:
+        if is_giver:
+            return language.gettext("You spent %(long)s on something for all of us.", **values)
+        return language.gettext("%(people)s spent %(long)s on something for all of us.", **values)
+    if is_giver:
+        return language.gettext("You helped %(others)s for %(long)s.", others=receiver.name, **values)
+    if receiver.membership == reader.me:
+        return language.gettext("%(people)s helped you for %(long)s.", **values)
+    return language.gettext("%(people)s helped %(others)s for %(long)s.", others=receiver.name, **values)
 
 
-def _describe_gift(to: str, by: str, answer: EntryAnswer, reader: Reader) -> str:
+def _describe_gift(receiver: str, giver: str, answer: EntryAnswer, reader: Reader) -> str:
     """Describe a gift of hours from one time bank balance to another: `Ana gave Ben 2 hours as a gift.`
 
-    to, by: the names of the receiver and the giver.
+    receiver, giver: their names.
     """
-    language, what = reader.language, {"long": format_duration(answer.minutes, reader.language)}
+    language, values = reader.language, {"long": format_duration(answer.minutes, reader.language)}
     if answer.had is not None and answer.had.membership == reader.me:
-        return language.gettext("You gave %(other)s %(long)s as a gift.", other=to, **what)
+        return language.gettext("You gave %(other)s %(long)s as a gift.", other=receiver, **values)
     if answer.gave.membership == reader.me:
-        return language.gettext("%(name)s gave you %(long)s as a gift.", name=by, **what)
-    return language.gettext("%(name)s gave %(other)s %(long)s as a gift.", name=by, other=to, **what)
+        return language.gettext("%(name)s gave you %(long)s as a gift.", name=giver, **values)
+    return language.gettext("%(name)s gave %(other)s %(long)s as a gift.", name=giver, other=receiver, **values)
 
 
 def _describe_transfer(answer: EntryAnswer, reader: Reader) -> str:
@@ -95,17 +95,17 @@ def _describe_transfer(answer: EntryAnswer, reader: Reader) -> str:
 
     This is for entries of a kind that only a newer version of Folkmoot knows.
     """
-    language, gave, had = reader.language, answer.gave, answer.had
-    what = {"long": format_duration(answer.minutes, language), "name": gave.name}
-    if had is None:
-        if gave.membership == reader.me:
-            return language.gettext("From you to all of us: %(long)s.", **what)
-        return language.gettext("From %(name)s to all of us: %(long)s.", **what)
-    if gave.membership == reader.me:
-        return language.gettext("From you to %(other)s: %(long)s.", other=had.name, **what)
-    if had.membership == reader.me:
-        return language.gettext("From %(name)s to you: %(long)s.", **what)
-    return language.gettext("From %(name)s to %(other)s: %(long)s.", other=had.name, **what)
+    language, giver, receiver = reader.language, answer.gave, answer.had
+    values = {"long": format_duration(answer.minutes, language), "name": giver.name}
+    if receiver is None:
+        if giver.membership == reader.me:
+            return language.gettext("From you to all of us: %(long)s.", **values)
+        return language.gettext("From %(name)s to all of us: %(long)s.", **values)
+    if giver.membership == reader.me:
+        return language.gettext("From you to %(other)s: %(long)s.", other=receiver.name, **values)
+    if receiver.membership == reader.me:
+        return language.gettext("From %(name)s to you: %(long)s.", **values)
+    return language.gettext("From %(name)s to %(other)s: %(long)s.", other=receiver.name, **values)
 
 
 def describe_entry_state(answer: EntryAnswer, reader: Reader) -> str:
@@ -114,15 +114,17 @@ def describe_entry_state(answer: EntryAnswer, reader: Reader) -> str:
     If they were added to the balances, return a note such as who denied them later, or an empty string.
     """
     language, author = reader.language, answer.author
-    said = {one.membership for one in answer.no}
+    deniers = {member.membership for member in answer.no}
     if answer.waits is None and not answer.anybody:
         return _describe_late_denial(answer, reader)
-    if author.membership in said:
-        mine = author.membership == reader.me
+    if author.membership in deniers:
+        is_author = author.membership == reader.me
         return (
-            language.gettext("You undid this.") if mine else language.gettext("%(name)s undid this.", name=author.name)
+            language.gettext("You undid this.")
+            if is_author
+            else language.gettext("%(name)s undid this.", name=author.name)
         )
-    if reader.me in said:
+    if reader.me in deniers:
         return language.gettext("You said this was wrong.")
     if answer.no:
         return _describe_denials(answer, reader)
@@ -138,7 +140,7 @@ def describe_entry_state(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def _describe_denials(answer: EntryAnswer, reader: Reader) -> str:
-    language, names = reader.language, [one.name for one in answer.no if one.membership != reader.me]
+    language, names = reader.language, [member.name for member in answer.no if member.membership != reader.me]
     return language.ngettext(
         "%(people)s says this was wrong.",
         "%(people)s say this was wrong.",
@@ -158,10 +160,10 @@ def _describe_late_denial(answer: EntryAnswer, reader: Reader) -> str:
         return language.gettext("This was undone and no longer counts.")
     if not answer.no:
         return "" if answer.silence is None or answer.had is None else describe_unconfirmed([answer.had], reader)
-    mine = reader.me in {one.membership for one in answer.no}
-    denied = language.gettext("You now say this was wrong.") if mine else _describe_denials(answer, reader)
-    still = language.gettext("It still counts.")
-    return f"{denied} {still}"
+    has_denied = reader.me in {member.membership for member in answer.no}
+    denied = language.gettext("You now say this was wrong.") if has_denied else _describe_denials(answer, reader)
+    note = language.gettext("It still counts.")
+    return f"{denied} {note}"
 
 
 def describe_possible_duplicate(answer: EntryAnswer, reader: Reader) -> str:
@@ -172,27 +174,27 @@ def describe_possible_duplicate(answer: EntryAnswer, reader: Reader) -> str:
     language, other = reader.language, answer.alike
     if other is None:
         return ""
-    what = {
+    values = {
         "long": format_duration(other.minutes, language),
         "date": language.format_calendar_day(other.day, reader.now),
         "name": other.author.name,
     }
     if other.author.membership == reader.me:
-        return language.gettext("You recorded %(long)s for %(date)s yourself. If this is the same, press No.", **what)
-    return language.gettext("%(name)s also recorded %(long)s for %(date)s. If this is the same, press No.", **what)
+        return language.gettext("You recorded %(long)s for %(date)s yourself. If this is the same, press No.", **values)
+    return language.gettext("%(name)s also recorded %(long)s for %(date)s. If this is the same, press No.", **values)
 
 
 def describe_entries_of_author(answer: SeveralAnswer, reader: Reader) -> str:
     """Summarize time bank entries that can be confirmed together, such as `3 entries by Ana: 5 hours from Ben.`"""
-    language, number = reader.language, len(answer.entries)
+    language, count = reader.language, len(answer.entries)
     return language.ngettext(
         "%(number)s entry by %(name)s: %(long)s from %(people)s.",
         "%(number)s entries by %(name)s: %(long)s from %(people)s.",
-        number,
-        number=number,
+        count,
+        number=count,
         name=answer.author.name,
         long=format_duration(answer.minutes, language),
-        people=language.format_list([one.name for one in answer.gave]),
+        people=language.format_list([giver.name for giver in answer.gave]),
     )
 
 

@@ -50,15 +50,15 @@ class _EntryView(NamedTuple):
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the time bank's row for the council's overview page ("Us"), with the reader's balance."""
     language, minutes = get_reader(visit).language, queries.compute_balances(visit.council)[visit.me]
-    long = format_duration(abs(minutes), language)
-    words = (
-        language.gettext("Given: %(long)s", long=long)
+    duration = format_duration(abs(minutes), language)
+    note = (
+        language.gettext("Given: %(long)s", long=duration)
         if minutes > 0
-        else language.gettext("Received: %(long)s", long=long)
+        else language.gettext("Received: %(long)s", long=duration)
         if minutes
         else language.gettext("As much given as received")
     )
-    yield SharedItem(4, "hours", language.gettext("Time bank"), words, bool(queries.list_years(visit.council)))
+    yield SharedItem(4, "hours", language.gettext("Time bank"), note, bool(queries.list_years(visit.council)))
 
 
 @get("/c/{council:str}/hours", sync_to_thread=False)
@@ -70,26 +70,28 @@ def show_hours(
     what, day, minutes: initial values of the form for recording work done for the whole council.
     """
     reader = get_reader(visit)
-    here = today(reader.now, reader.language.zone)
-    found = queries.build_hours(visit.service, visit.council, visit.names, visit.me, _MAX_LATEST + queries.MAX_ASKED)
-    asks = {one.entry for one in found.asked}
+    current_day = today(reader.now, reader.language.zone)
+    hours = queries.build_hours(visit.service, visit.council, visit.names, visit.me, _MAX_LATEST + queries.MAX_ASKED)
+    asked_ids = {entry.entry for entry in hours.asked}
     return render_page(
         visit,
         "hours.html",
         "us",
-        it=found,
-        balance=messages.describe_balance(found, reader),
-        asked=[_build_entry_view(visit, one) for one in found.asked],
-        several=[(messages.describe_entries_of_author(one, reader), one) for one in found.several[:_MAX_AUTHORS]],
-        latest=[_build_entry_view(visit, one) for one in found.entries if one.entry not in asks][:_MAX_LATEST],
-        others=[one for one in visit.people if one.membership != reader.me],
-        beside=[one for above in beyond(visit.service, visit.council, visit.me) for one in above.beside],
+        it=hours,
+        balance=messages.describe_balance(hours, reader),
+        asked=[_build_entry_view(visit, entry) for entry in hours.asked],
+        several=[(messages.describe_entries_of_author(batch, reader), batch) for batch in hours.several[:_MAX_AUTHORS]],
+        latest=[_build_entry_view(visit, entry) for entry in hours.entries if entry.entry not in asked_ids][
+            :_MAX_LATEST
+        ],
+        others=[person for person in visit.people if person.membership != reader.me],
+        beside=[sibling for parent in beyond(visit.service, visit.council, visit.me) for sibling in parent.beside],
         lengths=[(minutes, format_duration(minutes, reader.language)) for minutes in _LENGTHS],
-        gifts=[(minutes, format_duration(minutes, reader.language)) for minutes in _list_gift_lengths(found.balance)],
-        today=here.isoformat(),
+        gifts=[(minutes, format_duration(minutes, reader.language)) for minutes in _list_gift_lengths(hours.balance)],
+        today=current_day.isoformat(),
         draft=what[:_MAX_TEXT],
-        took=min(_LENGTHS, key=lambda one: abs(one - minutes)),
-        when=(here if day is None else min(day, here)).isoformat(),
+        took=min(_LENGTHS, key=lambda length: abs(length - minutes)),
+        when=(current_day if day is None else min(day, current_day)).isoformat(),
         promise=reader.language.gettext(messages.HOURS_NOTICE),
         public=visit.council.charter.visibility == "public",
         **_build_common_context(visit),
@@ -107,16 +109,16 @@ def show_hours_history(
     skip: how many entries to skip, for paging.
     """
     member, start = Membership(parse_operation_id(who)) if who else None, max(0, skip)
-    found = queries.build_hours(
+    hours = queries.build_hours(
         visit.service, visit.council, visit.names, visit.me, start + _PAGE_SIZE + 1, year or None, member
     )
-    more = urlencode({"year": year, "who": who, "skip": start + _PAGE_SIZE})
+    query = urlencode({"year": year, "who": who, "skip": start + _PAGE_SIZE})
     return render_page(
         visit,
         "hours_history.html",
         "us",
-        found=[_build_entry_view(visit, one) for one in found.entries[start : start + _PAGE_SIZE]],
-        earlier=f"?{more}" if len(found.entries) > start + _PAGE_SIZE else None,
+        found=[_build_entry_view(visit, entry) for entry in hours.entries[start : start + _PAGE_SIZE]],
+        earlier=f"?{query}" if len(hours.entries) > start + _PAGE_SIZE else None,
         years=queries.list_years(visit.council),
         year=year,
         members=visit.people,
@@ -135,8 +137,8 @@ def _list_gift_lengths(balance: int) -> list[int]:
 
 def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
     """Show the time bank entry `id` with its comments. Return None if the id belongs to something else."""
-    found = queries.find_hours_entry(visit.service, visit.council, visit.names, visit.me, id)
-    if found is None:
+    answer = queries.find_hours_entry(visit.service, visit.council, visit.names, visit.me, id)
+    if answer is None:
         return None
     entry = visit.council.book.entry(id)
     text = None if entry is None else entry.body.text
@@ -144,10 +146,10 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         visit,
         "entry.html",
         "us",
-        it=found,
-        told=_build_entry_view(visit, found),
-        undo=_can_undo(visit, found),
-        asked=any(one.id == id for one in queries.list_entries_to_confirm(visit.council, visit.me)),
+        it=answer,
+        told=_build_entry_view(visit, answer),
+        undo=_can_undo(visit, answer),
+        asked=any(other.id == id for other in queries.list_entries_to_confirm(visit.council, visit.me)),
         said=list_comments(visit.service, visit.council, visit.names, id),
         today=today(get_reader(visit).now, get_reader(visit).language.zone).isoformat(),
         attachment=None if text is None or text in visit.council.erased(id) else text,
@@ -161,24 +163,28 @@ def _can_undo(visit: Visit, entry: EntryAnswer) -> bool:
     That is allowed for the member who gave the time, and for the receiver if the receiver recorded the entry. It is not
     allowed for gifts, or for entries that await confirmation or were corrected already.
     """
-    me, gave, had = get_reader(visit).me, entry.gave.membership, None if entry.had is None else entry.had.membership
-    mine = me in (gave, had if entry.author.membership == me else None)
-    waits = (
+    me, giver, receiver = (
+        get_reader(visit).me,
+        entry.gave.membership,
+        None if entry.had is None else entry.had.membership,
+    )
+    is_allowed = me in (giver, receiver if entry.author.membership == me else None)
+    is_excluded = (
         entry.waits
         or entry.anybody
         or entry.on
         or parse_operation_id(entry.entry) in list_corrected_entries(visit.council)
     )
-    return mine and None not in (gave, had) and not waits
+    return is_allowed and None not in (giver, receiver) and not is_excluded
 
 
-def _build_entry_view(visit: Visit, one: EntryAnswer) -> _EntryView:
+def _build_entry_view(visit: Visit, entry: EntryAnswer) -> _EntryView:
     reader = get_reader(visit)
     return _EntryView(
-        one,
-        messages.describe_entry(one, reader),
-        messages.describe_entry_state(one, reader),
-        messages.describe_possible_duplicate(one, reader),
+        entry,
+        messages.describe_entry(entry, reader),
+        messages.describe_entry_state(entry, reader),
+        messages.describe_possible_duplicate(entry, reader),
     )
 
 

@@ -36,29 +36,31 @@ _MAX_ASKED_FIRST: Final = 3
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    for one in list_unconfirmed_entries(snapshot):
-        if one.entry.body.unit != MINUTES:
+    for unconfirmed in list_unconfirmed_entries(snapshot):
+        if unconfirmed.entry.body.unit != MINUTES:
             continue
-        able = (
-            one.list_confirmers(snapshot, snapshot.members)
-            if one.needs_common_yes and not one.denied_by
+        confirmers = (
+            unconfirmed.list_confirmers(snapshot, snapshot.members)
+            if unconfirmed.needs_common_yes and not unconfirmed.denied_by
             else NO_MEMBERS
         )
-        sort, whom = (
-            ("hours", one.asked)
-            if one.asked or one.has_departed
-            else ("ours", _choose_asked_members(snapshot, one, able))
+        kind, asked = (
+            ("hours", unconfirmed.asked)
+            if unconfirmed.asked or unconfirmed.has_departed
+            else ("ours", _choose_asked_members(snapshot, unconfirmed, confirmers))
         )
-        if one.has_departed and not one.asked:
-            sort, whom = "unsaid", snapshot.members & {one.entry.author}
-        ask = ActionRequest(sort, whom, one.entry.time, one.entry.author, together=True)
-        if one.asked:
-            ask = one.announce(snapshot, ask, _HELP_ANNOUNCED)
-        if one.asked and is_undo(snapshot.council.book, one.entry):
-            ask = ask._replace(says=ENTRY_DISPUTED, words=_describe_help(snapshot, one))
-        yield one.build_item(snapshot, [ask, *one.build_denial_requests(snapshot, "unsaid")], able)
-    for who in snapshot.members if snapshot.council.head.parents else ():
-        yield from _list_missing_entries(snapshot, who)
+        if unconfirmed.has_departed and not unconfirmed.asked:
+            kind, asked = "unsaid", snapshot.members & {unconfirmed.entry.author}
+        request = ActionRequest(kind, asked, unconfirmed.entry.time, unconfirmed.entry.author, together=True)
+        if unconfirmed.asked:
+            request = unconfirmed.announce(snapshot, request, _HELP_ANNOUNCED)
+        if unconfirmed.asked and is_undo(snapshot.council.book, unconfirmed.entry):
+            request = request._replace(says=ENTRY_DISPUTED, words=_describe_help(snapshot, unconfirmed))
+        yield unconfirmed.build_item(
+            snapshot, [request, *unconfirmed.build_denial_requests(snapshot, "unsaid")], confirmers
+        )
+    for member in snapshot.members if snapshot.council.head.parents else ():
+        yield from _list_missing_entries(snapshot, member)
 
 
 def _describe_help(snapshot: CouncilSnapshot, unconfirmed: UnconfirmedEntry) -> str:
@@ -66,45 +68,45 @@ def _describe_help(snapshot: CouncilSnapshot, unconfirmed: UnconfirmedEntry) -> 
 
     unconfirmed: the recipient's entry that would reverse the record once the helper agrees.
     """
-    (_, _, _), (_, had, minutes) = sorted(unconfirmed.entry.body.lines, key=lambda line: line[2])
-    language, name = snapshot.names.language, snapshot.names.person(Membership(had)).name
+    (_, _, _), (_, member, minutes) = sorted(unconfirmed.entry.body.lines, key=lambda line: line[2])
+    language, name = snapshot.names.language, snapshot.names.person(Membership(member)).name
     return language.gettext("You helped %(others)s for %(long)s.", others=name, long=format_duration(minutes, language))
 
 
-def _choose_asked_members(snapshot: CouncilSnapshot, one: UnconfirmedEntry, able: MemberSet) -> MemberSet:
+def _choose_asked_members(snapshot: CouncilSnapshot, unconfirmed: UnconfirmedEntry, confirmers: MemberSet) -> MemberSet:
     """Return the members who are asked to confirm hours that someone worked for everyone.
 
-    For a week, only a few of the members who can confirm them (`able`) are asked. They are different for each author
-    and day. After that, all of them are asked.
+    For a week, only a few of `confirmers` are asked. They are different for each author and day. After that, all of
+    them are asked.
     """
-    day = one.entry.author + one.entry.body.day.encode()
-    if not able or snapshot.has_passed(one.entry.time + _WEEK):
-        return able
-    return frozenset(nsmallest(_MAX_ASKED_FIRST, able, key=lambda who: sha256(who + day).digest()))
+    seed = unconfirmed.entry.author + unconfirmed.entry.body.day.encode()
+    if not confirmers or snapshot.has_passed(unconfirmed.entry.time + _WEEK):
+        return confirmers
+    return frozenset(nsmallest(_MAX_ASKED_FIRST, confirmers, key=lambda member: sha256(member + seed).digest()))
 
 
-def _list_missing_entries(snapshot: CouncilSnapshot, who: bytes) -> Iterator[PendingItem]:
-    """Yield a pending item for each parent council whose accounts the delegate `who` has to reconcile with ours.
+def _list_missing_entries(snapshot: CouncilSnapshot, delegate: bytes) -> Iterator[PendingItem]:
+    """Yield a pending item for each parent council whose accounts `delegate` has to reconcile with ours.
 
     The item is about hours between two councils that are recorded on one side only.
     """
-    if not any(list_delegate_seats(snapshot.service, snapshot.council, who)):
+    if not any(list_delegate_seats(snapshot.service, snapshot.council, delegate)):
         return
-    for above in list_parent_hours(snapshot.service, snapshot.council, Membership(who)):
-        missing = [one for beside in above.beside for one in (*beside.lacks, *beside.ours)]
-        if above.mine and missing:
-            last = max(missing, key=lambda one: (one.day, one.entry))
-            ask = ActionRequest("carry", [who], day_start(last.day, snapshot.zone), words=above.parent_name)
-            yield PendingItem(last.entry, (ask,), can={"book.entry": frozenset({who})})
+    for parent in list_parent_hours(snapshot.service, snapshot.council, Membership(delegate)):
+        missing = [entry for sibling in parent.beside for entry in (*sibling.lacks, *sibling.ours)]
+        if parent.mine and missing:
+            last = max(missing, key=lambda entry: (entry.day, entry.entry))
+            request = ActionRequest("carry", [delegate], day_start(last.day, snapshot.zone), words=parent.parent_name)
+            yield PendingItem(last.entry, (request,), can={"book.entry": frozenset({delegate})})
 
 
 def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
     """Yield how much time each member owes the whole council, or is owed by it."""
     for member, minutes in compute_balances(snapshot.council).items():
         if minutes and member in snapshot.members:
-            who, whom = (member, b"") if minutes < 0 else (b"", member)
+            debtor, creditor = (member, b"") if minutes < 0 else (b"", member)
             yield Debt(
-                who, whom, MINUTES, abs(minutes), partial(format_duration, abs(minutes), snapshot.names.language)
+                debtor, creditor, MINUTES, abs(minutes), partial(format_duration, abs(minutes), snapshot.names.language)
             )
 
 

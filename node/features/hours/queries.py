@@ -33,35 +33,39 @@ def build_hours(
     council: Council,
     names: PeopleNames,
     me: Membership,
-    most: int | None = None,
+    limit: int | None = None,
     year: str | None = None,
     member: Membership | None = None,
 ) -> HoursAnswer:
     """Return the time bank as the member `me` sees it: their balance, the entries to confirm, and the latest entries.
 
-    most: the maximum number of latest entries.
+    limit: the maximum number of latest entries.
     year, member: only list latest entries of that year, and with that member.
     """
-    book, waits, mine = council.book, list_entries_to_confirm(council, me), list_hours_entries(council, member=me)
-    alike, undone = (
-        _find_possible_duplicates(council, names, me, waits[-MAX_ASKED:], mine),
+    book, unconfirmed, own_entries = (
+        council.book,
+        list_entries_to_confirm(council, me),
+        list_hours_entries(council, member=me),
+    )
+    duplicates, undone = (
+        _find_possible_duplicates(council, names, me, unconfirmed[-MAX_ASKED:], own_entries),
         _list_undone_entries(council),
     )
-    denied = (entry for entry in mine if _split_entry(entry)[1] == me and book.counts(entry.id))
+    denied = (entry for entry in own_entries if _split_entry(entry)[1] == me and book.counts(entry.id))
     return HoursAnswer(
         balance=compute_balances(council)[me],
         denied=sum(_split_entry(entry)[2] for entry in denied if me in book.said(entry.id, no=True)),
         asked=[
-            _build_entry(service, council, names, entry, undone, alike.get(entry.id))
-            for entry in waits[: -MAX_ASKED - 1 : -1]
+            _build_entry(service, council, names, entry, undone, duplicates.get(entry.id))
+            for entry in unconfirmed[: -MAX_ASKED - 1 : -1]
         ],
-        waiting=len(waits),
+        waiting=len(unconfirmed),
         several=_group_by_author(
-            names, [entry for entry in waits[-MAX_ASKED:] if not (book.is_gift(entry) or is_undo(book, entry))]
+            names, [entry for entry in unconfirmed[-MAX_ASKED:] if not (book.is_gift(entry) or is_undo(book, entry))]
         ),
         entries=[
             _build_entry(service, council, names, entry, undone)
-            for entry in list_hours_entries(council, year, member)[::-1][: None if most is None else max(0, most)]
+            for entry in list_hours_entries(council, year, member)[::-1][: None if limit is None else max(0, limit)]
         ],
         newer=book.unread(),
     )
@@ -72,25 +76,25 @@ def compute_balances(council: Council) -> Counter[bytes]:
 
     The balances of members who left and returned are added up.
     """
-    found, back = Counter[bytes](), list_returned_members(council)
+    balances, returned = Counter[bytes](), list_returned_members(council)
     for account, minutes in council.book.balances().items():
         if account.sort == MEMBER_ACCOUNT:
-            found[back.get(account.name, account.name)] += minutes
-    return found
+            balances[returned.get(account.name, account.name)] += minutes
+    return balances
 
 
 def find_hours_entry(
     service: CouncilService, council: Council, names: PeopleNames, me: Membership, id: bytes
 ) -> EntryAnswer | None:
     """Return the time bank entry `id` as the member `me` sees it, or None if the id belongs to something else."""
-    found = council.book.entry(id)
-    if found is None or found.body.unit != MINUTES:
+    stored = council.book.entry(id)
+    if stored is None or stored.body.unit != MINUTES:
         return None
-    waits = [entry for entry in list_entries_to_confirm(council, me) if entry.id == id]
-    alike = _find_possible_duplicates(
-        council, names, me, waits, list_hours_entries(council, member=me) if waits else ()
+    unconfirmed = [entry for entry in list_entries_to_confirm(council, me) if entry.id == id]
+    duplicates = _find_possible_duplicates(
+        council, names, me, unconfirmed, list_hours_entries(council, member=me) if unconfirmed else ()
     )
-    return _build_entry(service, council, names, found, _list_undone_entries(council), alike.get(id))
+    return _build_entry(service, council, names, stored, _list_undone_entries(council), duplicates.get(id))
 
 
 def list_hours_entries(
@@ -100,11 +104,11 @@ def list_hours_entries(
 
     Callers must not change the list.
     """
-    found = _index_entries(council)
-    every = found.entries if member is None else found.by_member.get(member, [])
-    if before := {one for one, now in list_returned_members(council).items() if now == member}:
-        every = [entry for entry in found.entries if not {member, *before}.isdisjoint(_split_entry(entry)[:2])]
-    return every if year is None else [entry for entry in every if entry.body.day.startswith(f"{year}-")]
+    index = _index_entries(council)
+    entries = index.entries if member is None else index.by_member.get(member, [])
+    if former_ids := {old for old, current in list_returned_members(council).items() if current == member}:
+        entries = [entry for entry in index.entries if not {member, *former_ids}.isdisjoint(_split_entry(entry)[:2])]
+    return entries if year is None else [entry for entry in entries if entry.body.day.startswith(f"{year}-")]
 
 
 class _EntryIndex(NamedTuple):
@@ -125,14 +129,16 @@ def _select_hours_entry(_: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry
 
 
 @cached_sum(_select_hours_entry)
-def _index_entries(every: list[SignedEntry[Entry]]) -> _EntryIndex:
-    of = defaultdict[bytes, list[SignedEntry[Entry]]](list)
-    for entry in every:
+def _index_entries(entries: list[SignedEntry[Entry]]) -> _EntryIndex:
+    by_member = defaultdict[bytes, list[SignedEntry[Entry]]](list)
+    for entry in entries:
         (_, first, _), (_, second, _) = entry.body.lines
-        of[first].append(entry)
+        by_member[first].append(entry)
         if second != first:
-            of[second].append(entry)
-    return _EntryIndex(every, dict(of), sorted({entry.body.day.partition("-")[0] for entry in every}, reverse=True))
+            by_member[second].append(entry)
+    return _EntryIndex(
+        entries, dict(by_member), sorted({entry.body.day.partition("-")[0] for entry in entries}, reverse=True)
+    )
 
 
 @cached_by_entry
@@ -154,13 +160,13 @@ def list_entries_to_confirm(council: Council, me: Membership) -> list[SignedEntr
     return [entry for entry in council.book.asked(me) if entry.body.unit == MINUTES]
 
 
-def _split_entry(written: SignedEntry[Entry]) -> tuple[bytes, bytes, int]:
+def _split_entry(entry: SignedEntry[Entry]) -> tuple[bytes, bytes, int]:
     """Return who helped whom for how long, according to a time bank entry: (giver, receiver, minutes).
 
     Giver and receiver are account names: a membership id, or empty for the whole council.
     """
-    (_, had, _), (_, gave, minutes) = sorted(written.body.lines, key=lambda line: line[2])
-    return gave, had, minutes
+    (_, receiver, _), (_, giver, minutes) = sorted(entry.body.lines, key=lambda line: line[2])
+    return giver, receiver, minutes
 
 
 def is_undo(book: Book, entry: SignedEntry[Entry]) -> bool:
@@ -168,70 +174,70 @@ def is_undo(book: Book, entry: SignedEntry[Entry]) -> bool:
 
     The member who gave the time can reverse an entry alone. Otherwise both members have to agree.
     """
-    first = None if entry.body.on is None else book.entry(entry.body.on)
-    if first is None or not first.body.unit == entry.body.unit == MINUTES or not book.counts(first.id):
+    original = None if entry.body.on is None else book.entry(entry.body.on)
+    if original is None or not original.body.unit == entry.body.unit == MINUTES or not book.counts(original.id):
         return False
-    mirrored = [(sort, name, -amount) for sort, name, amount in first.body.lines]
-    return entry.author in _split_entry(first)[:2] and mirrored == [tuple(line) for line in entry.body.lines]
+    mirrored = [(kind, name, -amount) for kind, name, amount in original.body.lines]
+    return entry.author in _split_entry(original)[:2] and mirrored == [tuple(line) for line in entry.body.lines]
 
 
 def _build_entry(
     service: CouncilService,
     council: Council,
     names: PeopleNames,
-    written: SignedEntry[Entry],
+    entry: SignedEntry[Entry],
     undone: Container[bytes],
-    alike: AlikeAnswer | None = None,
+    duplicate: AlikeAnswer | None = None,
 ) -> EntryAnswer:
-    body, missing = written.body, council.book.missing(written.id)
-    gave, had, minutes = _split_entry(written)
-    waits = next((Membership(one.name) for one in missing if one.sort == MEMBER_ACCOUNT), None)
+    body, missing = entry.body, council.book.missing(entry.id)
+    giver, receiver, minutes = _split_entry(entry)
+    awaited = next((Membership(account.name) for account in missing if account.sort == MEMBER_ACCOUNT), None)
     return EntryAnswer(
-        entry=format_operation_id(written.id),
-        author=names.person(written.author),
-        time=written.time,
+        entry=format_operation_id(entry.id),
+        author=names.person(entry.author),
+        time=entry.time,
         day=body.day,
         minutes=minutes,
-        gave=names.person(gave),
-        had=names.person(had) if had else None,
-        text=attachment_text(service, council, written.id, body.text),
+        gave=names.person(giver),
+        had=names.person(receiver) if receiver else None,
+        text=attachment_text(service, council, entry.id, body.text),
         on=None if body.on is None else format_operation_id(body.on),
-        gift=council.book.is_gift(written),
-        undoes=is_undo(council.book, written),
-        undone=written.id in undone,
-        waits=None if waits is None else names.person(waits),
-        left=waits is not None and waits not in council.head.members,
-        anybody=any(one.sort != MEMBER_ACCOUNT for one in missing),
-        no=[names.person(member) for member in sorted(council.book.said(written.id, no=True))],
-        silence=find_silence(council.book, written.id),
-        alike=alike,
-        remarks=_count_comments(council, written.id),
+        gift=council.book.is_gift(entry),
+        undoes=is_undo(council.book, entry),
+        undone=entry.id in undone,
+        waits=None if awaited is None else names.person(awaited),
+        left=awaited is not None and awaited not in council.head.members,
+        anybody=any(account.sort != MEMBER_ACCOUNT for account in missing),
+        no=[names.person(member) for member in sorted(council.book.said(entry.id, no=True))],
+        silence=find_silence(council.book, entry.id),
+        alike=duplicate,
+        remarks=_count_comments(council, entry.id),
     )
 
 
-def _group_by_author(names: PeopleNames, waits: Iterable[SignedEntry[Entry]]) -> list[SeveralAnswer]:
-    by = defaultdict[Membership, list[SignedEntry[Entry]]](list)
-    for entry in waits:
-        by[entry.author].append(entry)
+def _group_by_author(names: PeopleNames, unconfirmed: Iterable[SignedEntry[Entry]]) -> list[SeveralAnswer]:
+    by_author = defaultdict[Membership, list[SignedEntry[Entry]]](list)
+    for entry in unconfirmed:
+        by_author[entry.author].append(entry)
     return [
         SeveralAnswer(
             author=names.person(author),
-            entries=[format_operation_id(entry.id) for entry in reversed(wrote)],
-            minutes=sum(_split_entry(entry)[2] for entry in wrote),
-            gave=[names.person(gave) for gave in dict.fromkeys(_split_entry(entry)[0] for entry in wrote)],
+            entries=[format_operation_id(entry.id) for entry in reversed(entries)],
+            minutes=sum(_split_entry(entry)[2] for entry in entries),
+            gave=[names.person(giver) for giver in dict.fromkeys(_split_entry(entry)[0] for entry in entries)],
         )
-        for author, wrote in sorted(by.items(), key=lambda one: (-len(one[1]), one[0]))
-        if len(wrote) > 1
+        for author, entries in sorted(by_author.items(), key=lambda item: (-len(item[1]), item[0]))
+        if len(entries) > 1
     ]
 
 
 def _count_comments(council: Council, id: bytes) -> int:
-    found, todo = 0, [id]
-    while todo:
-        under = council.talk.thread.get(todo.pop(), ())
-        found += len(under)
-        todo += under
-    return found
+    count, stack = 0, [id]
+    while stack:
+        replies = council.talk.thread.get(stack.pop(), ())
+        count += len(replies)
+        stack += replies
+    return count
 
 
 def _find_possible_duplicates(
@@ -249,21 +255,23 @@ def _find_possible_duplicates(
     unconfirmed: the entries that `me` has to confirm.
     own_entries: all entries about help given or received by `me`.
     """
-    between = defaultdict[tuple[bytes, bytes], list[SignedEntry[Entry]]](list)
+    by_pair = defaultdict[tuple[bytes, bytes], list[SignedEntry[Entry]]](list)
     for entry in own_entries:
         if council.book.is_gift(entry):
             continue
-        between[_split_entry(entry)[:2]].append(entry)
-    found = {}
+        by_pair[_split_entry(entry)[:2]].append(entry)
+    duplicates = {}
     for entry in unconfirmed:
-        for other in between[_split_entry(entry)[:2]]:
+        for other in by_pair[_split_entry(entry)[:2]]:
             if _is_possible_duplicate(entry, other, me) and not council.book.said(other.id, no=True) & {
                 me,
                 other.author,
             }:
                 minutes, day = _split_entry(other)[2], other.body.day
-                found[entry.id] = AlikeAnswer(format_operation_id(other.id), names.person(other.author), day, minutes)
-    return found
+                duplicates[entry.id] = AlikeAnswer(
+                    format_operation_id(other.id), names.person(other.author), day, minutes
+                )
+    return duplicates
 
 
 def _is_possible_duplicate(entry: SignedEntry[Entry], other: SignedEntry[Entry], me: Membership) -> bool:
@@ -272,8 +280,8 @@ def _is_possible_duplicate(entry: SignedEntry[Entry], other: SignedEntry[Entry],
     Their days have to be close. In addition, either `me` recorded `other`, perhaps with a different duration, or
     `entry` repeats an earlier `other` by the same author.
     """
-    days = date.fromisoformat(entry.body.day) - date.fromisoformat(other.body.day)
-    again = other.author == entry.author and other.body.lines == entry.body.lines
-    return abs(days.days) <= _MAX_DAYS_APART and (
-        other.author == me or (again and (other.depth, other.id) < (entry.depth, entry.id))
+    gap = date.fromisoformat(entry.body.day) - date.fromisoformat(other.body.day)
+    is_repeat = other.author == entry.author and other.body.lines == entry.body.lines
+    return abs(gap.days) <= _MAX_DAYS_APART and (
+        other.author == me or (is_repeat and (other.depth, other.id) < (entry.depth, entry.id))
     )

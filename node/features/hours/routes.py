@@ -29,11 +29,11 @@ def hours(
     year: only list entries of this year.
     who: only list entries that involve the member with this membership id.
     """
-    found = local.get_council(council)
+    loaded_council = local.get_council(council)
     return given.build_hours(
         local.service,
-        found,
-        PeopleNames(local.service, found),
+        loaded_council,
+        PeopleNames(local.service, loaded_council),
         Membership(parse_operation_id(membership)),
         most,
         year,
@@ -46,9 +46,9 @@ def entry(
     local: NodeDependency, council: FromPath[str], membership: FromPath[str], entry: FromPath[str]
 ) -> EntryAnswer:
     """Return one entry of the time bank, in which members record hours of help, as the given member sees it."""
-    found = local.get_council(council)
-    me, names = Membership(parse_operation_id(membership)), PeopleNames(local.service, found)
-    answer = given.find_hours_entry(local.service, found, names, me, parse_operation_id(entry))
+    loaded_council = local.get_council(council)
+    me, names = Membership(parse_operation_id(membership)), PeopleNames(local.service, loaded_council)
+    answer = given.find_hours_entry(local.service, loaded_council, names, me, parse_operation_id(entry))
     if answer is None:
         raise Refused("hours-unknown", "That is not an entry of hours in this council. To see them: moot hours list")
     return answer

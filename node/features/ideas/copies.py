@@ -1,4 +1,4 @@
-"""Find ideas that say the same in the same words, so that a second copy does not take votes from the first."""
+"""Find ideas with identical texts, so that a duplicate does not take ratings away from the original."""
 
 import unicodedata
 from collections.abc import Mapping
@@ -13,7 +13,7 @@ _INVISIBLE: Final = "Cf"
 
 def normalize_title(title: str) -> str:
     """Return a title without the differences that readers overlook: case, spaces, a full stop, invisible characters."""
-    visible = (sign for sign in unicodedata.normalize("NFKC", title) if unicodedata.category(sign) != _INVISIBLE)
+    visible = (char for char in unicodedata.normalize("NFKC", title) if unicodedata.category(char) != _INVISIBLE)
     return " ".join("".join(visible).split()).rstrip(" .!").casefold()
 
 
@@ -27,11 +27,11 @@ def find_copies(
     texts: idea -> its normalized text, in the order of the log.
     marks: idea -> member -> rating (yes, OK or no).
     """
-    stays, copies = dict[str, bytes](), dict[bytes, bytes]()
+    kept, copies = dict[str, bytes](), dict[bytes, bytes]()
     for idea in sorted(texts, key=lambda idea: -len(marks[idea])):
-        first = stays.setdefault(texts[idea], idea)
-        if first != idea:
-            copies[idea] = first
+        original = kept.setdefault(texts[idea], idea)
+        if original != idea:
+            copies[idea] = original
     return copies
 
 
@@ -45,8 +45,8 @@ def merge_marks(
     marks: idea -> member -> rating (yes, OK or no).
     copies: the id of a duplicate -> the id of the original.
     """
-    merged = {idea: dict(said) for idea, said in marks.items() if idea not in copies}
+    merged = {idea: dict(ratings) for idea, ratings in marks.items() if idea not in copies}
     for copy, idea in copies.items():
-        for who, mark in marks[copy].items():
-            merged[idea].setdefault(who, mark)
+        for member, mark in marks[copy].items():
+            merged[idea].setdefault(member, mark)
     return merged

@@ -27,29 +27,33 @@ class _IdeaText(NamedTuple):
 
 def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
     """Show a page with everything that can be done with one idea. Return None if the id belongs to something else."""
-    found = visit.council.ideas.idea(id)
-    if found is None:
+    stored = visit.council.ideas.idea(id)
+    if stored is None:
         return None
-    it = build_question(visit.service, visit.council, found.body.ask, visit.me, get_reader(visit).now)
-    if it.back:
+    question = build_question(visit.service, visit.council, stored.body.ask, visit.me, get_reader(visit).now)
+    if question.back:
         raise AccessDenied
-    one = next(one for one in (*it.ideas, *it.others) if one.idea == format_operation_id(id))
-    written = [found.body.title, *(() if found.body.text is None else (found.body.text,)), *(found.body.files or ())]
-    left = [index for index in dict.fromkeys(written) if index not in visit.council.erased(id)]
-    text = "\n\n".join(filter(None, (one.title, one.text))) or None
+    idea = next(other for other in (*question.ideas, *question.others) if other.idea == format_operation_id(id))
+    attached = [
+        stored.body.title,
+        *(() if stored.body.text is None else (stored.body.text,)),
+        *(stored.body.files or ()),
+    ]
+    remaining = [index for index in dict.fromkeys(attached) if index not in visit.council.erased(id)]
+    text = "\n\n".join(filter(None, (idea.title, idea.text))) or None
     return render_page(
         visit,
         "comment.html",
         "proposals",
-        it=_IdeaText(one.idea, "topic.idea", one.by, one.time, text, " ".join(map(str, left))),
-        folding=one.folding,
+        it=_IdeaText(idea.idea, "topic.idea", idea.by, idea.time, text, " ".join(map(str, remaining))),
+        folding=idea.folding,
         asked=False,
         edit=None,
         edits="",
         before=[],
         unread=visit.hall.list_muted_suffixes(visit.browser),
-        address=f"{visit.path}/ideas/{it.ask}#{one.idea}",
+        address=f"{visit.path}/ideas/{question.ask}#{idea.idea}",
         anew=None,
-        ask=it.ask,
-        title=one.title if one.state in ("shown", "more") else None,
+        ask=question.ask,
+        title=idea.title if idea.state in ("shown", "more") else None,
     )

@@ -33,13 +33,13 @@ def list_follow_ups(service: CouncilService, council: Council, ask: bytes) -> li
     """
     dag, ballots = council.dag, council.box.ballots
     question, ideas = dag.rows[ask], {dag.rows[id] for id in get_question(council, ask).ideas}
-    made = [
+    derived = [
         id
         for id in (*council.talk.proposals, *ballots)
         if question in (deps := dag.deps(dag.rows[id])) and not ideas.isdisjoint(deps)
     ]
     return [
         FollowUp(format_operation_id(id), find_title(service, council, id), id in ballots)
-        for id in sorted(made, key=lambda id: (council.time_of(id), id))
+        for id in sorted(derived, key=lambda id: (council.time_of(id), id))
         if not (ballots[id].called_off() if id in ballots else council.withdrawn(id))
     ]

@@ -8,17 +8,17 @@ from node.features.ideas.schemas import IdeaAnswer, IdeaMarks, IdeaQuestionAnswe
 from node.i18n.languages import Language, gettext_noop
 
 
-def is_readable(one: IdeaAnswer) -> bool:
+def is_readable(idea: IdeaAnswer) -> bool:
     """Return whether other pages can quote an idea: its text has arrived, and is not hidden.
 
     If more people like an idea than want it hidden, it is quoted. Otherwise, a single person could keep the best idea
     out of a vote.
     """
-    if one.title is None or one.folding is None or not one.folding.folded:
-        return bool(one.title)
-    author = one.by.membership
-    hides = sum(said.hidden and said.member.membership != author for said in one.folding.words)
-    return sum(who.membership != author for who in one.marks.yes) > hides
+    if idea.title is None or idea.folding is None or not idea.folding.folded:
+        return bool(idea.title)
+    author = idea.by.membership
+    hide_votes = sum(vote.hidden and vote.member.membership != author for vote in idea.folding.words)
+    return sum(member.membership != author for member in idea.marks.yes) > hide_votes
 
 
 def describe_marks(marks: IdeaMarks, reader: Reader) -> str:
@@ -32,22 +32,22 @@ def describe_marks(marks: IdeaMarks, reader: Reader) -> str:
     )
 
 
-def describe_result(it: IdeaQuestionAnswer, reader: Reader) -> str:
+def describe_result(question: IdeaQuestionAnswer, reader: Reader) -> str:
     """Describe the best-ranked idea for a question, with its ratings: `Picnic: 4 yes · 3 OK · 1 no`.
 
     Ideas that are hidden or have not arrived are skipped. If no idea is left, describe the number of ideas instead.
     """
-    first = next(filter(is_readable, it.ideas), None)
-    if first is None:
-        return describe_number(len(it.ideas), reader.language)
-    return f"{' '.join((first.title or '').split())}: {describe_marks(first.marks, reader)}"
+    best = next(filter(is_readable, question.ideas), None)
+    if best is None:
+        return describe_number(len(question.ideas), reader.language)
+    return f"{' '.join((best.title or '').split())}: {describe_marks(best.marks, reader)}"
 
 
-def describe_number(ideas: int, language: Language) -> str:
+def describe_number(count: int, language: Language) -> str:
     """Describe how many ideas members have added to a question."""
-    if not ideas:
+    if not count:
         return language.gettext("No ideas yet")
-    return language.ngettext("%(number)s idea", "%(number)s ideas", ideas, number=language.number(ideas))
+    return language.ngettext("%(number)s idea", "%(number)s ideas", count, number=language.number(count))
 
 
 SIGNED: Final = {

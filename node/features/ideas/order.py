@@ -13,22 +13,20 @@ from protocol.council.operations.quick_questions import AnswerChoice
 from protocol.ids import Membership
 
 _MAX_SHOWN: Final = 7
-"""The highest number of ideas of which a page shows all. If there are more, it shows `_CHOSEN` of them."""
-_CHOSEN: Final = 5
-"""The number of ideas that are shown if there are more than that."""
+"""A page shows all ideas up to this number. If there are more, it shows `_SELECTION_SIZE` of them."""
+_SELECTION_SIZE: Final = 5
+"""The number of ideas that are shown if there are more than `_MAX_SHOWN`."""
 _MIN_EXTRA: Final = 3
-_EXTRA_PART: Final = 4
+_EXTRA_DIVISOR: Final = 4
 """In `compute_resistance`, the number of people who answered is divided by this to get the number of extra answers."""
-_ENOUGH_PART: Final = 10
+_SERVED_DIVISOR: Final = 10
 """The number of people who answered is divided by this to get how many people a further idea has to serve.
 
 These are people who like none of the ideas chosen before. If no idea serves enough of them, everyone counts again.
 """
-_MIN_ENOUGH: Final = 2
-_KNOWN_PART: Final = 3
-"""The divisor that gives how many people must have answered yes, OK or no to an idea before it can come first: a
-third.
-"""
+_MIN_SERVED: Final = 2
+_RATED_DIVISOR: Final = 3
+"""The number of participants is divided by this to get how many ratings an idea needs before it can come first."""
 
 Marks = Mapping[Membership, AnswerChoice]
 
@@ -52,10 +50,10 @@ def weigh_objections(marks: Mapping[bytes, Marks]) -> dict[Membership, Fraction]
     marks: idea -> member -> rating.
     """
     accepted, rejected = Counter[Membership](), Counter[Membership]()
-    for said in marks.values():
-        for who, mark in said.items():
-            (rejected if mark == "no" else accepted)[who] += 1
-    return {who: 1 + min(Fraction(1), Fraction(accepted[who] + 1, number)) for who, number in rejected.items()}
+    for ratings in marks.values():
+        for member, mark in ratings.items():
+            (rejected if mark == "no" else accepted)[member] += 1
+    return {member: 1 + min(Fraction(1), Fraction(accepted[member] + 1, count)) for member, count in rejected.items()}
 
 
 def compute_resistance(
@@ -69,9 +67,9 @@ def compute_resistance(
     marks: the idea's ratings, by member.
     objections: member -> the weight of their "no", where it differs from 2.
     """
-    extra = max(_MIN_EXTRA, participant_count // _EXTRA_PART)
-    words = Counter(marks.values())
-    against = words["if need be"] + sum(objections.get(who, 2) for who, mark in marks.items() if mark == "no")
+    extra = max(_MIN_EXTRA, participant_count // _EXTRA_DIVISOR)
+    counts = Counter(marks.values())
+    against = counts["if need be"] + sum(objections.get(member, 2) for member, mark in marks.items() if mark == "no")
     return Fraction(against + extra, len(marks) + extra)
 
 
@@ -83,41 +81,43 @@ def order_ideas(marks: Mapping[bytes, Marks], participants: Collection[Membershi
     participants: everyone who rated any idea, or who wrote one of those in `marks`.
     """
     objections = weigh_objections(marks)
-    resistance = {idea: compute_resistance(said, len(participants), objections) for idea, said in marks.items()}
-    ranked = sorted(marks, key=lambda idea: (_is_new(marks[idea], len(participants)), resistance[idea], idea))
+    resistance = {idea: compute_resistance(ratings, len(participants), objections) for idea, ratings in marks.items()}
+    ranked = sorted(marks, key=lambda idea: (_has_few_ratings(marks[idea], len(participants)), resistance[idea], idea))
     if len(ranked) <= _MAX_SHOWN:
         return IdeaOrder(ranked, [])
-    chosen = _choose_for_all(ranked, marks, frozenset(participants))
+    chosen = _select_ideas(ranked, marks, frozenset(participants))
     return IdeaOrder([idea for idea in ranked if idea in chosen], [idea for idea in ranked if idea not in chosen])
 
 
-def _is_new(marks: Marks, participant_count: int) -> bool:
+def _has_few_ratings(marks: Marks, participant_count: int) -> bool:
     """Return whether fewer than a third of the participants have rated an idea.
 
     marks: its ratings, by member.
     """
-    return len(marks) * _KNOWN_PART < participant_count
+    return len(marks) * _RATED_DIVISOR < participant_count
 
 
-def _choose_for_all(
+def _select_ideas(
     ranked: Collection[bytes], marks: Mapping[bytes, Marks], participants: frozenset[Membership]
 ) -> Collection[bytes]:
-    """Choose `_CHOSEN` ideas to display, so that as many participants as possible like at least one of them.
+    """Choose `_SELECTION_SIZE` ideas to display, so that as many participants as possible like at least one of them.
 
     This is used if there are too many ideas to show all.
 
     ranked: the ids of all ideas, the best first.
     marks: idea -> member -> rating.
     """
-    likes = {idea: {who for who, mark in marks[idea].items() if mark == "yes"} for idea in ranked}
-    left, chosen, unserved = list(ranked), list[bytes](), participants
-    while len(chosen) < _CHOSEN:
-        served = {idea: len(likes[idea] & unserved) for idea in left}
-        best = max(left, key=served.__getitem__) if chosen else left[0]  # of equal ones, the first
-        if unserved != participants and (served[best] < _MIN_ENOUGH or served[best] * _ENOUGH_PART < len(participants)):
-            unserved = participants  # the others are too few, so everyone counts again
+    likes = {idea: {member for member, mark in marks[idea].items() if mark == "yes"} for idea in ranked}
+    remaining, chosen, unserved = list(ranked), list[bytes](), participants
+    while len(chosen) < _SELECTION_SIZE:
+        served = {idea: len(likes[idea] & unserved) for idea in remaining}
+        best = max(remaining, key=served.__getitem__) if chosen else remaining[0]  # Ties go to the better rank.
+        if unserved != participants and (
+            served[best] < _MIN_SERVED or served[best] * _SERVED_DIVISOR < len(participants)
+        ):
+            unserved = participants  # No idea serves enough of the remaining people, so count everyone again.
             continue
-        left.remove(best)
+        remaining.remove(best)
         chosen.append(best)
         unserved -= likes[best]
     return chosen
@@ -130,7 +130,7 @@ def count_exclusive_likes(marks: Mapping[bytes, Marks], shown: Collection[bytes]
     """
     liked = dict[Membership, list[bytes]]()
     for idea in shown:
-        for who, mark in marks[idea].items():
+        for member, mark in marks[idea].items():
             if mark == "yes":
-                liked.setdefault(who, []).append(idea)
-    return {idea: sum(own == [idea] for own in liked.values()) for idea in shown}
+                liked.setdefault(member, []).append(idea)
+    return {idea: sum(ideas == [idea] for ideas in liked.values()) for idea in shown}

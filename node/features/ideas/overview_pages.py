@@ -39,26 +39,26 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     If the ideas are many or long, the form only links to the question's own page. None if the question has ended, or if
     the id belongs to something else.
     """
-    it = _find_question(visit, parse_operation_id(id))
-    if it is None or it.back or it.over:
+    question = _find_question(visit, parse_operation_id(id))
+    if question is None or question.back or question.over:
         return None
-    rows = list_next_rows(it)
+    rows = list_next_rows(question)
     ideas = [row.idea for row in rows if row.idea is not None]
-    what = {
-        "it": it,
+    context = {
+        "it": question,
         "rows": rows,
         "fits": _fits_on_card(ideas),
-        "best": find_best(it),
+        "best": find_best(question),
         "follow_ups": list_follow_ups(visit.service, visit.council, parse_operation_id(id)),
         **build_text_functions(get_reader(visit)),
     }
-    return AnswerForm("ideas_answer.html", what, it.title, it.until)
+    return AnswerForm("ideas_answer.html", context, question.title, question.until)
 
 
 def _fits_on_card(ideas: Sequence[IdeaAnswer]) -> bool:
     return len(ideas) <= _MAX_IDEAS and all(
-        len(one.title or "") <= _MAX_IDEA_LENGTH and not one.text and not one.files and one.folding is None
-        for one in ideas
+        len(idea.title or "") <= _MAX_IDEA_LENGTH and not idea.text and not idea.files and idea.folding is None
+        for idea in ideas
     )
 
 
@@ -75,26 +75,28 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
     Questions without any ideas are included, so that everyone can add the first one.
     """
     reader = get_reader(visit)
-    for it in list_questions(visit.service, visit.council, visit.me, reader.now, since=reader.now):
-        if it.back or it.over or it.waits or it.title is None:
+    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=reader.now):
+        if question.back or question.over or question.waits or question.title is None:
             continue
-        new = len(it.to_mark) if has_marked(visit, parse_operation_id(it.ask)) else 0
-        words = _describe_new_ideas(it, reader.language) if new else _describe_state(it, reader)
-        address = f"{visit.path}/ideas/{it.ask}"
-        answered = it.people - len(it.missing)
-        yield AnsweredQuestion(it.until, it.title, words, address, answered, it.people, has_news=new > 0)
+        new_count = len(question.to_mark) if has_marked(visit, parse_operation_id(question.ask)) else 0
+        summary = _describe_new_ideas(question, reader.language) if new_count else _describe_state(question, reader)
+        address = f"{visit.path}/ideas/{question.ask}"
+        answered = question.people - len(question.missing)
+        yield AnsweredQuestion(
+            question.until, question.title, summary, address, answered, question.people, has_news=new_count > 0
+        )
 
 
-def _describe_new_ideas(it: IdeaQuestionAnswer, language: Language) -> str:
+def _describe_new_ideas(question: IdeaQuestionAnswer, language: Language) -> str:
     """Name the idea that the reader has not answered (yes, OK or no) yet. If there are several, say how many."""
-    new = [one for one in it.ideas if one.idea in it.to_mark]
+    new = [idea for idea in question.ideas if idea.idea in question.to_mark]
     if len(new) == 1 and is_readable(new[0]):
         return language.gettext("New idea: %(title)s", title=" ".join((new[0].title or "").split()))
     return language.ngettext("%(number)s new idea", "%(number)s new ideas", len(new), number=language.number(len(new)))
 
 
-def _describe_state(it: IdeaQuestionAnswer, reader: Reader) -> str:
-    return describe_result(it, reader) if it.ideas else reader.language.gettext("What do you suggest?")
+def _describe_state(question: IdeaQuestionAnswer, reader: Reader) -> str:
+    return describe_result(question, reader) if question.ideas else reader.language.gettext("What do you suggest?")
 
 
 def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
@@ -103,9 +105,11 @@ def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
     since: questions that ended before this time are left out (ms).
     """
     reader = get_reader(visit)
-    for it in list_questions(visit.service, visit.council, visit.me, reader.now, since=since):
-        if it.over and not it.back and it.title is not None:
-            yield PastEvent(it.until, it.title, describe_result(it, reader), f"{visit.path}/ideas/{it.ask}")
+    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since):
+        if question.over and not question.back and question.title is not None:
+            yield PastEvent(
+                question.until, question.title, describe_result(question, reader), f"{visit.path}/ideas/{question.ask}"
+            )
 
 
 def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
@@ -116,24 +120,26 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
 
     what: `vote` for the form of a ballot; anything else for the form of a proposal.
     """
-    reader, given = get_reader(visit), parse_operation_id(id)
-    idea = visit.council.ideas.idea(given)
-    it = _find_question(visit, given if idea is None else idea.body.ask)
-    if it is None or it.back:
+    reader, operation_id = get_reader(visit), parse_operation_id(id)
+    idea = visit.council.ideas.idea(operation_id)
+    question = _find_question(visit, operation_id if idea is None else idea.body.ask)
+    if question is None or question.back:
         return None
-    readable = list(filter(is_readable, it.ideas))
-    shown = [one for one in readable if one.state == "shown"]
+    readable = list(filter(is_readable, question.ideas))
+    shown = [other for other in readable if other.state == "shown"]
     if what == "vote":
-        return _prefill_vote(it, shown, [one for one in readable if one.state != "shown"], reader)
-    chosen = next((one for one in readable if one.idea == id), next(iter(shown), None))
+        return _prefill_vote(question, shown, [other for other in readable if other.state != "shown"], reader)
+    chosen = next((other for other in readable if other.idea == id), next(iter(shown), None))
     if chosen is None:
-        return FormDefaults(it.title or "", "", "")
+        return FormDefaults(question.title or "", "", "")
     # The text names the idea, so that these numbers are not taken for those of a proposal whose title has changed.
-    asked = reader.language.gettext(
-        "“%(idea)s” was an idea for “%(title)s”", idea=" ".join((chosen.title or "").split()), title=it.title or ""
+    origin = reader.language.gettext(
+        "“%(idea)s” was an idea for “%(title)s”",
+        idea=" ".join((chosen.title or "").split()),
+        title=question.title or "",
     )
-    text = "\n\n".join(filter(None, (chosen.text, f"{asked}: {_describe_idea(chosen, reader)}")))
-    return FormDefaults((chosen.title or "")[:MAX_TITLE], text, sources=(it.ask, chosen.idea))
+    text = "\n\n".join(filter(None, (chosen.text, f"{origin}: {_describe_idea(chosen, reader)}")))
+    return FormDefaults((chosen.title or "")[:MAX_TITLE], text, sources=(question.ask, chosen.idea))
 
 
 def _prefill_vote(
@@ -145,29 +151,29 @@ def _prefill_vote(
     others: the ideas that are left out.
     """
     language: Language = reader.language
-    titles = [" ".join((one.title or "").split())[:MAX_TITLE] for one in shown]
+    titles = [" ".join((idea.title or "").split())[:MAX_TITLE] for idea in shown]
     options = list(dict.fromkeys([*titles, language.gettext("Leave it as it is")]))
-    text = [f"{title}: {_describe_idea(one, reader)}" for title, one in zip(titles, shown, strict=True)]
+    text = [f"{title}: {_describe_idea(idea, reader)}" for title, idea in zip(titles, shown, strict=True)]
     if others:
-        left = language.format_list([(one.title or "")[:MAX_TITLE] for one in others])
-        text.append(language.gettext("Not among the answers: %(ideas)s", ideas=left))
+        omitted = language.format_list([(idea.title or "")[:MAX_TITLE] for idea in others])
+        text.append(language.gettext("Not among the answers: %(ideas)s", ideas=omitted))
     if not shown:
         return FormDefaults(question.title or "", "\n\n".join(text))
     sources = (question.ask, shown[0].idea)
     return FormDefaults(question.title or "", "\n\n".join(text), "\n".join(options), sources=sources)
 
 
-def _describe_idea(one: IdeaAnswer, reader: Reader) -> str:
+def _describe_idea(idea: IdeaAnswer, reader: Reader) -> str:
     """Describe what people think of an idea, with the reasons of those who said no, each on a line of its own."""
-    reasons = set(list_objections(one)[:_MAX_REASONS])
-    said = [
+    reasons = set(list_objections(idea)[:_MAX_REASONS])
+    quotes = [
         reader.language.gettext(
             "%(name)s said no: “%(text)s”", name=comment.author.name, text=_shorten(comment.text or "")
         )
-        for comment in one.comments
+        for comment in idea.comments
         if comment.comment in reasons
     ]
-    return "\n".join([describe_marks(one.marks, reader), *said])
+    return "\n".join([describe_marks(idea.marks, reader), *quotes])
 
 
 def _shorten(text: str) -> str:

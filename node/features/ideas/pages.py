@@ -46,7 +46,7 @@ def build_text_functions(reader: Reader) -> dict[str, Any]:
     """
     return {
         "marks_in_words": partial(messages.describe_marks, reader=reader),
-        "silence": partial(_list_silence_texts, language=reader.language),
+        "silence": partial(_list_unrated_hints, language=reader.language),
         "reasons": list_objections,
     }
 
@@ -56,32 +56,34 @@ def list_next_rows(question: IdeaQuestionAnswer) -> list[IdeaRow]:
 
     The row "Leave it as it is" is appended until the reader has rated that too.
     """
-    ideas = {one.idea: one for one in question.ideas}
+    ideas = {idea.idea: idea for idea in question.ideas}
     rows = [] if question.over else [IdeaRow(id, ideas[id]) for id in question.to_mark]
     return [*rows, IdeaRow(question.ask, None)] if rows and question.unchanged.marked is None else rows
 
 
-def list_marked_rows(it: IdeaQuestionAnswer) -> list[IdeaRow]:
+def list_marked_rows(question: IdeaQuestionAnswer) -> list[IdeaRow]:
     """List the ideas that the reader has answered with yes, OK or no, each with the answer.
 
     The reader can change these answers. Empty if the time of the question is over.
     """
-    if it.over:
+    if question.over:
         return []
-    rows = [IdeaRow(one.idea, one, one.marks.mine) for one in it.ideas if one.marks.mine is not None]
-    return [*rows, IdeaRow(it.ask, None, it.unchanged.mine)] if it.unchanged.mine is not None else rows
+    rows = [IdeaRow(idea.idea, idea, idea.marks.mine) for idea in question.ideas if idea.marks.mine is not None]
+    return (
+        [*rows, IdeaRow(question.ask, None, question.unchanged.mine)] if question.unchanged.mine is not None else rows
+    )
 
 
-def list_objections(one: IdeaAnswer) -> list[str]:
+def list_objections(idea: IdeaAnswer) -> list[str]:
     """List the ids of the top-level comments on an idea by members who rated it "No", except hidden or erased ones."""
-    against = {who.membership for who in one.marks.no}
+    objectors = {member.membership for member in idea.marks.no}
     return [
-        said.comment
-        for said in one.comments
-        if said.level == 0
-        and said.author.membership in against
-        and said.text is not None
-        and not (said.folding and said.folding.folded)
+        comment.comment
+        for comment in idea.comments
+        if comment.level == 0
+        and comment.author.membership in objectors
+        and comment.text is not None
+        and not (comment.folding and comment.folding.folded)
     ]
 
 
@@ -91,17 +93,19 @@ def find_best(question: IdeaQuestionAnswer) -> IdeaAnswer | None:
     With fewer ratings, an idea may rank high just because only its supporters have seen it. None if no idea has enough
     ratings.
     """
-    known = [one for one in question.ideas if messages.is_readable(one)]
+    readable = [idea for idea in question.ideas if messages.is_readable(idea)]
     half = (question.people - len(question.missing)) / 2
-    return next((one for one in known if len(one.marks.yes + one.marks.if_need_be + one.marks.no) >= half), None)
+    return next(
+        (idea for idea in readable if len(idea.marks.yes + idea.marks.if_need_be + idea.marks.no) >= half), None
+    )
 
 
-def _list_silence_texts(rows: Sequence[IdeaRow], language: Language) -> list[str]:
+def _list_unrated_hints(rows: Sequence[IdeaRow], language: Language) -> list[str]:
     """Return the hints beside the "Done" button, which say that unrated ideas will count as OK for the reader.
 
     The list is indexed by the number of unrated ideas, from 0 to `len(rows)`.
     """
-    some = [
+    hints = [
         language.ngettext(
             "The one without an answer is OK for you.", "The ideas without an answer are OK for you.", number
         )
@@ -109,7 +113,7 @@ def _list_silence_texts(rows: Sequence[IdeaRow], language: Language) -> list[str
     ]
     if len(rows) == 1:
         return ["", language.gettext("If it is OK for you, press nothing else.")]
-    return ["", *some, language.gettext("If all of them are OK for you, press nothing else.")]
+    return ["", *hints, language.gettext("If all of them are OK for you, press nothing else.")]
 
 
 @get("/c/{council:str}/ideas/{ask:str}", sync_to_thread=False)
@@ -119,18 +123,18 @@ def show_idea_question(visit: VisitDependency, ask: FromPath[str]) -> Response[s
     ask: the id of the question.
     """
     reader, id = get_reader(visit), parse_operation_id(ask)
-    it = queries.build_question(visit.service, visit.council, id, visit.me, reader.now)
-    rows, answered = list_next_rows(it), has_marked(visit, id)
+    question = queries.build_question(visit.service, visit.council, id, visit.me, reader.now)
+    rows, answered = list_next_rows(question), has_marked(visit, id)
     return render_page(
         visit,
         "ideas.html",
         "now",
-        it=it,
+        it=question,
         rows=rows,
         answered=answered,
         asks_first=bool(rows) and not answered,
-        marked=list_marked_rows(it),
-        best=find_best(it),
+        marked=list_marked_rows(question),
+        best=find_best(question),
         follow_ups=list_follow_ups(visit.service, visit.council, id),
         may_vote=not visit.council.head.forming and visit.me in list_allowed_openers(visit.council),
         comments=comments.list_comments(visit.service, visit.council, visit.names, id),
@@ -165,13 +169,13 @@ class _MarksState(Struct, frozen=True):
 def get_marks_state(visit: VisitDependency, ask: FromPath[str]) -> _MarksState:
     """Return when the reader answered each idea (yes, OK or no), and the titles of all ideas."""
     now, id = get_reader(visit).now, parse_operation_id(ask)
-    it = queries.build_question(visit.service, visit.council, id, visit.me, now)
-    said = queries.get_question(visit.council, id).times.get(visit.me, {})
+    question = queries.build_question(visit.service, visit.council, id, visit.me, now)
+    times = queries.get_question(visit.council, id).times.get(visit.me, {})
     return _MarksState(
         now,
-        0 if it.back else now + 1,
-        {format_operation_id(idea): time for idea, time in said.items()},
-        [one.title for one in it.ideas if one.title],
+        0 if question.back else now + 1,
+        {format_operation_id(idea): time for idea, time in times.items()},
+        [idea.title for idea in question.ideas if idea.title],
     )
 
 

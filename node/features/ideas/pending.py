@@ -18,33 +18,33 @@ _DAY: Final = 86_400_000  # ms
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council, language = snapshot.council, snapshot.names.language
-    for one in council.ideas.all():
-        if is_withdrawn(council, one):
+    for question in council.ideas.all():
+        if is_withdrawn(council, question):
             continue
-        id, back = format_operation_id(one.id), {"topic.ask": snapshot.members & {one.by}}
-        if snapshot.has_passed(one.until):  # marks that were made without a connection still count
-            yield PendingItem(id, undoable=back, is_optional=True)
+        id, undoable = format_operation_id(question.id), {"topic.ask": snapshot.members & {question.by}}
+        if snapshot.has_passed(question.until):  # Ratings that were made offline still count.
+            yield PendingItem(id, undoable=undoable, is_optional=True)
             continue
         people = list_people(council)
         can_mark = (
             people
-            if any(idea.body.title not in council.erased(idea_id) for idea_id, idea in one.ideas.items())
+            if any(idea.body.title not in council.erased(idea_id) for idea_id, idea in question.ideas.items())
             else NO_MEMBERS
         )
         can = {"topic.idea": people, "topic.mark": can_mark}
-        state = read_state(snapshot.service, council, one)
-        waits = state.list_waiting(is_last_part=snapshot.has_passed(get_last_part(one)))
-        words = f"{describe_number(len(state.entered), language)}, {language.until(one.until, snapshot.now)}"
+        state = read_state(snapshot.service, council, question)
+        waiting = state.list_waiting(is_last_part=snapshot.has_passed(get_last_part(question)))
+        summary = f"{describe_number(len(state.entered), language)}, {language.until(question.until, snapshot.now)}"
         yield PendingItem(
             id,
-            (ActionRequest("ideas", waits, one.time, one.by, words),),
-            title=attachment_text(snapshot.service, council, one.id, one.asked.title),
-            until=one.until,
-            can={**can, "topic.end": snapshot.members & {one.by}},
-            undoable=back,
-            answered=state.answered - waits,
-            urgent_asker=one.by if waits and one.until <= one.time + _DAY else None,
-            is_optional=not waits,  # everyone can still add ideas
+            (ActionRequest("ideas", waiting, question.time, question.by, summary),),
+            title=attachment_text(snapshot.service, council, question.id, question.asked.title),
+            until=question.until,
+            can={**can, "topic.end": snapshot.members & {question.by}},
+            undoable=undoable,
+            answered=state.answered - waiting,
+            urgent_asker=question.by if waiting and question.until <= question.time + _DAY else None,
+            is_optional=not waiting,  # Everyone can still add ideas.
         )
 
 

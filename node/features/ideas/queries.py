@@ -26,7 +26,7 @@ from protocol.ids import Membership, format_operation_id
 _MAX_TO_MARK: Final = 12
 """The maximum number of ideas that a page asks about at once, so that "Done" never covers more than someone has read.
 """
-_LAST_PART: Final = 4
+_LAST_PART_DIVISOR: Final = 4
 """The divisor that gives the last part of a question's time: a quarter of it.
 
 In this part, members who have not answered some of the ideas on display are asked once more.
@@ -70,7 +70,7 @@ class QuestionState(NamedTuple):
             return "copy"
         return "replaced" if idea in self.successors else "surplus"
 
-    def list_unmarked(self, who: Membership) -> list[bytes]:
+    def list_unmarked(self, member: Membership) -> list[bytes]:
         """Return the ideas that a member has not rated, in the order in which to ask about them.
 
         Displayed ideas come first. Among the rest, every author's first idea comes before anyone's second, so that no
@@ -78,9 +78,9 @@ class QuestionState(NamedTuple):
         member's own ideas are left out.
         """
         return [
-            *(idea for idea in self.order.shown if who not in self.marks[idea]),
+            *(idea for idea in self.order.shown if member not in self.marks[idea]),
             *sorted(
-                (idea for idea in self.order.more if who not in self.marks[idea]),
+                (idea for idea in self.order.more if member not in self.marks[idea]),
                 key=lambda idea: (self.places[idea], len(self.marks[idea]), idea),
             ),
         ]
@@ -91,16 +91,16 @@ class QuestionState(NamedTuple):
         A member is asked until they have rated an idea. In the last quarter of the question's time (`is_last_part`),
         they are asked once more if they have not rated some displayed idea, and have rated nothing in that quarter.
         """
-        return frozenset(who for who in self.people if self.waits_for(who, is_last_part=is_last_part))
+        return frozenset(member for member in self.people if self.waits_for(member, is_last_part=is_last_part))
 
-    def waits_for(self, who: Membership, *, is_last_part: bool) -> bool:
-        """Return whether the member `who` should still be prompted to rate this question's ideas.
+    def waits_for(self, member: Membership, *, is_last_part: bool) -> bool:
+        """Return whether `member` should still be prompted to rate this question's ideas.
 
-        who: one of `people`.
+        member: one of `people`.
         is_last_part: whether the last quarter of the answering period has begun. Members who rated only some of the
             displayed ideas before that are then prompted again.
         """
-        times, unmarked = self.question.times.get(who), self.list_unmarked(who)
+        times, unmarked = self.question.times.get(member), self.list_unmarked(member)
         if times is None or not unmarked:
             return bool(unmarked)
         return is_last_part and unmarked[0] in self.order.shown and max(times.values()) < get_last_part(self.question)
@@ -108,7 +108,7 @@ class QuestionState(NamedTuple):
 
 def get_last_part(question: IdeaQuestion) -> int:
     """Return when the last quarter of the period for answering an idea question begins, in ms."""
-    return question.until - (question.until - question.time) // _LAST_PART
+    return question.until - (question.until - question.time) // _LAST_PART_DIVISOR
 
 
 def is_withdrawn(council: Council, question: IdeaQuestion) -> bool:
@@ -118,25 +118,25 @@ def is_withdrawn(council: Council, question: IdeaQuestion) -> bool:
 
 def list_people(council: Council) -> frozenset[Membership]:
     """Return the members who can add and rate ideas: all individuals, but no member councils."""
-    return frozenset(who for who, member in council.head.members.items() if member.seat is None)
+    return frozenset(id for id, member in council.head.members.items() if member.seat is None)
 
 
 def read_state(service: CouncilService, council: Council, question: IdeaQuestion) -> QuestionState:
     """Compute the state of an idea question: its ideas, their ratings and their order. Only current members count."""
     erased = frozenset(id for id, idea in question.ideas.items() if idea.body.title in council.erased(id))
-    here = list_people(council)
+    members = list_people(council)
     entered = {idea.id: idea for idea in question.list_entered(erased)}
-    marks = question.collect_marks(entered.values(), here)
-    answered = frozenset(here & (question.marks.keys() | {idea.by for idea in entered.values()}))
+    marks = question.collect_marks(entered.values(), members)
+    answered = frozenset(members & (question.marks.keys() | {idea.by for idea in entered.values()}))
     if copies := find_copies(_read_texts(service, council, entered), marks):
         marks = merge_marks(marks, copies)
         entered = {id: idea for id, idea in entered.items() if id not in copies}
     order = order_ideas({idea: marks[idea] for idea in entered}, answered)
-    people = frozenset(here - (list_absent_members(council) - answered))
-    numbers, places = Counter[Membership](), dict[bytes, int]()
+    people = frozenset(members - (list_absent_members(council) - answered))
+    counts, places = Counter[Membership](), dict[bytes, int]()
     for id, idea in entered.items():
-        places[id] = numbers[idea.by]
-        numbers[idea.by] += 1
+        places[id] = counts[idea.by]
+        counts[idea.by] += 1
     successors = question.find_successors(erased)
     return QuestionState(question, erased, successors, copies, places, entered, marks, order, people, answered)
 
@@ -146,12 +146,12 @@ def _read_texts(service: CouncilService, council: Council, ideas: Mapping[bytes,
 
     Ideas with attached files, and ideas whose text has not arrived yet, are left out.
     """
-    found = dict[bytes, str]()
+    texts = dict[bytes, str]()
     for id, idea in ideas.items():
         title, text = (attachment_text(service, council, id, part) for part in (idea.body.title, idea.body.text))
         if title is not None and not idea.body.files and (text is not None or idea.body.text is None):
-            found[id] = f"{normalize_title(title)}\n{text or ''}"
-    return found
+            texts[id] = f"{normalize_title(title)}\n{text or ''}"
+    return texts
 
 
 def list_questions(
@@ -165,16 +165,20 @@ def list_questions(
     since: questions that ended before this time are left out (ms).
     most: the maximum number.
     """
-    found = [one for one in reversed(council.ideas.all()) if one.until >= since and not is_withdrawn(council, one)]
-    return [_build_question(service, council, one, me, now) for one in found[:most]]
+    questions = [
+        question
+        for question in reversed(council.ideas.all())
+        if question.until >= since and not is_withdrawn(council, question)
+    ]
+    return [_build_question(service, council, question, me, now) for question in questions[:most]]
 
 
 def get_question(council: Council, id: bytes) -> IdeaQuestion:
     """Return the question for members' ideas with this id. Raises `Refused` if there is none."""
-    found = council.ideas.question(id)
-    if found is None:
+    question = council.ideas.question(id)
+    if question is None:
         raise Refused("unknown-operation", "That is not a question for ideas in this council.")
-    return found
+    return question
 
 
 def build_question(
@@ -190,27 +194,27 @@ def build_question(
 
 
 def _build_question(
-    service: CouncilService, council: Council, one: IdeaQuestion, me: Membership, now: int
+    service: CouncilService, council: Council, question: IdeaQuestion, me: Membership, now: int
 ) -> IdeaQuestionAnswer:
-    state, names = read_state(service, council, one), PeopleNames(service, council)
-    only, back = count_exclusive_likes(state.marks, state.order.shown), is_withdrawn(council, one)
+    state, names = read_state(service, council, question), PeopleNames(service, council)
+    exclusive_likes, withdrawn = count_exclusive_likes(state.marks, state.order.shown), is_withdrawn(council, question)
 
     def build_marks(idea: bytes) -> IdeaMarks:
-        said = state.marks.get(idea, {})
-        told = {
-            what: [names.person(who) for who, mark in said.items() if mark == what]
-            for what in ("yes", "if need be", "no")
+        ratings = state.marks.get(idea, {})
+        by_rating = {
+            rating: [names.person(member) for member, mark in ratings.items() if mark == rating]
+            for rating in ("yes", "if need be", "no")
         }
         return IdeaMarks(
-            yes=told["yes"],
-            if_need_be=told["if need be"],
-            no=told["no"],
-            mine=said.get(me),
-            marked=one.times.get(me, {}).get(idea),
+            yes=by_rating["yes"],
+            if_need_be=by_rating["if need be"],
+            no=by_rating["no"],
+            mine=ratings.get(me),
+            marked=question.times.get(me, {}).get(idea),
         )
 
     def build_idea(id: bytes) -> IdeaAnswer:
-        idea = one.ideas[id]
+        idea = question.ideas[id]
         return IdeaAnswer(
             idea=format_operation_id(id),
             title=attachment_text(service, council, id, idea.body.title),
@@ -223,34 +227,38 @@ def _build_question(
             made_from=[format_operation_id(source) for source in idea.body.sources or ()],
             replaced_by=[format_operation_id(later) for later in state.successors.get(id, ())],
             marks=build_marks(id),
-            only=only.get(id, 0),
+            only=exclusive_likes.get(id, 0),
             comments=list_comments(service, council, names, id),
             folding=build_hiding_answer(service, council, names, id),
         )
 
     asked = state.list_unmarked(me)[:_MAX_TO_MARK] if me in list_people(council) else []
-    missing = [names.person(who) for who in state.people - state.answered]
-    over = back or now >= one.until
-    late = [names.person(who) for who in state.answered if max(one.times.get(who, {}).values(), default=0) > one.until]
+    missing = [names.person(member) for member in state.people - state.answered]
+    is_over = withdrawn or now >= question.until
+    late = [
+        names.person(member)
+        for member in state.answered
+        if max(question.times.get(member, {}).values(), default=0) > question.until
+    ]
     return IdeaQuestionAnswer(
-        ask=format_operation_id(one.id),
-        title=None if back else attachment_text(service, council, one.id, one.asked.title),
-        text=None if back else attachment_text(service, council, one.id, one.asked.text),
-        files=[] if back else list_attached_files(service, council, one.id, one.asked.files or ()),
-        by=names.person(one.by),
-        time=one.time,
-        until=one.until,
-        grew_from=None if one.asked.origin is None else format_operation_id(one.asked.origin),
-        back=back,
-        over=over,
-        ideas=[build_idea(id) for order in state.order for id in order if not back],
-        others=[build_idea(id) for id in one.ideas if id not in state.entered and not back],
-        unchanged=build_marks(one.id),
-        # The first idea gets marks just for being first. So each reader has an order of their own, which stays the same.
+        ask=format_operation_id(question.id),
+        title=None if withdrawn else attachment_text(service, council, question.id, question.asked.title),
+        text=None if withdrawn else attachment_text(service, council, question.id, question.asked.text),
+        files=[] if withdrawn else list_attached_files(service, council, question.id, question.asked.files or ()),
+        by=names.person(question.by),
+        time=question.time,
+        until=question.until,
+        grew_from=None if question.asked.origin is None else format_operation_id(question.asked.origin),
+        back=withdrawn,
+        over=is_over,
+        ideas=[build_idea(id) for order in state.order for id in order if not withdrawn],
+        others=[build_idea(id) for id in question.ideas if id not in state.entered and not withdrawn],
+        unchanged=build_marks(question.id),
+        # The first idea attracts ratings just for being first, so each reader gets a different, stable order.
         to_mark=[format_operation_id(id) for id in sorted(asked, key=lambda id: sha256(id + me).digest())],
         people=len(state.people),
-        missing=sorted(missing, key=lambda who: who.name.casefold()),
-        late=sorted(late, key=lambda who: who.name.casefold()) if over else [],
-        enough=over or 2 * len(state.answered & state.people) >= len(state.people),
-        waits=not over and me in state.people and state.waits_for(me, is_last_part=now >= get_last_part(one)),
+        missing=sorted(missing, key=lambda person: person.name.casefold()),
+        late=sorted(late, key=lambda person: person.name.casefold()) if is_over else [],
+        enough=is_over or 2 * len(state.answered & state.people) >= len(state.people),
+        waits=not is_over and me in state.people and state.waits_for(me, is_last_part=now >= get_last_part(question)),
     )

@@ -25,9 +25,9 @@ def idea_questions(
     membership: the member whose own rating of each idea the response includes.
     most: the maximum number of questions.
     """
-    found, service = local.get_council(council), local.service
+    loaded_council, service = local.get_council(council), local.service
     return queries.list_questions(
-        service, found, _parse_reader(membership), service.clock(), most=None if most is None else max(0, most)
+        service, loaded_council, _parse_reader(membership), service.clock(), most=None if most is None else max(0, most)
     )
 
 
@@ -39,8 +39,10 @@ def idea_question(
 
     membership: the reader, whose own answer to each idea the response contains.
     """
-    found, service = local.get_council(council), local.service
-    return queries.build_question(service, found, parse_operation_id(ask), _parse_reader(membership), service.clock())
+    loaded_council, service = local.get_council(council), local.service
+    return queries.build_question(
+        service, loaded_council, parse_operation_id(ask), _parse_reader(membership), service.clock()
+    )
 
 
 ROUTES = [idea_question, idea_questions]

@@ -12,7 +12,7 @@ from node.features.lists.queries import iterate_items, list_items
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 
-_CLEARED: Final = ("shopping", "bringing")
+_CLEARABLE_LISTS: Final = ("shopping", "bringing")
 """The lists from which one press removes everything that someone has taken."""
 
 
@@ -22,8 +22,10 @@ def show_list(visit: VisitDependency, name: FromPath[str]) -> Response[str]:
     if name not in LISTS:
         raise AccessDenied
     items = list_items(visit.service, visit.council, visit.names, name, visit.me)
-    own = [
-        one.title for one in items if one.title and one.who is not None and one.who.membership == get_reader(visit).me
+    own_titles = [
+        item.title
+        for item in items
+        if item.title and item.who is not None and item.who.membership == get_reader(visit).me
     ]
     return render_page(
         visit,
@@ -32,8 +34,8 @@ def show_list(visit: VisitDependency, name: FromPath[str]) -> Response[str]:
         name=name,
         texts=LISTS[name],
         items=items,
-        taken=[one.item for one in items if one.who is not None and name in _CLEARED],
-        bought=", ".join(own) if name == "shopping" else "",
+        taken=[item.item for item in items if item.who is not None and name in _CLEARABLE_LISTS],
+        bought=", ".join(own_titles) if name == "shopping" else "",
     )
 
 
@@ -43,12 +45,14 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     The page shows the shopping list first, and the others by name.
     """
     language = get_reader(visit).language
-    used = {one.added.to for one in visit.council.lists.all()}
+    used = {item.added.to for item in visit.council.lists.all()}
     for name, texts in LISTS.items():
-        left = sum(one.who is None for one in iterate_items(visit.council, name))
-        words = language.ngettext("%(number)s thing", "%(number)s things", left, number=language.number(left))
+        free_count = sum(item.who is None for item in iterate_items(visit.council, name))
+        note = language.ngettext(
+            "%(number)s thing", "%(number)s things", free_count, number=language.number(free_count)
+        )
         place = 2 if name == "shopping" else 6
-        yield SharedItem(place, f"list/{name}", language.gettext(texts.title), words, name in used)
+        yield SharedItem(place, f"list/{name}", language.gettext(texts.title), note, name in used)
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:

@@ -14,7 +14,7 @@ from protocol.council.operations.lists import ItemState
 from protocol.ids import Membership, format_operation_id
 
 _MAX_TITLE: Final = 200
-_PROMISED: Final = ("watering", "bringing")
+_PROMISE_LISTS: Final = ("watering", "bringing")
 """The lists on which people promise to do or bring something later.
 
 If someone leaves the council, what they had taken is free again.
@@ -39,31 +39,31 @@ class ListedItem(NamedTuple):
 
 
 def list_items(
-    service: CouncilService, council: Council, names: PeopleNames, to: str, me: Membership
+    service: CouncilService, council: Council, names: PeopleNames, list_name: str, me: Membership
 ) -> list[ListedItem]:
-    """Return the items on the list with the name `to`, in the order in which they were added, as `me` sees them."""
+    """Return the items on a list, in the order in which they were added, as `me` sees them."""
     return [
         ListedItem(
-            format_operation_id(one.id),
-            _read_title(service, council, one),
-            names.person(one.by),
-            None if one.who is None else names.person(one.who),
-            _choose_mark(one, me),
+            format_operation_id(item.id),
+            _read_title(service, council, item),
+            names.person(item.by),
+            None if item.who is None else names.person(item.who),
+            _choose_mark(item, me),
         )
-        for one in iterate_items(council, to)
+        for item in iterate_items(council, list_name)
     ]
 
 
-def iterate_items(council: Council, to: str) -> Iterator[ListItem]:
-    """Yield the items that are now on the list with the name `to`, without those that their authors erased."""
-    for one in council.lists.all():
-        if one.added.to == to and not one.is_gone and one.added.title not in council.erased(one.id):
-            has_left = to in _PROMISED and one.who not in council.head.members
-            yield replace(one, who=None, since=None) if has_left else one
+def iterate_items(council: Council, list_name: str) -> Iterator[ListItem]:
+    """Yield the items that are now on a list, without those that their authors erased."""
+    for item in council.lists.all():
+        if item.added.to == list_name and not item.is_gone and item.added.title not in council.erased(item.id):
+            has_left = list_name in _PROMISE_LISTS and item.who not in council.head.members
+            yield replace(item, who=None, since=None) if has_left else item
 
 
-def _read_title(service: CouncilService, council: Council, one: ListItem) -> str | None:
-    title = attachment_text(service, council, one.id, one.added.title)
+def _read_title(service: CouncilService, council: Council, item: ListItem) -> str | None:
+    title = attachment_text(service, council, item.id, item.added.title)
     return None if title is None else " ".join(title.split())[:_MAX_TITLE]
 
 
@@ -73,12 +73,12 @@ def _choose_mark(item: ListItem, me: Membership) -> ItemState | None:
     Anyone can tick off items on the shopping list. On the other lists, members take free items and give them back. On
     the lists for borrowing and watering, members can also remove their own items.
     """
-    to = item.added.to
-    if to == "shopping":
+    list_name = item.added.to
+    if list_name == "shopping":
         return "taken" if item.who is None else "free"
-    if item.by == me and to == "watering":
+    if item.by == me and list_name == "watering":
         return "gone"
-    if item.by == me and to == "lending":
+    if item.by == me and list_name == "lending":
         return "gone" if item.who is None else "free"
     if item.who is None:
         return "taken"

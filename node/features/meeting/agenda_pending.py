@@ -38,94 +38,98 @@ _POINT_ORDER: Final = ("vote", "join", "motion", "text", "again", "point")
 
 
 def build_agenda(
-    service: CouncilService, council: Council, at: int, reader: Reader, on: bytes = b""
+    service: CouncilService, council: Council, at: int, reader: Reader, meeting_id: bytes = b""
 ) -> list[PointAnswer]:
     """Return the agenda of a meeting, as far as it is known now.
 
     It has the open questions that do not end before `at` (ms), and the points that people added and no meeting has
     discussed yet.
 
-    on: the meeting's id. Added points that this meeting has discussed itself stay on its agenda.
+    meeting_id: added points that this meeting itself has discussed stay on its agenda.
     """
-    names, found = PeopleNames(service, council), list[PointAnswer]()
-    for one in list_pending_items(service, council, reader.language.zone):
-        sort = next((_POINT_KINDS[ask.kind] for ask in one.requests if ask.kind in _POINT_KINDS), None)
+    names, points = PeopleNames(service, council), list[PointAnswer]()
+    for item in list_pending_items(service, council, reader.language.zone):
+        kind = next((_POINT_KINDS[request.kind] for request in item.requests if request.kind in _POINT_KINDS), None)
         if (
-            sort is not None
-            and (one.until is None or one.until > at)
-            and not (sort == "text" and _is_inactive(one, at))
+            kind is not None
+            and (item.until is None or item.until > at)
+            and not (kind == "text" and _is_inactive(item, at))
         ):
-            found.append(_build_point(service, council, names, one, sort, reader))
-    texts = sorted((one for one in found if one.sort == "text"), key=lambda one: (one.needed or 0) - (one.agree or 0))
-    found = (
-        [one for one in found if one.sort != "text"]
-        + texts[:_MAX_PROPOSALS]
-        + list(_list_added_points(service, council, names, on))
+            points.append(_build_point(service, council, names, item, kind, reader))
+    texts = sorted(
+        (point for point in points if point.sort == "text"), key=lambda point: (point.needed or 0) - (point.agree or 0)
     )
-    return sorted(found, key=lambda one: _POINT_ORDER.index(one.sort))
+    points = (
+        [point for point in points if point.sort != "text"]
+        + texts[:_MAX_PROPOSALS]
+        + list(_list_added_points(service, council, names, meeting_id))
+    )
+    return sorted(points, key=lambda point: _POINT_ORDER.index(point.sort))
 
 
-def _is_inactive(one: PendingItem, now: int) -> bool:
-    return not one.agree and max(ask.time for ask in one.requests) < now - _INACTIVE_AFTER
+def _is_inactive(item: PendingItem, now: int) -> bool:
+    return not item.agree and max(request.time for request in item.requests) < now - _INACTIVE_AFTER
 
 
 def _build_point(
-    service: CouncilService, council: Council, names: PeopleNames, one: PendingItem, sort: Sort, reader: Reader
+    service: CouncilService, council: Council, names: PeopleNames, item: PendingItem, kind: Sort, reader: Reader
 ) -> PointAnswer:
-    id, language = parse_operation_id(one.id), reader.language
+    id, language = parse_operation_id(item.id), reader.language
     page = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
     about = (
-        format_operation_id(list_latest_versions(council, council.talk.proposals[id])[-1].id) if page == "p" else one.id
+        format_operation_id(list_latest_versions(council, council.talk.proposals[id])[-1].id)
+        if page == "p"
+        else item.id
     )
-    if sort == "vote":
-        assert one.until is not None
-        words = language.gettext("You can vote %(until)s.", until=language.until(one.until, reader.now))
-    elif sort == "again":
-        words = language.gettext("We wanted to look at this again. Is it still right?")
-    elif one.needed is not None and (one.agree or 0) >= one.needed and not one.idle:
-        words = language.gettext(
+    if kind == "vote":
+        assert item.until is not None
+        status = language.gettext("You can vote %(until)s.", until=language.until(item.until, reader.now))
+    elif kind == "again":
+        status = language.gettext("We wanted to look at this again. Is it still right?")
+    elif item.needed is not None and (item.agree or 0) >= item.needed and not item.idle:
+        status = language.gettext(
             "Enough of us agree. It is decided as soon as the counting computer has received this."
         )
-    elif one.needed is None or not one.agree:
-        words = language.gettext("No one has agreed yet.")
+    elif item.needed is None or not item.agree:
+        status = language.gettext("No one has agreed yet.")
     else:
-        words = language.ngettext(
+        status = language.ngettext(
             "%(agree)s of us agrees. It is decided once %(needed)s agree.",
             "%(agree)s of us agree. It is decided once %(needed)s agree.",
-            one.agree,
-            agree=language.number(one.agree),
-            needed=language.number(one.needed),
+            item.agree,
+            agree=language.number(item.agree),
+            needed=language.number(item.needed),
         )
     return PointAnswer(
-        id=one.id,
-        sort=sort,
-        title=find_topic_title(service, council, names, parse_operation_id(about)) or one.title or "",
-        words=words,
-        page=f"{page}/{one.id}" if one.requests[0].kind != "seat" else "communes",
+        id=item.id,
+        sort=kind,
+        title=find_topic_title(service, council, names, parse_operation_id(about)) or item.title or "",
+        words=status,
+        page=f"{page}/{item.id}" if item.requests[0].kind != "seat" else "communes",
         about=about,
-        agree=one.agree,
-        needed=one.needed,
+        agree=item.agree,
+        needed=item.needed,
     )
 
 
 def _list_added_points(
-    service: CouncilService, council: Council, names: PeopleNames, on: bytes
+    service: CouncilService, council: Council, names: PeopleNames, meeting_id: bytes
 ) -> Iterator[PointAnswer]:
     noted = council.meetings.noted()
     for operation in council.meetings.points():
-        if not isinstance(operation.body, Point) or noted.get(operation.id, set()) - {on}:
+        if not isinstance(operation.body, Point) or noted.get(operation.id, set()) - {meeting_id}:
             continue
-        written, who = (
+        title, author = (
             attachment_text(service, council, operation.id, operation.body.title),
             names.person(operation.author),
         )
-        if written is not None:  # otherwise its author has erased it
+        if title is not None:  # The title is None if its author has erased it.
             yield PointAnswer(
                 id=format_operation_id(operation.id),
                 sort="point",
-                title=" ".join(written.split()),
-                words=names.language.gettext("%(name)s wants to talk about this.", name=who.name),
+                title=" ".join(title.split()),
+                words=names.language.gettext("%(name)s wants to talk about this.", name=author.name),
                 page="",
                 about=format_operation_id(operation.id),
-                by=who,
+                by=author,
             )

@@ -20,10 +20,10 @@ def list_events(
 ) -> Iterator[CalendarEvent]:
     """Yield the current meeting and those to come, with the number of people who take part."""
     reader = Reader(service.clock(), format_operation_id(me), language)
-    for one in build_upcoming_lines(service, council, reader.now):
-        words = language.gettext("Meeting: %(title)s", title=one.where) if one.where else language.gettext("Meeting")
-        meeting = get_meeting(council, parse_operation_id(one.meeting))
+    for line in build_upcoming_lines(service, council, reader.now):
+        title = language.gettext("Meeting: %(title)s", title=line.where) if line.where else language.gettext("Meeting")
+        meeting = get_meeting(council, parse_operation_id(line.meeting))
         note = ""
-        if one.stage == "called":
+        if line.stage == "called":
             note = describe_replies(build_replies(service, council, meeting, language.zone), reader)
-        yield CalendarEvent(meeting.id, "meet", words, at=one.at, note=note)
+        yield CalendarEvent(meeting.id, "meet", title, at=line.at, note=note)

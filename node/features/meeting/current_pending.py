@@ -60,23 +60,25 @@ def build_current_point(
     points: the agenda.
     decisions: those made since the meeting began.
     """
-    names, point = PeopleNames(service, council), next((one for one in points if one.id == id), None)
+    names, point = PeopleNames(service, council), next((entry for entry in points if entry.id == id), None)
     key = parse_operation_id(id)
     if point is None:
         return _build_closed_point(
-            service, council, names, id, next((one for one in decisions if one.id == id), None), reader
+            service, council, names, id, next((entry for entry in decisions if entry.id == id), None), reader
         )
-    open_ = next((one for one in list_pending_items(service, council, reader.language.zone) if one.id == id), None)
+    pending = next(
+        (entry for entry in list_pending_items(service, council, reader.language.zone) if entry.id == id), None
+    )
     proposal, adopted = council.talk.proposals.get(key), council.head.adopted.get(key)
     latest = [] if proposal is None else list_latest_versions(council, proposal)
-    written = None
+    text = None
     if latest:
-        written = attachment_text(service, council, latest[-1].id, latest[-1].body.text)
+        text = attachment_text(service, council, latest[-1].id, latest[-1].body.text)
     elif point.sort == "point":
-        said = council.meetings.said[key].body
-        written = attachment_text(service, council, key, said.text) if isinstance(said, Point) else None
-    yes = frozenset[bytes]() if open_ is None else open_.participants
-    agrees = point.sort in ("text", "join", "motion") and len(latest) < 2 and point.page != "communes"
+        body = council.meetings.said[key].body
+        text = attachment_text(service, council, key, body.text) if isinstance(body, Point) else None
+    yes = frozenset[bytes]() if pending is None else pending.participants
+    can_agree = point.sort in ("text", "join", "motion") and len(latest) < 2 and point.page != "communes"
     return CurrentPoint(
         id=id,
         about=point.about,
@@ -84,10 +86,10 @@ def build_current_point(
         title=point.title,
         words=point.words,
         page=point.page,
-        text=written,
+        text=text,
         yes=yes,
         needed=point.needed,
-        what=point.about if agrees else None,
+        what=point.about if can_agree else None,
         holds="" if adopted is None else format_operation_id(adopted.version),
     )
 
@@ -110,11 +112,11 @@ def _build_closed_point(
     if decision is None and not joined:
         proposal = council.talk.proposals.get(key)
         about = id if proposal is None else format_operation_id(list_latest_versions(council, proposal)[-1].id)
-        called = find_topic_title(service, council, names, parse_operation_id(about)) or ""
-        return CurrentPoint(id, about, "over", called, language.gettext("This is no longer open."), over=True)
+        title = find_topic_title(service, council, names, parse_operation_id(about)) or ""
+        return CurrentPoint(id, about, "over", title, language.gettext("This is no longer open."), over=True)
     if decision is None:
-        words = language.gettext("%(name)s has joined us.", name=names.person(key).name)
-        return CurrentPoint(id, id, "join", names.person(key).name, words, decided=True)
+        sentence = language.gettext("%(name)s has joined us.", name=names.person(key).name)
+        return CurrentPoint(id, id, "join", names.person(key).name, sentence, decided=True)
     page = {"ballot": "b", "proposal": "p"}.get(decision.sort, "m")
     return CurrentPoint(
         id=id,

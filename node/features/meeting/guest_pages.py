@@ -28,24 +28,30 @@ def show_guest_page(guest: Guest, page: str, id: bytes) -> Response[Any] | None:
     """
     if page != "meet" or id not in guest.council.meetings.said:
         return None
-    found = queries.get_meeting(guest.council, id)
-    if queries.get_stage(found, guest.reader.now) != "held":
+    meeting = queries.get_meeting(guest.council, id)
+    if queries.get_stage(meeting, guest.reader.now) != "held":
         return None
-    it = build_minutes(guest.service, guest.council, found, guest.reader.now)
-    if it is None:
+    minutes = build_minutes(guest.service, guest.council, meeting, guest.reader.now)
+    if minutes is None:
         return None
-    decided = {one.id for one in it.decided}
-    there = None if it.held is None or it.held.room is None else it.held.room + (it.held.elsewhere or 0)
+    decided = {decision.id for decision in minutes.decided}
+    attendance = (
+        None if minutes.held is None or minutes.held.room is None else minutes.held.room + (minutes.held.elsewhere or 0)
+    )
     return guest.render(
         "guest_minutes.html",
-        it=it,
-        there=there,
+        it=minutes,
+        there=attendance,
         rows=[
-            build_decision_line(guest, one)
-            for one in list_impersonal_decisions(guest.service, guest.council, it.begun)
-            if one.id in decided
+            build_decision_line(guest, decision)
+            for decision in list_impersonal_decisions(guest.service, guest.council, minutes.begun)
+            if decision.id in decided
         ],
-        topics=[one for one in it.topics if one.about is None or _is_impersonal(guest, parse_operation_id(one.about))],
+        topics=[
+            topic
+            for topic in minutes.topics
+            if topic.about is None or _is_impersonal(guest, parse_operation_id(topic.about))
+        ],
     )
 
 

@@ -37,49 +37,52 @@ def format_meeting_time(at: int, now: int, language: Language) -> str:
     return language.gettext("%(day)s, %(hour)s", day=day, hour=language.hour(at))
 
 
-def format_time_and_place(it: MeetingLine, now: int, language: Language) -> str:
+def format_time_and_place(line: MeetingLine, now: int, language: Language) -> str:
     """Format when and where a meeting is: `Thursday 24 December, 7 pm, Kitchen`. The place may be missing.
 
     now: the time of reading, in ms. The year is added if it is another one.
     """
-    return ", ".join(filter(None, (format_meeting_time(it.at, now, language), it.where)))
+    return ", ".join(filter(None, (format_meeting_time(line.at, now, language), line.where)))
 
 
 def list_reply_texts(language: Language) -> list[tuple[str, str]]:
     """Return the possible answers to whether someone comes to a meeting, each with the label of its button."""
-    return [(says, language.gettext(words)) for says, words in REPLY_TEXTS.items()]
+    return [(answer, language.gettext(label)) for answer, label in REPLY_TEXTS.items()]
 
 
-def find_own_reply(it: RepliesAnswer, me: str | None) -> str | None:
+def find_own_reply(replies: RepliesAnswer, me: str | None) -> str | None:
     """Return the key of `REPLY_TEXTS` that the membership `me` has answered, or None."""
-    answers = zip(REPLY_TEXTS, (it.yes, it.from_home, it.no), strict=True)
-    return next((says for says, people in answers if any(one.membership == me for one in people)), None)
+    answers = zip(REPLY_TEXTS, (replies.yes, replies.from_home, replies.no), strict=True)
+    return next((answer for answer, people in answers if any(person.membership == me for person in people)), None)
 
 
-def describe_replies(it: RepliesAnswer, reader: Reader) -> str:
+def describe_replies(replies: RepliesAnswer, reader: Reader) -> str:
     """Describe how many people take part in a meeting, and the reader's own answer."""
-    language, own = reader.language, find_own_reply(it, reader.me)
-    numbers = describe_turnout(it, language)
+    language, own = reader.language, find_own_reply(replies, reader.me)
+    turnout = describe_turnout(replies, language)
     if own is None:
-        return numbers
-    said = language.gettext("Your answer: %(answer)s", answer=language.gettext(REPLY_TEXTS[own]))
-    return f"{numbers}. {said}"
+        return turnout
+    own_text = language.gettext("Your answer: %(answer)s", answer=language.gettext(REPLY_TEXTS[own]))
+    return f"{turnout}. {own_text}"
 
 
-def describe_turnout(it: RepliesAnswer, language: Language) -> str:
+def describe_turnout(replies: RepliesAnswer, language: Language) -> str:
     """Describe how many people take part in a meeting: `5 coming, 1 from home`."""
     coming = language.ngettext(
-        "%(number)s coming", "%(number)s coming", len(it.yes), number=language.number(len(it.yes))
+        "%(number)s coming", "%(number)s coming", len(replies.yes), number=language.number(len(replies.yes))
     )
     home = language.ngettext(
-        "%(number)s from home", "%(number)s from home", len(it.from_home), number=language.number(len(it.from_home))
+        "%(number)s from home",
+        "%(number)s from home",
+        len(replies.from_home),
+        number=language.number(len(replies.from_home)),
     )
-    return language.join_parts([coming, home] if it.from_home else [coming])
+    return language.join_parts([coming, home] if replies.from_home else [coming])
 
 
-def describe_sufficiency(it: RepliesAnswer, language: Language) -> str:
+def describe_sufficiency(replies: RepliesAnswer, language: Language) -> str:
     """Say whether enough members have signed up for a meeting to decide proposals there, or how many are missing."""
-    missing = it.needed - len(it.yes) - len(it.from_home)
+    missing = replies.needed - len(replies.yes) - len(replies.from_home)
     if missing <= 0:
         return language.gettext("That is enough to decide proposals at the meeting.")
     return language.ngettext(
@@ -90,33 +93,33 @@ def describe_sufficiency(it: RepliesAnswer, language: Language) -> str:
     )
 
 
-def describe_attendance(it: HoldAnswer, roll: int, language: Language) -> str:
+def describe_attendance(record: HoldAnswer, roll: int, language: Language) -> str:
     """Describe how many people were at a meeting, and who recorded that.
 
     roll: the number of members.
     """
-    if it.room is None:
-        return language.gettext("%(name)s recorded when it ended.", name=it.by.name)
-    counted = {"room": language.number(it.room), "roll": language.number(roll), "name": it.by.name}
-    if not it.elsewhere:
-        return language.gettext("In the room: %(room)s of %(roll)s. Counted by %(name)s.", **counted)
+    if record.room is None:
+        return language.gettext("%(name)s recorded when it ended.", name=record.by.name)
+    values = {"room": language.number(record.room), "roll": language.number(roll), "name": record.by.name}
+    if not record.elsewhere:
+        return language.gettext("In the room: %(room)s of %(roll)s. Counted by %(name)s.", **values)
     return language.gettext(
         "In the room: %(room)s of %(roll)s. From elsewhere: %(elsewhere)s. Counted by %(name)s.",
-        elsewhere=language.number(it.elsewhere),
-        **counted,
+        elsewhere=language.number(record.elsewhere),
+        **values,
     )
 
 
-def describe_confirmations(it: MinutesAnswer, reader: Reader) -> list[str]:
+def describe_confirmations(minutes: MinutesAnswer, reader: Reader) -> list[str]:
     """Describe which participants of a meeting confirm its minutes.
 
     Those who confirmed them before something was added to the minutes are listed separately.
     """
-    language, told = reader.language, list[str]()
-    names = [one.who.name for one in it.attests if not one.since]
-    before = [one.who.name for one in it.attests if one.since]
+    language, sentences = reader.language, list[str]()
+    names = [attest.who.name for attest in minutes.attests if not attest.since]
+    earlier = [attest.who.name for attest in minutes.attests if attest.since]
     if names:
-        told.append(
+        sentences.append(
             language.ngettext(
                 "%(people)s was there and confirms the minutes.",
                 "%(people)s were there and confirm the minutes.",
@@ -124,16 +127,16 @@ def describe_confirmations(it: MinutesAnswer, reader: Reader) -> list[str]:
                 people=join_names(names, language),
             )
         )
-    if before:
-        told.append(
+    if earlier:
+        sentences.append(
             language.ngettext(
                 "%(people)s confirmed the minutes before something was added.",
                 "%(people)s confirmed the minutes before something was added.",
-                len(before),
-                people=join_names(before, language),
+                len(earlier),
+                people=join_names(earlier, language),
             )
         )
-    return told
+    return sentences
 
 
 def list_confirming_members(minutes: MinutesAnswer, reader: Reader) -> list[str]:
@@ -143,11 +146,11 @@ def list_confirming_members(minutes: MinutesAnswer, reader: Reader) -> list[str]
     was added, and says so.
     """
     language = reader.language
-    names = [one.who.name for one in minutes.attests if not one.since]
-    before = [one.who.name for one in minutes.attests if one.since]
+    names = [attest.who.name for attest in minutes.attests if not attest.since]
+    earlier = [attest.who.name for attest in minutes.attests if attest.since]
     listed = [join_names(names, language)] if names else []
-    if before:
-        people = join_names(before, language)
+    if earlier:
+        people = join_names(earlier, language)
         listed.append(language.gettext("%(people)s, before something was added", people=people))
     return listed
 

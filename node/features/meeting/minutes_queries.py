@@ -29,29 +29,29 @@ The last signatures with which people in a meeting agree to something may only b
 def build_minutes(service: CouncilService, council: Council, meeting: Meeting, now: int) -> MinutesAnswer | None:
     """Return the current minutes, or None if the meeting has not begun."""
     meeting = ignore_mistaken_start(meeting, now)
-    names, told = PeopleNames(service, council), build_meeting_line(service, council, meeting, now)
-    if told.begun is None:
+    names, line = PeopleNames(service, council), build_meeting_line(service, council, meeting, now)
+    if line.begun is None:
         return None
     last = meeting.held or meeting.begun[0]
     epoch = council.dag.epoch[council.dag.rows[last.id]]
-    over = told.ended or min(now, told.begun + MAX_DURATION)  # its end may not have been recorded
-    until = over + 1000 * council.charters[epoch].durations.grace + _EXTRA_GRACE
-    saw = compute_minutes_digest(meeting.notes)
+    end = line.ended or min(now, line.begun + MAX_DURATION)  # The end may not have been recorded.
+    until = end + 1000 * council.charters[epoch].durations.grace + _EXTRA_GRACE
+    digest = compute_minutes_digest(meeting.notes)
     attests = [(operation, cast("Attest", operation.body)) for operation in meeting.attests]
     return MinutesAnswer(
-        begun=told.begun,
-        ended=told.ended,
+        begun=line.begun,
+        ended=line.ended,
         held=None if meeting.held is None else _build_hold(names, meeting.held),
         roll=len(council.branch.links[epoch].members),
-        decided=list(reversed(list_decisions(service, council, told.begun, until=until))),
+        decided=list(reversed(list_decisions(service, council, line.begun, until=until))),
         topics=_build_topics(service, council, names, meeting.notes),
         attests=[
-            AttestAnswer(who=names.person(operation.author), since=body.saw != saw)
+            AttestAnswer(who=names.person(operation.author), since=body.saw != digest)
             for operation, body in attests
             if meeting.held is not None and body.held == meeting.held.id
         ],
         others=[_build_hold(names, other) for other in meeting.others],
-        saw=saw.hex(),
+        saw=digest.hex(),
     )
 
 
@@ -75,20 +75,20 @@ def _build_topics(
 
     Notes without a topic come last.
     """
-    found: dict[bytes | None, list[NoteAnswer]] = {}
+    by_topic: dict[bytes | None, list[NoteAnswer]] = {}
     for operation in notes:
         body = cast("Note", operation.body)
-        sentences = found.setdefault(body.about, [])
+        sentences = by_topic.setdefault(body.about, [])
         if body.text is not None:
             sentences.append(_build_note(service, council, names, operation, body.text))
-    found |= {None: found.pop(None)} if None in found else {}
+    by_topic |= {None: by_topic.pop(None)} if None in by_topic else {}
     return [
         TopicAnswer(
             about=None if about is None else format_operation_id(about),
             title=None if about is None else find_topic_title(service, council, names, about),
             notes=sentences,
         )
-        for about, sentences in found.items()
+        for about, sentences in by_topic.items()
     ]
 
 

@@ -31,13 +31,13 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
     A meeting in progress is listed under today, even if it began earlier.
     """
     reader = get_reader(visit)
-    language, here = reader.language, today(reader.now, reader.language.zone)
-    for one in queries.build_upcoming_lines(visit.service, visit.council, reader.now):
-        day = here if one.stage == "on" else today(one.at, language.zone)
+    language, current_day = reader.language, today(reader.now, reader.language.zone)
+    for line in queries.build_upcoming_lines(visit.service, visit.council, reader.now):
+        day = current_day if line.stage == "on" else today(line.at, language.zone)
         if 0 <= (day - first).days < days:
-            hour = language.gettext("now") if one.stage == "on" else language.hour(one.at)
-            page = f"meet/{one.meeting}"
-            parts = [DayPart(hour, page), *([DayPart(one.where)] if one.where else [])]
+            hour = language.gettext("now") if line.stage == "on" else language.hour(line.at)
+            page = f"meet/{line.meeting}"
+            parts = [DayPart(hour, page), *([DayPart(line.where)] if line.where else [])]
             yield DayEntry(day, "ours", language.gettext("Meeting"), parts)
 
 
@@ -50,14 +50,14 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     if operation is None or not isinstance(operation.body, Call):
         return None
     meeting = queries.get_meeting(visit.council, operation.id)
-    it = queries.build_meeting_line(visit.service, visit.council, meeting, reader.now)
-    if it.stage != "called" or it.at <= reader.now:
+    line = queries.build_meeting_line(visit.service, visit.council, meeting, reader.now)
+    if line.stage != "called" or line.at <= reader.now:
         return None
     replies = queries.build_replies(visit.service, visit.council, meeting, reader.language.zone)
     texts = list_reply_texts(reader.language)
-    what = {"it": it, "mine": find_own_reply(replies, reader.me), "reply_texts": texts}
+    context = {"it": line, "mine": find_own_reply(replies, reader.me), "reply_texts": texts}
     title = reader.language.gettext("Are you coming to the meeting?")
-    return AnswerForm("meeting_answer.html", what, title, it.at)
+    return AnswerForm("meeting_answer.html", context, title, line.at)
 
 
 def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
@@ -67,13 +67,13 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
     """
     reader, council = get_reader(visit), visit.council
     for meeting in queries.list_upcoming_meetings(council, reader.now):
-        it = queries.build_meeting_line(visit.service, council, meeting, reader.now)
+        line = queries.build_meeting_line(visit.service, council, meeting, reader.now)
         replies = queries.build_replies(visit.service, council, meeting, reader.language.zone)
-        if it.stage == "called" and it.at > reader.now and find_own_reply(replies, reader.me) is not None:
-            title, words = format_time_and_place(it, reader.now, reader.language), describe_replies(replies, reader)
+        if line.stage == "called" and line.at > reader.now and find_own_reply(replies, reader.me) is not None:
+            title, summary = format_time_and_place(line, reader.now, reader.language), describe_replies(replies, reader)
             address = f"{visit.path}/meet/{format_operation_id(meeting.said.id)}"
             answered = len(replies.yes) + len(replies.from_home) + len(replies.no)
-            yield AnsweredQuestion(it.at, title, words, address, answered, answered + len(replies.missing))
+            yield AnsweredQuestion(line.at, title, summary, address, answered, answered + len(replies.missing))
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
@@ -97,9 +97,9 @@ def list_vote_ends(visit: Visit, notice: int) -> Iterator[tuple[int, str]]:
     notice: the minimum voting period under the council's rules, in seconds. Deadlines that are too soon are left out.
     """
     reader = get_reader(visit)
-    for one in queries.build_upcoming_lines(visit.service, visit.council, reader.now):
-        end = one.at + _VOTE_END_DELAY
-        if one.stage == "called" and end > reader.now + 1000 * notice + _HOUR // 4:
+    for line in queries.build_upcoming_lines(visit.service, visit.council, reader.now):
+        end = line.at + _VOTE_END_DELAY
+        if line.stage == "called" and end > reader.now + 1000 * notice + _HOUR // 4:
             until = capitalize(reader.language.until(end, reader.now), reader.language)
             yield end, reader.language.gettext("%(until)s, when we meet", until=until)
 

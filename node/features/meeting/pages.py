@@ -58,38 +58,38 @@ def _format_time(visit: Visit, at: int) -> str:
 def show_meetings(visit: VisitDependency, quick: FromQuery[str] = "", move: FromQuery[str] = "") -> Response[str]:
     """Show the next meetings, and the form for calling one.
 
-    quick: a quick question about days, whose best answer becomes the form's default; move: a meeting to be moved. Both
-    are ids.
+    quick: the id of a quick question about days, whose best answer becomes the form's default.
+    move: the id of a meeting to reschedule.
     """
     reader, service, council = get_reader(visit), visit.service, visit.council
     moved = queries.get_meeting(council, parse_operation_id(move)) if move else None
-    found = [meeting for meeting in queries.list_meetings(council) if queries.get_stage(meeting, reader.now) == "held"][
+    past = [meeting for meeting in queries.list_meetings(council) if queries.get_stage(meeting, reader.now) == "held"][
         -_MAX_SHOWN:
     ]
     day, hour = _suggest_start(visit, quick, moved, reader)
     first, zone = today(reader.now, reader.language.zone), reader.language.zone
-    coming = queries.build_upcoming_lines(service, council, reader.now)
+    upcoming = queries.build_upcoming_lines(service, council, reader.now)
     days = [(first + timedelta(days=number)).isoformat() for number in range(_DAYS_AHEAD)]
     return render_page(
         visit,
         "new_meeting.html",
         "proposals",
         later=None if moved is None else queries.build_meeting_line(service, council, moved, reader.now),
-        # Clocks are changed at night, so at noon the time of every hour of the day is known.
-        days=[(day_start(f"{one} 12:00", zone), reader.language.format_weekday_date(one, reader.now), one == day) for one in days],
-        hours=[(one - _NOON, reader.language.hour(day_start(f"{days[0]} 12:00", zone) + one - _NOON), one == hour) for one in _HOURS],
-        place=next((one.where for one in _build_lines(visit, [moved] if moved else found[-1:])), None) or "",
-        coming=coming,
-        # Someone who has just called a meeting for now starts that one.
-        free=all(one.at > reader.now + _BEGINS_SOON for one in coming),
-        held=_build_lines(visit, reversed(found)),
+        # Daylight saving time changes at night, so the offered hours have the same offset from noon on every day.
+        days=[(day_start(f"{iso_day} 12:00", zone), reader.language.format_weekday_date(iso_day, reader.now), iso_day == day) for iso_day in days],
+        hours=[(offset - _NOON, reader.language.hour(day_start(f"{days[0]} 12:00", zone) + offset - _NOON), offset == hour) for offset in _HOURS],
+        place=next((line.where for line in _build_lines(visit, [moved] if moved else past[-1:])), None) or "",
+        coming=upcoming,
+        # If a meeting begins soon, members should start that one instead of a new one.
+        free=all(line.at > reader.now + _BEGINS_SOON for line in upcoming),
+        held=_build_lines(visit, reversed(past)),
         met=partial(_format_time, visit),
     )  # fmt: skip
 
 
-def _build_lines(visit: Visit, some: Any) -> list[MeetingLine]:
+def _build_lines(visit: Visit, meetings: Any) -> list[MeetingLine]:
     now = get_reader(visit).now
-    return [queries.build_meeting_line(visit.service, visit.council, one, now) for one in some]
+    return [queries.build_meeting_line(visit.service, visit.council, meeting, now) for meeting in meetings]
 
 
 def _suggest_start(visit: Visit, quick: str, moved: Meeting | None, reader: Reader) -> tuple[str, int]:
@@ -102,51 +102,51 @@ def _suggest_start(visit: Visit, quick: str, moved: Meeting | None, reader: Read
     """
     zone, first = reader.language.zone, today(reader.now, reader.language.zone)
     if quick:
-        asked = build_question(visit.service, visit.council, parse_operation_id(quick), visit.me, reader.now)
-        if asked.days and (suits := list_best_answers(asked)):
-            day, _, hour = suits[0].answer.partition(" ")
+        question = build_question(visit.service, visit.council, parse_operation_id(quick), visit.me, reader.now)
+        if question.days and (best := list_best_answers(question)):
+            day, _, hour = best[0].answer.partition(" ")
             return day, _get_nearest_hour(f"{day} {hour or '19:00'}", zone)
     last = moved or next(
         (meeting for meeting in reversed(queries.list_meetings(visit.council)) if not meeting.off), None
     )
     if last is None:
         return (first + timedelta(days=_DEFAULT_START[0])).isoformat(), _DEFAULT_START[1]
-    met = today(last.at, zone)
-    weeks = max(1, (first - met).days // 7 + 1)
-    began = to_datetime(last.at).astimezone(zone)
-    return (met + timedelta(weeks=weeks)).isoformat(), _get_nearest_hour(f"{began:%Y-%m-%d %H:%M}", zone)
+    last_day = today(last.at, zone)
+    weeks = max(1, (first - last_day).days // 7 + 1)
+    last_start = to_datetime(last.at).astimezone(zone)
+    return (last_day + timedelta(weeks=weeks)).isoformat(), _get_nearest_hour(f"{last_start:%Y-%m-%d %H:%M}", zone)
 
 
 def _get_nearest_hour(text: str, zone: Any) -> int:
     """Return the entry of `_HOURS` (ms since midnight) closest to the time in `text`, such as `2027-03-01 19:30`."""
     hour = day_start(text, zone) - day_start(f"{text[:10]} 12:00", zone) + _NOON
-    return min(_HOURS, key=lambda one: abs(one - hour))
+    return min(_HOURS, key=lambda option: abs(option - hour))
 
 
 @get("/c/{council:str}/meet/{meeting:str}", sync_to_thread=False)
 def meeting(visit: VisitDependency, meeting: FromPath[str]) -> Response[str]:
     """Show the page of a meeting: when it is and what is on its agenda, what happens in it now, or its minutes."""
-    reader, found = get_reader(visit), queries.get_meeting(visit.council, parse_operation_id(meeting))
-    it = queries.build_meeting_line(visit.service, visit.council, found, reader.now)
-    if it.stage in ("on", "held"):
-        return _render_begun_meeting(visit, found, it, reader)
-    is_ahead = it.stage == "called" and it.at > reader.now
-    replies = queries.build_replies(visit.service, visit.council, found, reader.language.zone) if is_ahead else None
+    reader, stored = get_reader(visit), queries.get_meeting(visit.council, parse_operation_id(meeting))
+    line = queries.build_meeting_line(visit.service, visit.council, stored, reader.now)
+    if line.stage in ("on", "held"):
+        return _render_begun_meeting(visit, stored, line, reader)
+    is_ahead = line.stage == "called" and line.at > reader.now
+    replies = queries.build_replies(visit.service, visit.council, stored, reader.language.zone) if is_ahead else None
     return render_page(
         visit,
         "meeting.html",
         "now",
-        it=it,
+        it=line,
         replies=replies,
         mine=None if replies is None else find_own_reply(replies, reader.me),
         reply_texts=list_reply_texts(reader.language),
         turnout="" if replies is None else describe_turnout(replies, reader.language),
-        enough=describe_sufficiency(replies, reader.language) if replies and it.by.membership == reader.me else None,
-        where=format_time_and_place(it, reader.now, reader.language),
-        points=build_agenda(visit.service, visit.council, it.at, reader, found.id),
+        enough=describe_sufficiency(replies, reader.language) if replies and line.by.membership == reader.me else None,
+        where=format_time_and_place(line, reader.now, reader.language),
+        points=build_agenda(visit.service, visit.council, line.at, reader, stored.id),
         met=partial(_format_time, visit),
         roll=len(visit.council.head.members),
-        ends=_list_end_times(it.at, 0, reader.language),
+        ends=_list_end_times(line.at, 0, reader.language),
     )
 
 
@@ -158,58 +158,58 @@ def _render_begun_meeting(visit: Visit, meeting: Meeting, line: MeetingLine, rea
     service, council = visit.service, visit.council
     if line.stage == "on":
         return render_meeting_room(visit, meeting)
-    it = build_minutes(service, council, meeting, reader.now)
-    assert it is not None
+    minutes = build_minutes(service, council, meeting, reader.now)
+    assert minutes is not None
     me = format_operation_id(visit.me)
     return render_page(
         visit,
         "meeting_minutes.html",
         "decided",
         line=line,
-        it=it,
-        there=None if it.held is None else describe_attendance(it.held, it.roll, reader.language),
+        it=minutes,
+        there=None if minutes.held is None else describe_attendance(minutes.held, minutes.roll, reader.language),
         rows=[
             (
-                status.format_decision_title(done),
-                status.describe_decision(done, reader).words,
-                None if done.deed is None else describe_assignment(done.deed, reader),
-                visit.get_page_path(parse_operation_id(done.id)),
+                status.format_decision_title(decision),
+                status.describe_decision(decision, reader).words,
+                None if decision.deed is None else describe_assignment(decision.deed, reader),
+                visit.get_page_path(parse_operation_id(decision.id)),
             )
-            for done in it.decided
+            for decision in minutes.decided
         ],
         # A ballot that was opened that evening may have ended since.
         open={
             topic.about: visit.get_page_path(parse_operation_id(topic.about))
-            for topic in it.topics
+            for topic in minutes.topics
             if topic.about and topic.title and parse_operation_id(topic.about) not in council.meetings.said
         },
-        ends=_list_end_times(it.begun, _get_last_note_time(it), reader.language),
-        topics=[(topic.about, topic.title or "") for topic in it.topics if topic.about],
-        confirmed=describe_confirmations(it, reader),
-        mine=any(attest.who.membership == me and not attest.since for attest in it.attests),
-        others=[(other, describe_attendance(other, it.roll, reader.language)) for other in it.others],
+        ends=_list_end_times(minutes.begun, _get_last_note_time(minutes), reader.language),
+        topics=[(topic.about, topic.title or "") for topic in minutes.topics if topic.about],
+        confirmed=describe_confirmations(minutes, reader),
+        mine=any(attest.who.membership == me and not attest.since for attest in minutes.attests),
+        others=[(other, describe_attendance(other, minutes.roll, reader.language)) for other in minutes.others],
         said=list_comments(service, council, visit.names, meeting.id),
     )
 
 
-def _get_last_note_time(it: MinutesAnswer) -> int:
+def _get_last_note_time(minutes: MinutesAnswer) -> int:
     """Return when the last note was written during the meeting itself, in ms."""
-    times = (note.time for topic in it.topics for note in topic.notes)
-    return max((time for time in times if time < it.begun + queries.MAX_DURATION), default=0)
+    times = (note.time for topic in minutes.topics for note in topic.notes)
+    return max((time for time in times if time < minutes.begun + queries.MAX_DURATION), default=0)
 
 
-def _list_end_times(begun: int, last: int, language: Language) -> list[tuple[int, str, bool]]:
+def _list_end_times(begun: int, last_note: int, language: Language) -> list[tuple[int, str, bool]]:
     """Return the choices for a meeting's end time, one for each half hour, as (time in ms, label, is selected).
 
     The selected choice is the first that follows both the last note and the usual length of a meeting.
 
-    begun, last: when the meeting began, and when the last note was written, in ms.
+    begun, last_note: when the meeting began, and when the last note was written, in ms.
     """
-    half = _HOUR // 2
-    first = begun // half * half + half
-    times = range(first, begun + queries.MAX_DURATION + 1, half)
-    usual = next((at for at in times if at >= max(last, begun + _USUAL_DURATION)), times[-1])
-    return [(at, language.hour(at), at == usual) for at in times]
+    half_hour = _HOUR // 2
+    first = begun // half_hour * half_hour + half_hour
+    times = range(first, begun + queries.MAX_DURATION + 1, half_hour)
+    default = next((at for at in times if at >= max(last_note, begun + _USUAL_DURATION)), times[-1])
+    return [(at, language.hour(at), at == default) for at in times]
 
 
 ROUTES = [show_meetings, meeting]

@@ -32,75 +32,77 @@ from protocol.ids import format_operation_id
 
 _HOUR: Final = 3_600_000
 _ASK_DURATION: Final = 48 * _HOUR
-"""The time during which people are asked whether a meeting took place that no one started here, in ms.
+"""How long members are asked whether a meeting took place if no start was recorded, in ms.
 
 This computer may have been off that evening.
 """
-_MOVED: Final = gettext_noop("The meeting has been moved to %(words)s.")
+_MOVED_TEXT: Final = gettext_noop("The meeting has been moved to %(words)s.")
 _SENTENCE_ENDS: Final = ".!?؟ "
 """Characters that are removed from the end of a place, since it is inserted into another sentence."""
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    on = [meeting for meeting in list_meetings(snapshot.council) if get_stage(meeting, snapshot.now) == "on"]
-    last = max(on, key=lambda meeting: meeting.begun[-1].time, default=None)
+    in_progress = [meeting for meeting in list_meetings(snapshot.council) if get_stage(meeting, snapshot.now) == "on"]
+    last = max(in_progress, key=lambda meeting: meeting.begun[-1].time, default=None)
     for meeting in list_meetings(snapshot.council):
-        sort = _find_item_kind(snapshot, meeting)
-        if sort is None or ignore_mistaken_start(meeting, snapshot.now).held is not None:
+        base_kind = _find_item_kind(snapshot, meeting)
+        if base_kind is None or ignore_mistaken_start(meeting, snapshot.now).held is not None:
             continue
-        told = build_meeting_line(snapshot.service, snapshot.council, meeting, snapshot.now)
-        snapshot.has_passed((told.begun or snapshot.now) + MAX_DURATION)  # it ends then, even if no one ends it
-        words = format_time_and_place(told, snapshot.now, snapshot.names.language).rstrip(_SENTENCE_ENDS)
-        is_ahead = told.stage == "called" and not snapshot.has_passed(meeting.at)
+        line = build_meeting_line(snapshot.service, snapshot.council, meeting, snapshot.now)
+        # This call makes the snapshot expire when the meeting times out, even if no one records its end.
+        snapshot.has_passed((line.begun or snapshot.now) + MAX_DURATION)
+        when = format_time_and_place(line, snapshot.now, snapshot.names.language).rstrip(_SENTENCE_ENDS)
+        is_ahead = line.stage == "called" and not snapshot.has_passed(meeting.at)
         can = {
             "meet.say": snapshot.members if is_ahead else NO_MEMBERS,
             "meet.call": (snapshot.members & {meeting.by} or snapshot.members)
-            if told.stage == "called"
+            if line.stage == "called"
             else NO_MEMBERS,
-            "meet.hold": snapshot.members if sort in ("meeting", "unheld") else NO_MEMBERS,
-            "meet.note": snapshot.members if told.begun else NO_MEMBERS,
+            "meet.hold": snapshot.members if base_kind in ("meeting", "unheld") else NO_MEMBERS,
+            "meet.note": snapshot.members if line.begun else NO_MEMBERS,
         }
         yield PendingItem(format_operation_id(meeting.id), can=can, is_optional=True)
-        whom = snapshot.members - ({meeting.said.author} if sort == "uncalled" else NO_MEMBERS)
+        recipients = snapshot.members - ({meeting.said.author} if base_kind == "uncalled" else NO_MEMBERS)
         if is_ahead:
             replies = collect_replies(snapshot.council, meeting, snapshot.zone)
-            yield _build_invitation(snapshot, meeting, words, replies)
-            whom = replies.yes | replies.from_home
-        if sort != "called":
-            kind = "today" if meeting in on and meeting is not last else sort  # the one that began last comes first
-            time = meeting.at + MAX_DELAY if sort == "unheld" else meeting.said.time
-            fresh = sort in ("uncalled", "unheld")
-            ask = ActionRequest(kind, whom, time, meeting.said.author, words, fresh=fresh)
+            yield _build_invitation(snapshot, meeting, when, replies)
+            recipients = replies.yes | replies.from_home
+        if base_kind != "called":
+            # Of several meetings in progress, the one that began last is listed first.
+            kind = "today" if meeting in in_progress and meeting is not last else base_kind
+            time = meeting.at + MAX_DELAY if base_kind == "unheld" else meeting.said.time
+            fresh = base_kind in ("uncalled", "unheld")
+            request = ActionRequest(kind, recipients, time, meeting.said.author, when, fresh=fresh)
             yield PendingItem(
                 format_operation_id(meeting.said.id),
-                (ask._replace(urgency=2 if meeting.off and _is_today(snapshot, meeting.before) else None),),
-                _build_title(snapshot, meeting, told) if sort == "meeting" else None,
+                (request._replace(urgency=2 if meeting.off and _is_today(snapshot, meeting.before) else None),),
+                _build_title(snapshot, meeting, line) if base_kind == "meeting" else None,
                 is_optional=True,
             )
 
 
-def _build_invitation(snapshot: CouncilSnapshot, meeting: Meeting, words: str, replies: Replies) -> PendingItem:
+def _build_invitation(snapshot: CouncilSnapshot, meeting: Meeting, when: str, replies: Replies) -> PendingItem:
     """Build the pending item that asks members whether they are coming to a meeting.
 
     Its id changes if the meeting is rescheduled, so that everyone is notified again.
 
-    words: the time and the place, as text.
+    when: the time and the place, as text.
     replies: the answers so far.
     """
     is_moved = meeting.said.id != meeting.id
     # Members who are already on their way have to learn at once that a meeting was moved.
-    ask = ActionRequest(
+    request = ActionRequest(
         "called",
         replies.missing,
         meeting.said.time,
         meeting.said.author,
-        words,
-        says=_MOVED if is_moved else None,
+        when,
+        says=_MOVED_TEXT if is_moved else None,
         urgency=2 if is_moved and _is_today(snapshot, meeting.before) else None,
     )
     return PendingItem(
         format_operation_id(meeting.said.id),
-        (ask,),
+        (request,),
         snapshot.names.language.gettext("Are you coming to the meeting?"),
         until=meeting.at,
         answered=replies.yes | replies.from_home | replies.no,
@@ -109,9 +111,9 @@ def _build_invitation(snapshot: CouncilSnapshot, meeting: Meeting, words: str, r
     )
 
 
-def _build_title(snapshot: CouncilSnapshot, meeting: Meeting, told: MeetingLine) -> str:
+def _build_title(snapshot: CouncilSnapshot, meeting: Meeting, line: MeetingLine) -> str:
     language = snapshot.names.language
-    if told.begun:
+    if line.begun:
         return language.gettext("We are meeting now")
     return language.gettext("We meet at %(hour)s", hour=language.hour(meeting.at))
 
@@ -127,12 +129,12 @@ def _find_item_kind(snapshot: CouncilSnapshot, meeting: Meeting) -> str | None:
 
     As a side effect, `snapshot` records when this result expires.
     """
-    stands = get_stage(meeting, snapshot.now)
-    if stands == "on":
+    stage = get_stage(meeting, snapshot.now)
+    if stage == "on":
         return "meeting"
-    if stands == "missed":
+    if stage == "missed":
         return None if snapshot.has_passed(meeting.at + _ASK_DURATION) else "unheld"
-    if stands not in ("called", "off") or snapshot.has_passed(meeting.at + MAX_DELAY):
+    if stage not in ("called", "off") or snapshot.has_passed(meeting.at + MAX_DELAY):
         return None
     if meeting.off:
         return "uncalled"
@@ -148,13 +150,13 @@ def _find_item_kind(snapshot: CouncilSnapshot, meeting: Meeting) -> str | None:
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     for meeting in list_upcoming_meetings(snapshot.council, snapshot.now):
         if get_stage(meeting, snapshot.now) == "called" and not snapshot.has_passed(meeting.at):
-            told = build_meeting_line(snapshot.service, snapshot.council, meeting, snapshot.now)
+            line = build_meeting_line(snapshot.service, snapshot.council, meeting, snapshot.now)
             day = today(meeting.at, snapshot.zone).isoformat()
             yield Responsibility(
                 meeting.by,
                 gettext_noop("You called a meeting: %(words)s"),
                 f"meet/{format_operation_id(meeting.id)}",
-                format_time_and_place(told, snapshot.now, snapshot.names.language).rstrip(_SENTENCE_ENDS),
+                format_time_and_place(line, snapshot.now, snapshot.names.language).rstrip(_SENTENCE_ENDS),
                 day,
                 dated=True,
             )

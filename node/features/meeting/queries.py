@@ -39,11 +39,11 @@ def list_meetings(council: Council) -> list[Meeting]:
 
     Meetings that are planned for a year that calendars do not support are left out, unless someone has begun them.
     """
-    found = council.meetings.all()
-    if not found or found[-1].at <= LAST_CALENDAR_TIME:
-        return found
+    meetings = council.meetings.all()
+    if not meetings or meetings[-1].at <= LAST_CALENDAR_TIME:
+        return meetings
     return [
-        meeting for meeting in found if meeting.at <= LAST_CALENDAR_TIME or meeting.begun or meeting.held is not None
+        meeting for meeting in meetings if meeting.at <= LAST_CALENDAR_TIME or meeting.begun or meeting.held is not None
     ]
 
 
@@ -53,29 +53,34 @@ def ignore_mistaken_start(meeting: Meeting, now: int) -> Meeting:
     This happens when the member missed that the meeting was rescheduled. It still takes place at its new time. Any
     other meeting is returned unchanged.
     """
-    until, ends = (
+    cutoff, ends = (
         meeting.at - MAX_DURATION,
         [operation for operation in (meeting.held, *meeting.others) if operation is not None],
     )
     early = [
         operation
         for operation in (*meeting.begun, *ends)
-        if meeting.said.time < cast("Hold", operation.body).begun < until
+        if meeting.said.time < cast("Hold", operation.body).begun < cutoff
     ]
-    counts = [
+    head_counts = [
         sum(operation.body.people or (2,))
         for operation in early
         if isinstance(operation.body, Hold) and operation.body.ended
     ]
-    goes_on = not counts and any(cast("Hold", operation.body).begun + MAX_DURATION > now for operation in early)
-    if not early or goes_on or max(counts, default=1) > 1 or any(operation.time < until for operation in meeting.notes):
+    is_running = not head_counts and any(cast("Hold", operation.body).begun + MAX_DURATION > now for operation in early)
+    if (
+        not early
+        or is_running
+        or max(head_counts, default=1) > 1
+        or any(operation.time < cutoff for operation in meeting.notes)
+    ):
         return meeting
-    left = [operation for operation in ends if operation not in early]
+    valid_ends = [operation for operation in ends if operation not in early]
     return replace(
         meeting,
         begun=tuple(operation for operation in meeting.begun if operation not in early),
-        held=next(iter(left), None),
-        others=tuple(left[1:]),
+        held=next(iter(valid_ends), None),
+        others=tuple(valid_ends[1:]),
     )
 
 
@@ -91,7 +96,7 @@ def get_stage(meeting: Meeting, now: int) -> Literal["called", "on", "held", "of
     if any(abs(begun - now) < MAX_DURATION for begun in _list_start_times(meeting)):
         return "on"
     if _list_start_times(meeting) and _list_start_times(meeting)[0] < now:
-        return "held"  # no one recorded its end
+        return "held"  # No one recorded its end.
     if meeting.off:
         return "off"
     return "called" if meeting.at + MAX_DELAY > now else "missed"
@@ -117,24 +122,24 @@ def build_meeting_line(service: CouncilService, council: Council, meeting: Meeti
     now: the current time, ms.
     """
     meeting = ignore_mistaken_start(meeting, now)
-    stands, names, hold, began = (
+    stage, names, hold, starts = (
         get_stage(meeting, now),
         PeopleNames(service, council),
         _find_hold(meeting),
         _list_start_times(meeting),
     )
     begun = ended = None
-    if stands == "held":
+    if stage == "held":
         begun, ended = _get_start_time(meeting), None if hold is None else hold.ended
-    elif stands == "on":
-        begun = next(one for one in began if abs(one - now) < MAX_DURATION)
+    elif stage == "on":
+        begun = next(start for start in starts if abs(start - now) < MAX_DURATION)
     return MeetingLine(
         meeting=format_operation_id(meeting.id),
         at=meeting.at,
         where=load_place(service, council, meeting),
         by=names.person(meeting.said.author),
         called=meeting.called,
-        stage=stands,
+        stage=stage,
         begun=begun,
         ended=ended,
     )
@@ -163,13 +168,15 @@ def collect_replies(council: Council, meeting: Meeting, zone: tzinfo | None = No
     zone: the time zone in which days begin, by default that of this computer.
     """
     members, day = frozenset(council.head.members), today(meeting.at, zone)
-    says = {meeting.said.author: "yes"} | {one.author: cast("Reply", one.body).says for one in meeting.replies}
-    gone = list_absent_members(council) | {who for who, own in council.rota.wishes().items() if own.is_away(day)}
+    answers = {meeting.said.author: "yes"} | {reply.author: cast("Reply", reply.body).says for reply in meeting.replies}
+    away = list_absent_members(council) | {
+        member for member, wishes in council.rota.wishes().items() if wishes.is_away(day)
+    }
     yes, from_home, no = (
-        frozenset(who for who, said in says.items() if said == answer) & members
+        frozenset(member for member, choice in answers.items() if choice == answer) & members
         for answer in ("yes", "from home", "no")
     )
-    return Replies(yes, from_home, no, members - says.keys() - gone)
+    return Replies(yes, from_home, no, members - answers.keys() - away)
 
 
 def build_replies(
@@ -181,22 +188,22 @@ def build_replies(
     """
     names = PeopleNames(service, council)
     yes, from_home, no, missing = (
-        sorted(map(names.person, some), key=lambda one: one.name.casefold())
-        for some in collect_replies(council, meeting, zone)
+        sorted(map(names.person, members), key=lambda person: person.name.casefold())
+        for members in collect_replies(council, meeting, zone)
     )
     return RepliesAnswer(yes, from_home, no, missing, ProposalStatuses(service, council, names).needed)
 
 
 def load_place(service: CouncilService, council: Council, meeting: Meeting) -> str | None:
     """Return the place of a meeting on one line, or None if it is not known."""
-    written = None if meeting.where is None else attachment_text(service, council, *meeting.where)
-    return " ".join((written or "").split()) or None
+    text = None if meeting.where is None else attachment_text(service, council, *meeting.where)
+    return " ".join((text or "").split()) or None
 
 
 def list_held_meetings(council: Council, now: int) -> list[Meeting]:
-    """Return the meetings that are over, the one that began last first."""
-    found = [meeting for meeting in list_meetings(council) if get_stage(meeting, now) == "held"]
-    return sorted(found, key=lambda meeting: _get_start_time(ignore_mistaken_start(meeting, now)), reverse=True)
+    """Return the meetings that are over, sorted by start time, the latest first."""
+    held = [meeting for meeting in list_meetings(council) if get_stage(meeting, now) == "held"]
+    return sorted(held, key=lambda meeting: _get_start_time(ignore_mistaken_start(meeting, now)), reverse=True)
 
 
 def list_past_lines(service: CouncilService, council: Council, since: int = 0) -> Iterator[tuple[int, MeetingLine]]:
@@ -206,7 +213,7 @@ def list_past_lines(service: CouncilService, council: Council, since: int = 0) -
         line = build_meeting_line(service, council, meeting, now)
         assert line.begun is not None
         if (line.ended or line.begun) <= since:
-            return  # all others began earlier
+            return  # All remaining meetings began earlier.
         yield line.begun, line
 
 
@@ -223,27 +230,27 @@ def _sort_by_end(council: Council) -> list[tuple[int, int]]:
     After that time, the meeting can neither begin nor still be in progress.
     """
     return sorted(
-        (max([meeting.at + MAX_DELAY, *(begun + MAX_DURATION for begun in _list_start_times(meeting))]), place)
-        for place, meeting in enumerate(list_meetings(council))
+        (max([meeting.at + MAX_DELAY, *(begun + MAX_DURATION for begun in _list_start_times(meeting))]), index)
+        for index, meeting in enumerate(list_meetings(council))
     )
 
 
 def list_upcoming_meetings(council: Council, now: int) -> list[Meeting]:
     """Return the current meeting and those to come, the earliest first."""
-    every = _sort_by_end(council)
-    places = sorted(place for _, place in every[bisect_right(every, (now, len(every))) :])
+    by_end = _sort_by_end(council)
+    indexes = sorted(index for _, index in by_end[bisect_right(by_end, (now, len(by_end))) :])
     return [
         meeting
-        for meeting in map(list_meetings(council).__getitem__, places)
+        for meeting in map(list_meetings(council).__getitem__, indexes)
         if get_stage(meeting, now) in ("called", "on")
     ]
 
 
 def build_upcoming_lines(service: CouncilService, council: Council, now: int) -> list[MeetingLine]:
     """Return list entries for the current and coming meetings: the meeting in progress that began last comes first."""
-    found = list_upcoming_meetings(council, now)
-    lines = [build_meeting_line(service, council, meeting, now) for meeting in found]
-    return sorted(lines, key=lambda one: (one.stage != "on", -(one.begun or 0), one.at))
+    meetings = list_upcoming_meetings(council, now)
+    lines = [build_meeting_line(service, council, meeting, now) for meeting in meetings]
+    return sorted(lines, key=lambda line: (line.stage != "on", -(line.begun or 0), line.at))
 
 
 def get_meeting(council: Council, id: bytes) -> Meeting:
@@ -278,6 +285,6 @@ def find_topic_title(service: CouncilService, council: Council, names: PeopleNam
         )
     applicant = council.pending().requests.get(id)
     if applicant is not None or id in council.head.members:
-        who = names.applicant(id, applicant[2].person) if applicant else names.own_name(id)
-        return language.gettext("%(name)s wants to join. Do you agree?", name=who)
+        name = names.applicant(id, applicant[2].person) if applicant else names.own_name(id)
+        return language.gettext("%(name)s wants to join. Do you agree?", name=name)
     return None

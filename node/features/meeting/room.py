@@ -122,13 +122,13 @@ class Room:
         Those who have spoken least in this meeting come first, then those who raised their hand first.
         """
         return sorted(
-            self._hands.values(), key=lambda one: (self.get_speaking_time(one.who) // _SPEAKING_STEP, one.raised)
+            self._hands.values(), key=lambda hand: (self.get_speaking_time(hand.who) // _SPEAKING_STEP, hand.raised)
         )
 
     def get_speaking_time(self, member: Membership) -> int:
         """Return for how many seconds someone has spoken in this meeting."""
-        speaks = self.speaker is not None and self.speaker.who == member
-        return self._speaking_times[member] + (round(self.now() - self.speaking_since) if speaks else 0)
+        is_speaking = self.speaker is not None and self.speaker.who == member
+        return self._speaking_times[member] + (round(self.now() - self.speaking_since) if is_speaking else 0)
 
     def count_places(self) -> Counter[Place]:
         """Return how many people are in the room, and how many take part from elsewhere."""
@@ -142,62 +142,62 @@ class Room:
         device, signature: the key that signed the gesture, and its signature; empty if it is not signed.
         """
         count = self._gestures[-1].count + 1 if self._gestures else 1
-        deed = ReceivedGesture(author, gesture, self.now(), count, device, signature)
-        if not self.add_gesture(deed):
-            self._apply(deed)
+        received = ReceivedGesture(author, gesture, self.now(), count, device, signature)
+        if not self.add_gesture(received):
+            self._apply(received)
             self._notify()
 
-    def add_gesture(self, deed: ReceivedGesture) -> bool:
+    def add_gesture(self, received: ReceivedGesture) -> bool:
         """Add a gesture, such as a raised hand, from this or another computer, and return whether it was added.
 
         Duplicates are ignored, and so are gestures of an author who has made too many. If a gesture arrives out of
         order, all gestures are replayed in the right order.
         """
-        if deed.signature in self._signatures or self._gesture_counts[deed.author] >= _MAX_GESTURES:
+        if received.signature in self._signatures or self._gesture_counts[received.author] >= _MAX_GESTURES:
             return False
-        self._gesture_counts[deed.author] += 1
-        late = bool(self._gestures) and _get_order(deed) < _get_order(self._gestures[-1])
-        insort(self._gestures, deed, key=_get_order)
-        if deed.signature:
-            self._signatures.add(deed.signature)
-            self.signed_gestures.append(deed)
-        if late:
+        self._gesture_counts[received.author] += 1
+        out_of_order = bool(self._gestures) and _get_order(received) < _get_order(self._gestures[-1])
+        insort(self._gestures, received, key=_get_order)
+        if received.signature:
+            self._signatures.add(received.signature)
+            self.signed_gestures.append(received)
+        if out_of_order:
             self._reset()
-        for one in self._gestures if late else [deed]:
-            self._apply(one)
+        for item in self._gestures if out_of_order else [received]:
+            self._apply(item)
         self._notify()
         return True
 
     def _reset(self) -> None:
         self.point = self.screen_allowed_by = self.speaker = self._last_leader = None
-        for some in (self.discussed_points, self.places, self._hands, self._speaking_times):
-            some.clear()
+        for collection in (self.discussed_points, self.places, self._hands, self._speaking_times):
+            collection.clear()
 
     def is_allowed(self, author: Membership, gesture: Gesture) -> bool:
         """Return whether a member may make a gesture, such as giving someone the floor.
 
         Only the chair may choose the speaker or the agenda item, or raise a hand on behalf of someone else.
         """
-        own = gesture.who in (None, author) and gesture.does not in ("next", "point", "screen")
-        return own or self._last_leader == author
+        is_own = gesture.who in (None, author) and gesture.does not in ("next", "point", "screen")
+        return is_own or self._last_leader == author
 
-    def _apply(self, deed: ReceivedGesture) -> None:
-        author, said, at = deed.author, deed.gesture, deed.at
-        if not self.is_allowed(author, said):
+    def _apply(self, received: ReceivedGesture) -> None:
+        author, gesture, at = received.author, received.gesture, received.at
+        if not self.is_allowed(author, gesture):
             return
-        member = author if said.who is None else Membership(said.who)
-        match said.does:
+        member = author if gesture.who is None else Membership(gesture.who)
+        match gesture.does:
             case "hand":
-                before = self._hands.get(member)
+                previous = self._hands.get(member)
                 # No one can send words in another member's name.
-                words = said.words if member == author else ""
-                self._hands[member] = Hand(member, at if before is None else before.raised, words)
+                words = gesture.words if member == author else ""
+                self._hands[member] = Hand(member, at if previous is None else previous.raised, words)
             case "down":
                 self._hands.pop(member, None)
                 if self.speaker is not None and self.speaker.who == member:
                     self._end_speech(at)
             case "come":
-                self.places[member] = "home" if said.what == "home" else "room"
+                self.places[member] = "home" if gesture.what == "home" else "room"
             case "lead":
                 self._last_leader, self._leader_seen_at, self._is_leader_away = (
                     author,
@@ -205,11 +205,11 @@ class Room:
                     False,
                 )
             case "next":
-                self._give_floor(None if said.who is None else member, at)
+                self._give_floor(None if gesture.who is None else member, at)
             case "screen":
                 self.screen_allowed_by = author
             case "point":
-                self._switch_point(said.what, at)
+                self._switch_point(gesture.what, at)
 
     def _give_floor(self, member: Membership | None, at: float) -> None:
         """Make `member` the speaker if their hand is still raised. If `member` is None, end the current speech.
@@ -266,23 +266,25 @@ class Room:
         Return the seconds until the chair times out. None if there is no chair, or if they have a page open. A chair
         who comes back resumes the role, unless someone else has taken it.
         """
-        gone = {member for member in (*self._hands, *self.places) if member not in members}
-        for member in gone:
+        departed = {member for member in (*self._hands, *self.places) if member not in members}
+        for member in departed:
             self._hands.pop(member, None)
             self.places.pop(member, None)
         speaker_left = self.speaker is not None and self.speaker.who not in members
         if speaker_left:
             self._end_speech(self.now())
-        left = (
+        remaining = (
             None
             if self._last_leader is None or self._page_counts[self._last_leader]
             else self._leader_seen_at + LEADER_TIMEOUT - self.now()
         )
-        away = self._last_leader is not None and (self._last_leader not in members or (left is not None and left <= 0))
-        turned, self._is_leader_away = away != self._is_leader_away, away
-        if gone or speaker_left or turned:
+        away = self._last_leader is not None and (
+            self._last_leader not in members or (remaining is not None and remaining <= 0)
+        )
+        chair_changed, self._is_leader_away = away != self._is_leader_away, away
+        if departed or speaker_left or chair_changed:
             self._notify()
-        return None if away else left
+        return None if away else remaining
 
     @contextmanager
     def open_page(self, member: Membership) -> Iterator[Callable[[], tuple[float, float]]]:
@@ -314,5 +316,5 @@ class Room:
         self.cost += (min(seconds, 1.0) - self.cost) / 8
 
 
-def _get_order(deed: ReceivedGesture) -> tuple[int, bytes]:
-    return deed.count, deed.signature
+def _get_order(received: ReceivedGesture) -> tuple[int, bytes]:
+    return received.count, received.signature

@@ -42,7 +42,7 @@ T = TypeVar("T")
 _BASE: Final = "/c/{council:str}/meet/{meeting:str}"
 _MAX_NAMED: Final = 5
 """The maximum number of people waiting to speak who are shown by name. The others are only counted."""
-_PAUSE_SECONDS: Final = 0.05  # seconds
+_PAUSE_SECONDS: Final = 0.05
 _CLOSING_TIME: Final = 3_600_000
 """The time for which the screen of the computer that serves the pages shows that a meeting is over, in ms."""
 _MINUTE: Final = 60_000
@@ -81,12 +81,12 @@ class _MeetingView(NamedTuple):
     minutes: MinutesAnswer | None
 
 
-def _get_shared_result(visit: Visit, key: object, make: Callable[[], T]) -> T:
-    known = _SHARED_RESULTS.setdefault(visit.hall.service.changed, {})
-    if key not in known:
-        known[key] = make()
-    found: T = known[key]
-    return found
+def _get_shared_result(visit: Visit, key: object, compute: Callable[[], T]) -> T:
+    results = _SHARED_RESULTS.setdefault(visit.hall.service.changed, {})
+    if key not in results:
+        results[key] = compute()
+    result: T = results[key]
+    return result
 
 
 def _get_room(visit: Visit, meeting: Meeting) -> Room:
@@ -108,7 +108,7 @@ def _build_meeting_view(visit: Visit, meeting: Meeting) -> _MeetingView:
     reader, council = _build_public_reader(visit), visit.council
     service = without_petnames(visit.hall.service, reader.language)
 
-    def make() -> _MeetingView:
+    def compute() -> _MeetingView:
         line = queries.build_meeting_line(service, council, meeting, reader.now)
         now = reader.now if line.stage == "on" else line.at
         return _MeetingView(
@@ -117,7 +117,7 @@ def _build_meeting_view(visit: Visit, meeting: Meeting) -> _MeetingView:
             build_minutes(service, council, meeting, reader.now),
         )
 
-    return _get_shared_result(visit, (meeting.id, reader.language.code, reader.now // _MINUTE), make)
+    return _get_shared_result(visit, (meeting.id, reader.language.code, reader.now // _MINUTE), compute)
 
 
 def _build_current_point(visit: Visit, view: _MeetingView, point: str | None) -> CurrentPoint | None:
@@ -125,7 +125,7 @@ def _build_current_point(visit: Visit, view: _MeetingView, point: str | None) ->
 
     point: the id of the item.
     """
-    if point is None or not _is_here(visit.council, point):
+    if point is None or not _is_in_log(visit.council, point):
         return None
     reader = _build_public_reader(visit)
     service = without_petnames(visit.hall.service, reader.language)
@@ -136,7 +136,7 @@ def _build_current_point(visit: Visit, view: _MeetingView, point: str | None) ->
     )
 
 
-def _is_here(council: Council, id: str) -> bool:
+def _is_in_log(council: Council, id: str) -> bool:
     try:
         return parse_operation_id(id) in council.dag.rows
     except Malformed:
@@ -150,7 +150,7 @@ def _list_current_notes(view: _MeetingView, point: CurrentPoint | None) -> list[
     return [note for topic in topics if topic.about == about for note in topic.notes]
 
 
-def _get_moment(visit: Visit, room: Room) -> str:
+def _get_state_version(visit: Visit, room: Room) -> str:
     return f"{visit.hall.service.state_id}-{room.version}"
 
 
@@ -159,57 +159,57 @@ def render_meeting_room(visit: Visit, meeting: Meeting) -> Response[str]:
 
     Phones do not cache this page for offline use.
     """
-    begun, it, room = perf_counter(), _build_meeting_view(visit, meeting), _get_room(visit, meeting)
-    hands, now = room.hands(), _build_current_point(visit, it, room.point)
-    noted = {topic.about for topic in it.minutes.topics} if it.minutes is not None else set()
-    answer = render_page(
+    started, view, room = perf_counter(), _build_meeting_view(visit, meeting), _get_room(visit, meeting)
+    hands, point = room.hands(), _build_current_point(visit, view, room.point)
+    noted = {topic.about for topic in view.minutes.topics} if view.minutes is not None else set()
+    response = render_page(
         visit,
         "meeting_room.html",
         "now",
-        line=it.line,
-        moment=_get_moment(visit, room),
-        events=f"{visit.path}/meet/{it.line.meeting}/events",
-        points=it.points,
-        shown=now,
-        agreed=now is not None and (visit.me in now.yes),
-        noted=now is None or now.about in noted,
-        ring=None if now is None or now.needed is None else (len(now.yes), now.needed),
+        line=view.line,
+        moment=_get_state_version(visit, room),
+        events=f"{visit.path}/meet/{view.line.meeting}/events",
+        points=view.points,
+        shown=point,
+        agreed=point is not None and (visit.me in point.yes),
+        noted=point is None or point.about in noted,
+        ring=None if point is None or point.needed is None else (len(point.yes), point.needed),
         done={*room.discussed_points} - {room.point},
         hands=[visit.names.person(hand.who) for hand in hands],
-        place=next((place for place, hand in enumerate(hands, start=1) if hand.who == visit.me), None),
+        place=next((position for position, hand in enumerate(hands, start=1) if hand.who == visit.me), None),
         speaks=None if room.speaker is None else visit.names.person(room.speaker.who),
         words="" if room.speaker is None else room.speaker.words,
         leads=None if room.leader is None else visit.names.person(room.leader),
         at=room.places.get(visit.me),
         here=room.count_places(),
         roll=len(visit.council.head.members),
-        notes=_list_current_notes(it, now),
+        notes=_list_current_notes(view, point),
         everybody=visit.people,
         screen=f"{visit.hall.sign_in_links.origin}/wall",
     )
-    answer.headers.pop("whose", None)
-    room.record_cost(perf_counter() - begun)
-    return answer
+    response.headers.pop("whose", None)
+    room.record_cost(perf_counter() - started)
+    return response
 
 
 @get(f"{_BASE}/wall", sync_to_thread=False)
 def wall(visit: VisitDependency, meeting: FromPath[str]) -> Response[str]:
     """Show a meeting's big-screen page: the current agenda item, how many agree, who is speaking and who is next."""
-    one = queries.get_meeting(visit.council, parse_operation_id(meeting))
+    stored = queries.get_meeting(visit.council, parse_operation_id(meeting))
     events = f"{visit.path}/meet/{meeting}/events?wall=true"
-    answer = render_page(visit, "wall.html", events=events, **_build_wall_context(visit, one))
-    answer.headers.pop("whose", None)
-    return answer
+    response = render_page(visit, "wall.html", events=events, **_build_wall_context(visit, stored))
+    response.headers.pop("whose", None)
+    return response
 
 
 def _build_wall_context(visit: Visit, meeting: Meeting) -> dict[str, Any]:
-    it, room = _build_meeting_view(visit, meeting), _get_room(visit, meeting)
-    hands, now, way = room.hands(), _build_current_point(visit, it, room.point), visit.hall.local.gate_client
+    view, room = _build_meeting_view(visit, meeting), _get_room(visit, meeting)
+    hands, point, gateway = room.hands(), _build_current_point(visit, view, room.point), visit.hall.local.gate_client
     return {
-        "line": it.line,
-        "moment": _get_moment(visit, room),
-        "points": it.points,
-        "shown": now,
+        "line": view.line,
+        "moment": _get_state_version(visit, room),
+        "points": view.points,
+        "shown": point,
         "speaks": None if room.speaker is None else visit.names.person(room.speaker.who),
         "words": "" if room.speaker is None else room.speaker.words,
         "seconds": round(room.now() - room.speaking_since),
@@ -217,13 +217,13 @@ def _build_wall_context(visit: Visit, meeting: Meeting) -> dict[str, Any]:
         "waiting": max(0, len(hands) - _MAX_NAMED),
         "leads": None if room.leader is None else visit.names.person(room.leader),
         "here": room.count_places(),
-        "notes": _list_current_notes(it, now),
+        "notes": _list_current_notes(view, point),
         "host": visit.hall.public_address.host,
         # Phones cannot open `localhost`.
         "code": _draw_qr_code(visit.hall.public_address.origin) if visit.hall.public_address.secure else None,
-        # A phone without internet in the Wi-Fi switches to mobile data, where it can only reach the hall through a
+        # If the Wi-Fi has no internet access, phones switch to mobile data, and can then reach the hall only through a
         # gateway.
-        "stays": way is None or not way.is_led,
+        "stays": gateway is None or not gateway.is_led,
     }
 
 
@@ -233,16 +233,16 @@ def _find_screen_meeting(hall: Hall, browser: BrowserRequest) -> tuple[Visit, Me
     The `Visit` is in the name of the member who gave the permission. Of several meetings, the one that began last is
     chosen.
     """
-    found = []
-    for (of, id), room in get_rooms(hall.local.service).open.items():
-        council, member = hall.service.councils.get(of), room.screen_allowed_by
+    candidates = []
+    for (council_id, id), room in get_rooms(hall.local.service).open.items():
+        council, member = hall.service.councils.get(council_id), room.screen_allowed_by
         if member is None or council is None or id not in council.meetings.said or member not in council.head.members:
             continue
         meeting = council.meetings.meeting(id)
         line = queries.build_meeting_line(hall.service, council, meeting, hall.local.clock())
         if line.stage == "on" or (line.ended or 0) > hall.local.clock() - _CLOSING_TIME:
-            found.append((meeting.begun[0].time, Visit(hall, browser, council, member, b""), meeting))
-    return max(found, key=lambda one: one[0])[1:] if found else None
+            candidates.append((meeting.begun[0].time, Visit(hall, browser, council, member, b""), meeting))
+    return max(candidates, key=lambda candidate: candidate[0])[1:] if candidates else None
 
 
 @get("/wall", sync_to_thread=False)
@@ -253,13 +253,13 @@ def show_screen_wall(hall: HallDependency, request: BrowserRequest) -> Response[
     """
     if hall.address.secure:
         raise AccessDenied
-    found = _find_screen_meeting(hall, request)
-    if found is None:
-        answer = render_public_page(hall, request, "wall_off.html")
-        answer.headers["refresh"] = "5"
-        return answer
-    visit, meeting = found
-    about: dict[str, Any] = {
+    screen = _find_screen_meeting(hall, request)
+    if screen is None:
+        response = render_public_page(hall, request, "wall_off.html")
+        response.headers["refresh"] = "5"
+        return response
+    visit, meeting = screen
+    context: dict[str, Any] = {
         "council": " ".join(visit.council.charter.name.split()),
         "people": len(visit.council.head.members),
     }
@@ -269,7 +269,7 @@ def show_screen_wall(hall: HallDependency, request: BrowserRequest) -> Response[
         "wall.html",
         script="wall_screen",
         events="/wall/events",
-        **about,
+        **context,
         **_build_wall_context(visit, meeting),
     )
 
@@ -277,10 +277,10 @@ def show_screen_wall(hall: HallDependency, request: BrowserRequest) -> Response[
 @get("/wall/events", sync_to_thread=False, media_type="text/event-stream")
 def serve_screen_events(hall: HallDependency, request: BrowserRequest) -> ServerSentEvent:
     """Send an event to the big-screen page on this computer for each change in the council's log or in the meeting."""
-    found = None if hall.address.secure else _find_screen_meeting(hall, request)
-    if found is None:
+    screen = None if hall.address.secure else _find_screen_meeting(hall, request)
+    if screen is None:
         raise AccessDenied
-    visit, meeting = found
+    visit, meeting = screen
     return _build_event_stream(
         visit, meeting, wall=True, can_read=lambda: _find_screen_meeting(hall, request) is not None
     )
@@ -288,37 +288,39 @@ def serve_screen_events(hall: HallDependency, request: BrowserRequest) -> Server
 
 @cache
 def _draw_qr_code(address: str) -> Markup:
-    return Markup(segno.make_qr(address, error="m").svg_inline(border=0, omitsize=True))  # only squares
+    return Markup(segno.make_qr(address, error="m").svg_inline(border=0, omitsize=True))  # no user text
 
 
 @post(f"{_BASE}/live", status_code=200, sync_to_thread=False)
 def submit_gesture(visit: VisitDependency, meeting: FromPath[str], data: JSONBody[GestureRequest]) -> Accepted:
     """Apply a gesture in a meeting room, such as raising a hand. It is not stored."""
-    one = queries.get_meeting(visit.council, parse_operation_id(meeting))
-    if queries.get_stage(one, visit.hall.local.clock()) != "on":
+    stored = queries.get_meeting(visit.council, parse_operation_id(meeting))
+    if queries.get_stage(stored, visit.hall.local.clock()) != "on":
         raise Refused("meeting-over", "This meeting is not in progress.")
-    room, whom = _get_room(visit, one), None if data.who is None else Membership(parse_operation_id(data.who))
-    if whom is not None and whom not in visit.council.head.members:
+    room, target = _get_room(visit, stored), None if data.who is None else Membership(parse_operation_id(data.who))
+    if target is not None and target not in visit.council.head.members:
         raise AccessDenied
     signed = bool(data.signature)
-    said = Gesture(
-        one.id,
+    gesture = Gesture(
+        stored.id,
         data.does,
         _parse_hex(data.nonce),
-        whom,
+        target,
         data.words if signed else " ".join(data.words.split())[:MAX_WORDS_LENGTH],
         data.what,
     )
-    if not room.is_allowed(visit.me, said):
+    if not room.is_allowed(visit.me, gesture):
         raise Refused("meeting-lead", "Only the person who leads the meeting can do that.")
-    if said.does == "point" and said.what not in {point.id for point in _build_meeting_view(visit, one).points}:
+    if gesture.does == "point" and gesture.what not in {
+        point.id for point in _build_meeting_view(visit, stored).points
+    }:
         raise Refused("meeting-point", "That is not on the agenda.")
     device, signature = _parse_hex(data.device), _parse_hex(data.signature)
     if signed and not (
-        device in visit.council.head.members[visit.me].devices and said.is_by(device, visit.council.id, signature)
+        device in visit.council.head.members[visit.me].devices and gesture.is_by(device, visit.council.id, signature)
     ):
         raise AccessDenied
-    room.perform_gesture(visit.me, said, device, signature)
+    room.perform_gesture(visit.me, gesture, device, signature)
     if signed:
         get_rooms(visit.hall.local.service).notify()
     return Accepted()
@@ -338,19 +340,19 @@ def events(visit: VisitDependency, meeting: FromPath[str], wall: FromQuery[bool]
 
     wall: whether the page is the one that everyone in the room looks at, which is updated first.
     """
-    one = queries.get_meeting(visit.council, parse_operation_id(meeting))
+    stored = queries.get_meeting(visit.council, parse_operation_id(meeting))
     return _build_event_stream(
-        visit, one, wall=wall, can_read=lambda: visit.hall.find_membership(visit.council, visit.device) is not None
+        visit, stored, wall=wall, can_read=lambda: visit.hall.find_membership(visit.council, visit.device) is not None
     )
 
 
 def _build_event_stream(visit: Visit, meeting: Meeting, *, wall: bool, can_read: Callable[[], bool]) -> ServerSentEvent:
-    told = _stream_changes(
+    stream = _stream_changes(
         visit, _get_room(visit, meeting), visit.service.subscribe(visit.council.id), wall=wall, can_read=can_read
     )
-    answer = ServerSentEvent(told)
-    answer.background = BackgroundTask(close_events, answer.iterator, told)
-    return answer
+    response = ServerSentEvent(stream)
+    response.background = BackgroundTask(close_events, response.iterator, stream)
+    return response
 
 
 async def _stream_changes(
@@ -362,23 +364,23 @@ async def _stream_changes(
     wall: whether the page is the big screen in the room, which is updated first.
     can_read: returns whether the viewer still has access. The stream ends once it returns False.
     """
-    with subscription, room.open_page(visit.me if visit.device else Membership(b"")) as turn:
-        seen = _get_moment(visit, room)
+    with subscription, room.open_page(visit.me if visit.device else Membership(b"")) as get_delays:
+        seen = _get_state_version(visit, room)
         yield _build_message("ready", seen)
         while can_read():
-            left = room.refresh(visit.council.head.members)
-            if seen == _get_moment(visit, room):
+            timeout = room.refresh(visit.council.head.members)
+            if seen == _get_state_version(visit, room):
                 try:
-                    news = await wait_for_event(subscription, room.changed, left)
+                    event = await wait_for_event(subscription, room.changed, timeout)
                 except StopAsyncIteration:
                     return
-                if news is None:
+                if event is None:
                     yield _build_message("alive", "")
                     continue
             # Each page loads once, and then shows everything that has happened in the meantime.
-            before, after = (0.0, 0.0) if wall or room.is_leading_or_speaking(visit.me) else turn()
+            before, after = (0.0, 0.0) if wall or room.is_leading_or_speaking(visit.me) else get_delays()
             await _wait_for_turn(room, visit.me, before)
-            seen = _get_moment(visit, room)
+            seen = _get_state_version(visit, room)
             yield _build_message("changed", seen)
             await trio.sleep(_PAUSE_SECONDS)
             await _wait_for_turn(room, visit.me, after)
@@ -390,9 +392,9 @@ async def _wait_for_turn(room: Room, member: Membership, seconds: float) -> None
 
     The pages of the chair and the speaker are updated without delay.
     """
-    was = room.is_leading_or_speaking(member)
+    had_priority = room.is_leading_or_speaking(member)
     with trio.move_on_after(seconds):
-        while room.is_leading_or_speaking(member) == was:
+        while room.is_leading_or_speaking(member) == had_priority:
             await room.changed.wait()
 
 

@@ -33,14 +33,14 @@ if TYPE_CHECKING:
 log = logging.getLogger("folkmoot.room")
 
 ROOM_PROTOCOL: Final = "/folkmoot/room/1"
-_MAX_FRAME_BYTES: Final = 256 * 1024  # bytes
+_MAX_FRAME_BYTES: Final = 256 * 1024
 _MAX_GESTURES: Final = 100
 """The maximum number of members' gestures, such as raised hands, in one message between nodes."""
 _GATHER_TIME: Final = 0.02  # seconds
 _HEARTBEAT: Final = 10.0
 """The interval in seconds at which a computer tells others who the chair is.
 
-Without this message, they wait three times as long before the meeting has no chair.
+If the others receive no such message for three times as long, they treat the meeting as having no chair.
 """
 _AUTHOR_WAIT_SECONDS: Final = 10.0
 """The time to wait for operations that were signed just before a gesture in a meeting, in seconds.
@@ -61,25 +61,25 @@ class _RoomFrame(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fi
 async def exchange_with_peers(
     host: Host,
     service: CouncilService,
-    broke: Callable[[bytes, Malformed], None],
+    on_violation: Callable[[bytes, Malformed], None],
     faults: FaultCounter,
     task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED,
 ) -> None:
     """Exchange gestures in live meetings, such as raised hands, with other nodes, until cancelled.
 
-    broke: a callback for protocol violations, which gets the peer and the error.
+    on_violation: a callback for protocol violations, which gets the peer and the error.
     """
     async with trio.open_nursery() as nursery:
-        ward, lines = IsolatedNursery(nursery, "push", faults), dict[bytes, trio.CancelScope]()
-        host.handle(ROOM_PROTOCOL, _Listener(service, broke).listen)
+        tasks, scopes = IsolatedNursery(nursery, "push", faults), dict[bytes, trio.CancelScope]()
+        host.handle(ROOM_PROTOCOL, _Listener(service, on_violation).listen)
         task_status.started()
         async for event in host.events():
             match event:
-                case Connected(peer, _) if peer not in lines:
-                    lines[peer] = trio.CancelScope()
-                    ward.keep_running(_send_to_peer, host, service, peer, within=lines[peer])
-                case Disconnected(peer) if peer in lines:
-                    lines.pop(peer).cancel()
+                case Connected(peer, _) if peer not in scopes:
+                    scopes[peer] = trio.CancelScope()
+                    tasks.keep_running(_send_to_peer, host, service, peer, within=scopes[peer])
+                case Disconnected(peer) if peer in scopes:
+                    scopes.pop(peer).cancel()
                 case _:
                     pass
 
@@ -89,8 +89,8 @@ def _can_receive(service: CouncilService, council: bytes, peer: bytes) -> bool:
 
     Strangers can read a public council, but do not take part in its meetings.
     """
-    held = service.councils.get(council)
-    return held is not None and peer in held.head.listed() and service.can_read_texts(council, peer)
+    loaded = service.councils.get(council)
+    return loaded is not None and peer in loaded.head.listed() and service.can_read_texts(council, peer)
 
 
 async def _send_to_peer(host: Host, service: CouncilService, peer: bytes) -> None:
@@ -98,15 +98,15 @@ async def _send_to_peer(host: Host, service: CouncilService, peer: bytes) -> Non
 
     Peers with an earlier version of the program receive nothing.
     """
-    here = get_rooms(service)
+    rooms = get_rooms(service)
     while True:
-        changed = here.changed
-        if not any(_can_receive(service, council, peer) for council, _ in here.open):
+        changed = rooms.changed
+        if not any(_can_receive(service, council, peer) for council, _ in rooms.open):
             await changed.wait()
             continue
         try:
             async with await host.open(peer, ROOM_PROTOCOL) as stream:
-                await _send_news(stream, service, here)
+                await _send_updates(stream, service, rooms)
         except ProtocolUnsupported:
             return
         except HostError as error:
@@ -114,49 +114,58 @@ async def _send_to_peer(host: Host, service: CouncilService, peer: bytes) -> Non
             await trio.sleep(_HEARTBEAT / 10)
 
 
-async def _send_news(stream: Stream, service: CouncilService, here: RoomRegistry) -> None:
-    told: dict[tuple[bytes, bytes], int] = {}
+async def _send_updates(stream: Stream, service: CouncilService, rooms: RoomRegistry) -> None:
+    sent_counts: dict[tuple[bytes, bytes], int] = {}
     while True:
-        changed = here.changed
-        for council in {council for council, _ in here.open}:
+        changed = rooms.changed
+        for council in {council for council, _ in rooms.open}:
             if _can_receive(service, council, stream.peer):
-                for said in _encode_news(here, council, told):
-                    await stream.send(said)
-        leads = any(room.leader is not None for room in here.open.values())
-        with trio.move_on_after(_HEARTBEAT if leads else inf):
+                for frame in _encode_updates(rooms, council, sent_counts):
+                    await stream.send(frame)
+        has_leader = any(room.leader is not None for room in rooms.open.values())
+        with trio.move_on_after(_HEARTBEAT if has_leader else inf):
             await changed.wait()
             await trio.sleep(_GATHER_TIME)
 
 
-def _encode_news(rooms: RoomRegistry, council: bytes, sent_counts: dict[tuple[bytes, bytes], int]) -> Iterator[bytes]:
+def _encode_updates(
+    rooms: RoomRegistry, council: bytes, sent_counts: dict[tuple[bytes, bytes], int]
+) -> Iterator[bytes]:
     """Yield frames with the gestures in a council's meeting rooms that a peer has not received yet.
 
     sent_counts: for each room, how many gestures the peer has received. This function updates it.
     """
-    news: list[Any] = []
+    gestures: list[Any] = []
     leads = []
-    for place, room in rooms.open.items():
-        if place[0] != council:
+    for key, room in rooms.open.items():
+        if key[0] != council:
             continue
-        news += [_build_relayed_gesture(room, one).data() for one in room.signed_gestures[sent_counts.get(place, 0) :]]
-        sent_counts[place] = len(room.signed_gestures)
-        if (seen := room.get_leader_presence()) is not None:
-            leads.append([place[1], seen[0], round(1000 * seen[1])])
-    for begin in range(0, max(1, len(news)), _MAX_GESTURES):
-        yield encode(["room", council, news[begin : begin + _MAX_GESTURES], leads])
+        gestures += [
+            _build_relayed_gesture(room, received).data()
+            for received in room.signed_gestures[sent_counts.get(key, 0) :]
+        ]
+        sent_counts[key] = len(room.signed_gestures)
+        if (presence := room.get_leader_presence()) is not None:
+            leads.append([key[1], presence[0], round(1000 * presence[1])])
+    for start in range(0, max(1, len(gestures)), _MAX_GESTURES):
+        yield encode(["room", council, gestures[start : start + _MAX_GESTURES], leads])
 
 
-def _build_relayed_gesture(room: Room, one: ReceivedGesture) -> RelayedGesture:
+def _build_relayed_gesture(room: Room, received: ReceivedGesture) -> RelayedGesture:
     return RelayedGesture(
-        one.gesture, one.device, one.signature, one.count, max(0, round(1000 * (room.now() - one.at)))
+        received.gesture,
+        received.device,
+        received.signature,
+        received.count,
+        max(0, round(1000 * (room.now() - received.at))),
     )
 
 
 class _Listener:
     """Receives gestures in meeting rooms, such as raised hands, from other nodes."""
 
-    def __init__(self, service: CouncilService, broke: Callable[[bytes, Malformed], None]) -> None:
-        self._service, self._broke = service, broke
+    def __init__(self, service: CouncilService, on_violation: Callable[[bytes, Malformed], None]) -> None:
+        self._service, self._on_violation = service, on_violation
 
     async def listen(self, stream: Stream) -> None:
         """Receive gestures in live meetings, such as raised hands, from one peer.
@@ -167,27 +176,29 @@ class _Listener:
             while (data := await stream.receive(_MAX_FRAME_BYTES, timeout=inf)) is not None:
                 await self._handle_frame(stream.peer, data)
         except Malformed as error:
-            self._broke(stream.peer, error)
+            self._on_violation(stream.peer, error)
 
     async def _handle_frame(self, peer: bytes, data: bytes) -> None:
         try:
-            said = msgspec.convert(decode(data, _MAX_FRAME_BYTES), _RoomFrame, strict=True, builtin_types=(bytes,))
+            frame = msgspec.convert(decode(data, _MAX_FRAME_BYTES), _RoomFrame, strict=True, builtin_types=(bytes,))
         except msgspec.ValidationError as error:
             raise Malformed("room", f"the peer sent something that is not about a meeting: {error}") from None
-        if not _can_receive(self._service, said.council, peer):
+        if not _can_receive(self._service, frame.council, peer):
             return
-        here, new = get_rooms(self._service), False
-        for one in map(decode_relayed_gesture, said.gestures):
-            author = await self._find_author(said.council, one)
+        rooms, has_new = get_rooms(self._service), False
+        for relayed in map(decode_relayed_gesture, frame.gestures):
+            author = await self._find_author(frame.council, relayed)
             if author is not None:
-                room = here.get_room(said.council, one.said.on)
-                at = room.now() - one.age / 1000
-                new |= room.add_gesture(ReceivedGesture(author, one.said, at, one.count, one.device, one.signature))
-        for meeting, who, ago in said.leads:
-            if (said.council, meeting) in here.open:
-                here.open[said.council, meeting].update_leader_presence(Membership(who), ago / 1000)
-        if new:
-            here.notify()
+                room = rooms.get_room(frame.council, relayed.said.on)
+                at = room.now() - relayed.age / 1000
+                has_new |= room.add_gesture(
+                    ReceivedGesture(author, relayed.said, at, relayed.count, relayed.device, relayed.signature)
+                )
+        for meeting, leader, ago in frame.leads:
+            if (frame.council, meeting) in rooms.open:
+                rooms.open[frame.council, meeting].update_leader_presence(Membership(leader), ago / 1000)
+        if has_new:
+            rooms.notify()
 
     async def _find_author(self, council: bytes, gesture: RelayedGesture) -> Membership | None:
         """Return the author of a gesture, such as a raised hand, as soon as this node knows the meeting and author.
@@ -196,16 +207,16 @@ class _Listener:
         """
         if not gesture.said.is_by(gesture.device, council, gesture.signature):
             raise Malformed("signature", "an event of a meeting is not signed by the person whom it names.")
-        waits = trio.current_time() + _AUTHOR_WAIT_SECONDS
+        deadline = trio.current_time() + _AUTHOR_WAIT_SECONDS
         while True:
-            changed, held = self._service.changed, self._service.councils[council]
-            if gesture.said.on in held.meetings.said:
-                found = _find_gesture_author(held, gesture, self._service.clock() - gesture.age)
-                if found is not None:
-                    return found[0]
-            with trio.move_on_at(waits) as late:
+            changed, loaded = self._service.changed, self._service.councils[council]
+            if gesture.said.on in loaded.meetings.said:
+                result = _find_gesture_author(loaded, gesture, self._service.clock() - gesture.age)
+                if result is not None:
+                    return result[0]
+            with trio.move_on_at(deadline) as scope:
                 await changed.wait()
-            if late.cancelled_caught:
+            if scope.cancelled_caught:
                 return None
 
 
@@ -217,11 +228,11 @@ def _find_gesture_author(council: Council, gesture: RelayedGesture, made_at: int
 
     made_at: when the gesture was made, in ms.
     """
-    gone = None  # when the device stopped belonging to a member
-    called = council.dag.epoch[council.dag.rows[gesture.said.on]]
-    for link in reversed(council.branch.links[called:]):
+    removed_at = None  # when the device stopped belonging to a member
+    call_epoch = council.dag.epoch[council.dag.rows[gesture.said.on]]
+    for link in reversed(council.branch.links[call_epoch:]):
         for id, member in link.members.items():
             if gesture.device in member.devices:
-                return (id if gone is None or made_at < gone else None,)
-        gone = council.dag.time[council.dag.rows[link.operation]]
+                return (id if removed_at is None or made_at < removed_at else None,)
+        removed_at = council.dag.time[council.dag.rows[link.operation]]
     return None

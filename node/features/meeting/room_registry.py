@@ -21,7 +21,8 @@ class RoomRegistry:
     def get_room(self, council: bytes, meeting: bytes) -> Room:
         """Return the state of a meeting in progress, which is created if there is none."""
         room = self.open.pop((council, meeting), None) or Room()
-        self.open[council, meeting] = room  # moves the room to the end, as the one used last
+        # Reinserting the room moves it to the end, so that the least recently used rooms are evicted.
+        self.open[council, meeting] = room
         while len(self.open) > _MAX_ROOMS:
             del self.open[next(iter(self.open))]
         return room

@@ -17,28 +17,28 @@ from protocol.ids import parse_operation_id
 @get("/v1/councils/{council:str}/meetings", sync_to_thread=False)
 def meetings(local: NodeDependency, council: FromPath[str]) -> list[MeetingLine]:
     """Return all meetings, the earliest first."""
-    found = local.get_council(council)
+    loaded_council = local.get_council(council)
     return [
-        queries.build_meeting_line(local.service, found, meeting, local.clock())
-        for meeting in queries.list_meetings(found)
+        queries.build_meeting_line(local.service, loaded_council, meeting, local.clock())
+        for meeting in queries.list_meetings(loaded_council)
     ]
 
 
 @get("/v1/councils/{council:str}/meetings/{meeting:str}", sync_to_thread=False)
 def meeting(local: NodeDependency, council: FromPath[str], meeting: FromPath[str]) -> MeetingAnswer:
     """Return one meeting with its agenda and its minutes."""
-    found, now = local.get_council(council), local.clock()
-    one = queries.get_meeting(found, parse_operation_id(meeting))
-    line = queries.build_meeting_line(local.service, found, one, now)
-    open_ = line.stage in ("called", "on")
+    loaded_council, now = local.get_council(council), local.clock()
+    stored = queries.get_meeting(loaded_council, parse_operation_id(meeting))
+    line = queries.build_meeting_line(local.service, loaded_council, stored, now)
+    is_open = line.stage in ("called", "on")
     reader = Reader(now, None, TERMINAL_LANGUAGE)
     # Minutes are identical on all computers, so they do not use the names that this home gives people.
     service = without_petnames(local.service, TERMINAL_LANGUAGE)
     return MeetingAnswer(
         line=line,
-        points=build_agenda(local.service, found, line.at, reader, one.id) if open_ else [],
-        minutes=build_minutes(service, found, one, now),
-        replies=queries.build_replies(local.service, found, one) if line.stage == "called" else None,
+        points=build_agenda(local.service, loaded_council, line.at, reader, stored.id) if is_open else [],
+        minutes=build_minutes(service, loaded_council, stored, now),
+        replies=queries.build_replies(local.service, loaded_council, stored) if line.stage == "called" else None,
     )
 
 

@@ -25,29 +25,31 @@ from protocol.ids import parse_operation_id
 @get("/c/{council:str}/meet/{meeting:str}/sheet", sync_to_thread=False)
 def show_meeting_sheet(visit: VisitDependency, meeting: FromPath[str]) -> Response[str]:
     """Show a future meeting's agenda or a past one's minutes on a sheet for printing."""
-    now, one = get_reader(visit), queries.get_meeting(visit.council, parse_operation_id(meeting))
-    line = queries.build_meeting_line(visit.service, visit.council, one, now.now)
-    reader = build_paper_reader(line.at, now.language)
-    it = build_minutes(visit.service, visit.council, one, now.now) if line.stage == "held" else None
+    viewer, stored = get_reader(visit), queries.get_meeting(visit.council, parse_operation_id(meeting))
+    line = queries.build_meeting_line(visit.service, visit.council, stored, viewer.now)
+    reader = build_paper_reader(line.at, viewer.language)
+    minutes = build_minutes(visit.service, visit.council, stored, viewer.now) if line.stage == "held" else None
     return render_page(
         visit,
         "paper_meeting.html",
-        "now" if it is None else "decided",
+        "now" if minutes is None else "decided",
         line=line,
-        it=it,
+        it=minutes,
         when=format_meeting_time(line.at, reader.now, reader.language),
         dated=lambda at: reader.language.date(at, reader.now),
-        points=build_agenda(visit.service, visit.council, line.at, reader, one.id) if it is None else [],
-        there=None if it is None or it.held is None else describe_attendance(it.held, it.roll, reader.language),
+        points=build_agenda(visit.service, visit.council, line.at, reader, stored.id) if minutes is None else [],
+        there=None
+        if minutes is None or minutes.held is None
+        else describe_attendance(minutes.held, minutes.roll, reader.language),
         decided=[
             (
-                status.format_decision_title(done),
-                status.describe_decision(done, reader).words,
-                done.deed and describe_assignment(done.deed, reader),
+                status.format_decision_title(decision),
+                status.describe_decision(decision, reader).words,
+                decision.deed and describe_assignment(decision.deed, reader),
             )
-            for done in (it.decided if it else ())
+            for decision in (minutes.decided if minutes else ())
         ],
-        confirmed=[] if it is None else list_confirming_members(it, reader),
+        confirmed=[] if minutes is None else list_confirming_members(minutes, reader),
     )
 
 

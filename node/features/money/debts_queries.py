@@ -61,14 +61,14 @@ class CurrencyDebts(NamedTuple):
 
 def list_member_entries(entries: Iterable[SignedEntry[Entry]]) -> list[MemberEntry]:
     """Select the accounting entries that record money passing from one member to another."""
-    return [MemberEntry(entry, given) for entry in entries if (given := _find_transfer(entry.body)) is not None]
+    return [MemberEntry(entry, transfer) for entry in entries if (transfer := _find_transfer(entry.body)) is not None]
 
 
 def _find_transfer(body: Entry) -> Transfer | None:
-    if not is_money(body.unit) or [sort for sort, _, _ in body.lines] != [MEMBER_ACCOUNT, MEMBER_ACCOUNT]:
+    if not is_money(body.unit) or [kind for kind, _, _ in body.lines] != [MEMBER_ACCOUNT, MEMBER_ACCOUNT]:
         return None
-    (_, whom, _), (_, who, amount) = sorted(body.lines, key=lambda line: line[2])
-    return Transfer(who, whom, amount, is_unassigned=body.on is None)
+    (_, payee, _), (_, payer, amount) = sorted(body.lines, key=lambda line: line[2])
+    return Transfer(payer, payee, amount, is_unassigned=body.on is None)
 
 
 @cached_by_entry
@@ -77,58 +77,62 @@ def list_entries_with_state(book: Book, entry: SignedEntry[Entry]) -> tuple[Memb
 
     The decorator turns this into a function that takes a council, and returns the list for all of its entries.
     """
-    given = _find_transfer(entry.body)
-    if given is None:
+    transfer = _find_transfer(entry.body)
+    if transfer is None:
         return None
-    return MemberEntry(entry, given._replace(is_bill_share=book.bill_of(entry) is not None)), book.counts(entry.id)
+    return MemberEntry(entry, transfer._replace(is_bill_share=book.bill_of(entry) is not None)), book.counts(entry.id)
 
 
 @cached_by_book
 def group_debts_by_currency(council: Council) -> dict[str, CurrencyDebts]:
     """Return who owes whom in each currency, by currency code."""
-    every, members = defaultdict[str, list[tuple[MemberEntry, bool]]](list), council.head.members
-    back = list_returned_members(council)
-    for part, true in list_entries_with_state(council):
-        who, whom = (back.get(one, one) for one in (part.given.who, part.given.whom))
-        mine = part._replace(given=part.given._replace(who=who, whom=whom)) if back else part
-        if who != whom:
-            every[part.entry.body.unit].append((mine, true))
-    tallies = defaultdict(TallyCache) if back else _DEBT_TALLIES.setdefault(council, defaultdict(TallyCache))
-    found = {}
-    for unit, all in sorted(every.items()):
-        some, counts = [part for part, _ in all], [part for part, counts in all if counts]
-        even, before = _find_recorded_payments(council, unit, some)
-        if even is not None:
-            counts = _drop_undone_entries(council, counts, before)
-        payments = [] if even is None else _list_payments(council, even)
-        stand = CurrencyDebts(_compute_owed(counts, payments, before, tallies[unit]), even)
-        returned = list(
-            _list_repayments_to_former_members(council, [part for part, counts in all if not counts], stand.owed)
+    by_unit, members = defaultdict[str, list[tuple[MemberEntry, bool]]](list), council.head.members
+    rejoined = list_returned_members(council)
+    for item, is_counted in list_entries_with_state(council):
+        payer, payee = (rejoined.get(id, id) for id in (item.given.who, item.given.whom))
+        remapped = item._replace(given=item.given._replace(who=payer, whom=payee)) if rejoined else item
+        if payer != payee:
+            by_unit[item.entry.body.unit].append((remapped, is_counted))
+    tallies = defaultdict(TallyCache) if rejoined else _DEBT_TALLIES.setdefault(council, defaultdict(TallyCache))
+    result = {}
+    for unit, rows in sorted(by_unit.items()):
+        entries, counted = [item for item, _ in rows], [item for item, is_counted in rows if is_counted]
+        plan, settled_ids = _find_recorded_payments(council, unit, entries)
+        if plan is not None:
+            counted = _drop_undone_entries(council, counted, settled_ids)
+        payments = [] if plan is None else _list_payments(council, plan)
+        debts = CurrencyDebts(_compute_owed(counted, payments, settled_ids, tallies[unit]), plan)
+        repayments = list(
+            _list_repayments_to_former_members(
+                council, [item for item, is_counted in rows if not is_counted], debts.owed
+            )
         )
-        if returned:
-            ids = frozenset(one.entry.id for one in returned)
-            stand = CurrencyDebts(_compute_owed([*counts, *returned], payments, before, tallies[unit]), even, ids)
-        people = {one.given.who for one in some} | {one.given.whom for one in some}
-        found[unit] = stand._replace(gone=frozenset(people - members.keys()))
-    return found
+        if repayments:
+            ids = frozenset(item.entry.id for item in repayments)
+            debts = CurrencyDebts(
+                _compute_owed([*counted, *repayments], payments, settled_ids, tallies[unit]), plan, ids
+            )
+        people = {item.given.who for item in entries} | {item.given.whom for item in entries}
+        result[unit] = debts._replace(gone=frozenset(people - members.keys()))
+    return result
 
 
 def list_debts(council: Council) -> Iterator[tuple[Membership, Membership, str, int]]:
     """Yield all debts: debtor, creditor, currency code, and the amount in its smallest coin."""
-    for unit, stand in group_debts_by_currency(council).items():
-        for some in (stand.owed.pairs, stand.owed.fixed):
-            for (who, whom), amount in some.items():
-                yield Membership(who), Membership(whom), unit, amount
+    for unit, debts in group_debts_by_currency(council).items():
+        for amounts in (debts.owed.pairs, debts.owed.fixed):
+            for (debtor, creditor), amount in amounts.items():
+                yield Membership(debtor), Membership(creditor), unit, amount
 
 
 @cached_by_book
 def list_debts_by_member(council: Council) -> dict[Membership, list[tuple[Membership, Membership, str, int]]]:
     """Map each member to the debts that they owe or are owed, each as (debtor, creditor, currency code, amount)."""
-    found = defaultdict[Membership, list[tuple[Membership, Membership, str, int]]](list)
-    for one in list_debts(council):
-        found[one[0]].append(one)
-        found[one[1]].append(one)
-    return dict(found)
+    by_member = defaultdict[Membership, list[tuple[Membership, Membership, str, int]]](list)
+    for debt in list_debts(council):
+        by_member[debt[0]].append(debt)
+        by_member[debt[1]].append(debt)
+    return dict(by_member)
 
 
 _DEBT_TALLIES: "WeakKeyDictionary[Council, defaultdict[str, TallyCache]]" = WeakKeyDictionary()
@@ -146,11 +150,11 @@ def _compute_owed(
     tallies: the cached sums of the entries.
     """
     if not payments:
-        return compute_debts([one.given for one in entries], tallies=tallies)
+        return compute_debts([item.given for item in entries], tallies=tallies)
     return compute_debts(
-        [one.given for one in entries if one.entry.id in settled_ids],
+        [item.given for item in entries if item.entry.id in settled_ids],
         payments,
-        [one.given for one in entries if one.entry.id not in settled_ids],
+        [item.given for item in entries if item.entry.id not in settled_ids],
     )
 
 
@@ -164,9 +168,9 @@ def _drop_undone_entries(
     entries: the valid entries about money between members.
     settled_ids: the ids of the entries that the plan covers.
     """
-    since = {one.entry.id for one in entries} - settled_ids
-    undone = list_cancelled_entries(list_corrected_entries(council), since)
-    return [one for one in entries if one.entry.id not in undone]
+    later_ids = {item.entry.id for item in entries} - settled_ids
+    undone = list_cancelled_entries(list_corrected_entries(council), later_ids)
+    return [item for item in entries if item.entry.id not in undone]
 
 
 def _list_repayments_to_former_members(
@@ -179,15 +183,15 @@ def _list_repayments_to_former_members(
     unconfirmed: the entries that do not count otherwise.
     debts: the debts without these repayments.
     """
-    left, members = Counter(debts.pairs) + Counter(debts.fixed), council.head.members
-    for one in unconfirmed:
-        given, id = one.given, one.entry.id
-        gone = given.whom not in members and one.entry.author == given.who and not given.is_bill_share
-        if not gone or council.book.said(id, no=True):
+    remaining, members = Counter(debts.pairs) + Counter(debts.fixed), council.head.members
+    for item in unconfirmed:
+        transfer, id = item.given, item.entry.id
+        is_repayment = transfer.whom not in members and item.entry.author == transfer.who and not transfer.is_bill_share
+        if not is_repayment or council.book.said(id, no=True):
             continue
-        if 0 < given.amount <= left[given.who, given.whom]:
-            left[given.who, given.whom] -= given.amount
-            yield one
+        if 0 < transfer.amount <= remaining[transfer.who, transfer.whom]:
+            remaining[transfer.who, transfer.whom] -= transfer.amount
+            yield item
 
 
 def list_settlement_payments(council: Council, *, recordable: bool = False) -> list[GivenAnswer]:
@@ -196,16 +200,21 @@ def list_settlement_payments(council: Council, *, recordable: bool = False) -> l
     recordable: include only currencies for which members could record this list now, as in `list_payments_to_record`.
     """
     return [
-        GivenAnswer(who=format_operation_id(one.who), whom=format_operation_id(one.whom), unit=unit, amount=one.amount)
+        GivenAnswer(
+            who=format_operation_id(payment.who),
+            whom=format_operation_id(payment.whom),
+            unit=unit,
+            amount=payment.amount,
+        )
         for unit, payments in (list_payments_to_record if recordable else _compute_settlements)(council).items()
-        for one in payments
+        for payment in payments
     ]
 
 
 @cached_by_book
 def _compute_settlements(council: Council) -> dict[str, list[Transfer]]:
     return {
-        unit: list_fewest_payments(stand.owed, stand.gone) for unit, stand in group_debts_by_currency(council).items()
+        unit: list_fewest_payments(debts.owed, debts.gone) for unit, debts in group_debts_by_currency(council).items()
     }
 
 
@@ -215,9 +224,11 @@ def list_payments_to_record(council: Council) -> dict[str, list[Transfer]]:
 
     A currency is left out if its plan is a single payment, or if an already recorded plan covers all its debts.
     """
-    stood = group_debts_by_currency(council)
+    debts = group_debts_by_currency(council)
     return {
-        unit: some for unit, some in _compute_settlements(council).items() if len(some) > 1 and stood[unit].owed.pairs
+        unit: payments
+        for unit, payments in _compute_settlements(council).items()
+        if len(payments) > 1 and debts[unit].owed.pairs
     }
 
 
@@ -227,14 +238,14 @@ def parse_households(council: Council, text: str) -> list[frozenset[Membership]]
     text: the last characters of each membership id, with `.` between members and `-` between households, such as
         `abcd.efgh-ijkl.mnop`.
     """
-    members = {format_operation_id(one): one for one in council.head.members}
-    found = []
-    for home in text.split("-"):
-        ends = tuple(filter(None, home.split(".")))
-        people = frozenset(one for name, one in members.items() if name.endswith(ends))
+    members = {format_operation_id(member): member for member in council.head.members}
+    households = []
+    for household in text.split("-"):
+        suffixes = tuple(filter(None, household.split(".")))
+        people = frozenset(member for name, member in members.items() if name.endswith(suffixes))
         if len(people) > 1:
-            found.append(people)
-    return found
+            households.append(people)
+    return households
 
 
 def list_household_debts(council: Council, names: PeopleNames, me: Membership, text: str) -> list[HomeAnswer]:
@@ -243,17 +254,17 @@ def list_household_debts(council: Council, names: PeopleNames, me: Membership, t
     text: which members form households, in the form that `parse_households` reads. If there are no households, the
         result is empty.
     """
-    found = parse_households(council, text)
+    households = parse_households(council, text)
     return [
-        HomeAnswer(who=_build_people(names, who), whom=_build_people(names, whom), unit=unit, amount=amount)
-        for unit, stand in (group_debts_by_currency(council).items() if found else ())
-        for (who, whom), amount in merge_household_debts(stand.owed, found).items()
-        if me in who or me in whom
+        HomeAnswer(who=_build_people(names, debtors), whom=_build_people(names, creditors), unit=unit, amount=amount)
+        for unit, debts in (group_debts_by_currency(council).items() if households else ())
+        for (debtors, creditors), amount in merge_household_debts(debts.owed, households).items()
+        if me in debtors or me in creditors
     ]
 
 
-def _build_people(names: PeopleNames, some: Iterable[bytes]) -> list[PersonAnswer]:
-    return sorted((names.person(Membership(one)) for one in some), key=lambda one: one.name.casefold())
+def _build_people(names: PeopleNames, members: Iterable[bytes]) -> list[PersonAnswer]:
+    return sorted((names.person(Membership(member)) for member in members), key=lambda person: person.name.casefold())
 
 
 def _find_recorded_payments(
@@ -266,15 +277,15 @@ def _find_recorded_payments(
 
     entries: the entries about money between members in this currency.
     """
-    for even in reversed(council.book.evens()):
-        if even.body.unit == unit:
-            before = council.book.settled(even)
+    for plan in reversed(council.book.evens()):
+        if plan.body.unit == unit:
+            settled_ids = council.book.settled(plan)
             if not any(
                 sum_balances(
-                    [*_list_payments(council, even), *(one.given for one in entries if one.entry.id in before)]
+                    [*_list_payments(council, plan), *(item.given for item in entries if item.entry.id in settled_ids)]
                 ).values()
             ):
-                return even, before
+                return plan, settled_ids
     return None, frozenset()
 
 
@@ -283,5 +294,8 @@ def _list_payments(council: Council, plan: SignedEntry[Even]) -> list[Transfer]:
 
     Members who left and rejoined appear under their current membership.
     """
-    back = list_returned_members(council)
-    return [Transfer(back.get(who, who), back.get(whom, whom), amount) for who, whom, amount in plan.body.gives]
+    rejoined = list_returned_members(council)
+    return [
+        Transfer(rejoined.get(payer, payer), rejoined.get(payee, payee), amount)
+        for payer, payee, amount in plan.body.gives
+    ]

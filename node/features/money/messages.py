@@ -42,34 +42,34 @@ def describe_recorded_payments(answer: EvenAnswer, reader: Reader) -> str:
     """Describe who recorded a settlement plan (payments that clear all debts), and how many payments are left."""
     language = reader.language
     if answer.author.membership == reader.me:
-        kept = language.gettext("You saved a short list of payments that settles everything.")
+        saved = language.gettext("You saved a short list of payments that settles everything.")
     else:
-        kept = language.gettext(
+        saved = language.gettext(
             "%(name)s saved a short list of payments that settles everything.", name=answer.author.name
         )
-    left = language.ngettext(
+    remaining = language.ngettext(
         "%(number)s payment is left.", "%(number)s payments are left.", answer.left, number=language.number(answer.left)
     )
-    return f"{kept} {left}"
+    return f"{saved} {remaining}"
 
 
 def list_later_debts(answer: MoneyAnswer) -> list[OwedAnswer]:
     """Return the debts that arose after a settlement plan was recorded for their currency."""
-    kept = {one.unit for one in answer.evens}
-    return [one for one in answer.owed if one.even is None and one.unit in kept]
+    planned_units = {plan.unit for plan in answer.evens}
+    return [debt for debt in answer.owed if debt.even is None and debt.unit in planned_units]
 
 
 def describe_household_debt(answer: HomeAnswer, reader: Reader) -> str:
     """Describe what the reader's household owes another, or is owed by it."""
     language, amount = reader.language, reader.language.money(answer.amount, answer.unit)
-    if any(one.membership == reader.me for one in answer.who):
-        others = language.format_list([one.name for one in answer.whom])
+    if any(person.membership == reader.me for person in answer.who):
+        others = language.format_list([person.name for person in answer.whom])
         return language.gettext("Your household owes %(people)s %(amount)s.", people=others, amount=amount)
     return language.ngettext(
         "%(people)s owes your household %(amount)s.",
         "%(people)s owe your household %(amount)s.",
         len(answer.who),
-        people=language.format_list([one.name for one in answer.who]),
+        people=language.format_list([person.name for person in answer.who]),
         amount=amount,
     )
 
@@ -85,64 +85,64 @@ def describe_bill(answer: BillAnswer, reader: Reader) -> str:
 def describe_shares(answer: BillAnswer, reader: Reader) -> str:
     """Describe everyone's share of a bill, including the payer's: `10.01 for yourself, 10.00 for Ben`."""
     language, payer = reader.language, answer.by.membership
-    found = [(one.had, one.amount) for one in answer.parts if one.state not in ("back", "no")]
+    shares = [(part.had, part.amount) for part in answer.parts if part.state not in ("back", "no")]
     if answer.own > 0:
-        found.insert(0, (answer.by, answer.own))
+        shares.insert(0, (answer.by, answer.own))
 
-    def told(who: PersonAnswer, amount: str) -> str:
-        if who.membership == reader.me:
-            if who.membership == payer:
+    def describe_share(person: PersonAnswer, amount: str) -> str:
+        if person.membership == reader.me:
+            if person.membership == payer:
                 return language.gettext("%(amount)s for yourself", amount=amount)
             return language.gettext("%(amount)s for you", amount=amount)
-        return language.gettext("%(amount)s for %(name)s", amount=amount, name=who.name)
+        return language.gettext("%(amount)s for %(name)s", amount=amount, name=person.name)
 
-    return language.join_parts(told(who, language.money(amount, answer.unit)) for who, amount in found)
+    return language.join_parts(describe_share(person, language.money(amount, answer.unit)) for person, amount in shares)
 
 
 def describe_shared_bill(answer: BillAnswer, reader: Reader) -> str:
     """Describe what someone paid for several people, with their shares, in one sentence."""
     language = reader.language
-    what = {
+    values = {
         "name": answer.by.name,
         "paid": language.money(answer.paid, answer.unit),
         "parts": describe_shares(answer, reader),
     }
     if answer.by.membership == reader.me:
-        return language.gettext("You paid %(paid)s: %(parts)s.", **what)
-    return language.gettext("%(name)s paid %(paid)s: %(parts)s.", **what)
+        return language.gettext("You paid %(paid)s: %(parts)s.", **values)
+    return language.gettext("%(name)s paid %(paid)s: %(parts)s.", **values)
 
 
 def describe_entry(answer: PartAnswer, reader: Reader) -> str:
     """Describe what one person gave another or paid for them, and who recorded it, if it was neither of them."""
-    language, gave, had = reader.language, answer.gave, answer.had
-    what = {"name": gave.name, "other": had.name, "amount": language.money(answer.amount, answer.unit)}
+    language, payer, payee = reader.language, answer.gave, answer.had
+    values = {"name": payer.name, "other": payee.name, "amount": language.money(answer.amount, answer.unit)}
     author = answer.author
     if answer.undoes:
-        first = describe_entry(replace(answer, gave=had, had=gave, undoes=False), reader)
+        original = describe_entry(replace(answer, gave=payee, had=payer, undoes=False), reader)
         if author.membership == reader.me:
-            return language.gettext("You say this was wrong after all: %(words)s", words=first)
-        return language.gettext("%(name)s says this was wrong after all: %(words)s", name=author.name, words=first)
-    said = _describe_transfer(answer, reader, what)
-    if author.membership in (gave.membership, had.membership):
-        return said
-    wrote = language.gettext("%(name)s recorded this.", name=author.name)
-    return f"{said} {wrote}" if author.membership != reader.me else said
+            return language.gettext("You say this was wrong after all: %(words)s", words=original)
+        return language.gettext("%(name)s says this was wrong after all: %(words)s", name=author.name, words=original)
+    sentence = _describe_transfer(answer, reader, values)
+    if author.membership in (payer.membership, payee.membership):
+        return sentence
+    attribution = language.gettext("%(name)s recorded this.", name=author.name)
+    return f"{sentence} {attribution}" if author.membership != reader.me else sentence
 
 
-def _describe_transfer(answer: PartAnswer, reader: Reader, what: dict[str, str]) -> str:
+def _describe_transfer(answer: PartAnswer, reader: Reader, values: dict[str, str]) -> str:
     language = reader.language
     if answer.paid is not None:
         paid = language.money(answer.paid, answer.unit)
         if answer.had.membership == reader.me:
-            return language.gettext("%(name)s paid %(paid)s. Your share is %(amount)s.", paid=paid, **what)
+            return language.gettext("%(name)s paid %(paid)s. Your share is %(amount)s.", paid=paid, **values)
         if answer.gave.membership == reader.me:
-            return language.gettext("You paid %(paid)s. %(other)s’s share is %(amount)s.", paid=paid, **what)
-        return language.gettext("%(name)s paid %(paid)s. %(other)s’s share is %(amount)s.", paid=paid, **what)
+            return language.gettext("You paid %(paid)s. %(other)s’s share is %(amount)s.", paid=paid, **values)
+        return language.gettext("%(name)s paid %(paid)s. %(other)s’s share is %(amount)s.", paid=paid, **values)
     if answer.gave.membership == reader.me:
-        return language.gettext("You gave %(other)s %(amount)s.", **what)
+        return language.gettext("You gave %(other)s %(amount)s.", **values)
     if answer.had.membership == reader.me:
-        return language.gettext("%(name)s gave you %(amount)s.", **what)
-    return language.gettext("%(name)s gave %(other)s %(amount)s.", **what)
+        return language.gettext("%(name)s gave you %(amount)s.", **values)
+    return language.gettext("%(name)s gave %(other)s %(amount)s.", **values)
 
 
 def describe_entry_state(answer: PartAnswer, reader: Reader) -> str:
@@ -150,32 +150,32 @@ def describe_entry_state(answer: PartAnswer, reader: Reader) -> str:
 
     If it does change them, say so if it was never confirmed or was disputed later. Otherwise the result is empty.
     """
-    language, had, mine = reader.language, answer.had.name, answer.had.membership == reader.me
+    language, payee_name, is_payee = reader.language, answer.had.name, answer.had.membership == reader.me
     if answer.late_no:
-        if mine:
+        if is_payee:
             return language.gettext(
                 "You have since said this was wrong. To correct it, record the money that was paid back."
             )
-        return language.gettext("%(name)s has since said this was wrong.", name=had)
+        return language.gettext("%(name)s has since said this was wrong.", name=payee_name)
     match answer.state:
         case "back" if answer.author.membership == reader.me:
             return language.gettext("You undid this.")
         case "back":
             return language.gettext("%(name)s undid this.", name=answer.author.name)
-        case "no" if mine:
+        case "no" if is_payee:
             return language.gettext("You said this was wrong.")
         case "no":
-            return language.gettext("%(name)s says this was wrong.", name=had)
+            return language.gettext("%(name)s says this was wrong.", name=payee_name)
         case "gone":
-            return language.gettext("%(name)s has left and can no longer confirm this.", name=had)
+            return language.gettext("%(name)s has left and can no longer confirm this.", name=payee_name)
         case "waits" if answer.silence is not None:
             return describe_objection_time(answer.silence, answer.had, reader)
         case "counts" if answer.silence is not None:
             return describe_unconfirmed([answer.had], reader)
-        case "waits" if mine:
+        case "waits" if is_payee:
             return language.gettext("It counts once you confirm it.")
         case "waits":
-            return language.gettext("It counts once %(people)s confirms it.", people=had)
+            return language.gettext("It counts once %(people)s confirms it.", people=payee_name)
     return ""
 
 
@@ -190,7 +190,7 @@ def describe_objection(answer: PartAnswer, reader: Reader) -> str:
 def describe_coming_amounts(answer: MoneyAnswer, reader: Reader) -> str:
     """Describe what others will owe the reader once all payments are confirmed. Empty if there is nothing."""
     language = reader.language
-    amounts = [language.money(one.amount, one.unit) for one in answer.coming]
+    amounts = [language.money(total.amount, total.unit) for total in answer.coming]
     if not amounts:
         return ""
     return language.gettext("Others will owe you %(amount)s once it counts.", amount=language.join_parts(amounts))
@@ -211,53 +211,61 @@ def describe_bill_state(answer: BillAnswer, reader: Reader) -> list[str]:
 
     First comes who still has to confirm theirs, in one sentence, and then any problems.
     """
-    language, found = reader.language, []
+    language, sentences = reader.language, []
     if answer.own < 0:
-        found.append(language.gettext("The shares add up to more than was paid."))
-    if answer.parts and all(one.state == "back" for one in answer.parts):
-        return [*found, describe_entry_state(answer.parts[0], reader)]
-    waits = [one for one in answer.parts if one.state == "waits"]
-    left = [one.had.name for one in waits if one.silence is None and one.had.membership != reader.me]
-    if left:
-        found.append(describe_missing_confirmations(left, language))
-    silent = [one for one in waits if one.silence is not None]
-    mine = [one for one in silent if one.had.membership == reader.me]
+        sentences.append(language.gettext("The shares add up to more than was paid."))
+    if answer.parts and all(part.state == "back" for part in answer.parts):
+        return [*sentences, describe_entry_state(answer.parts[0], reader)]
+    waiting = [part for part in answer.parts if part.state == "waits"]
+    missing = [part.had.name for part in waiting if part.silence is None and part.had.membership != reader.me]
+    if missing:
+        sentences.append(describe_missing_confirmations(missing, language))
+    silent = [part for part in waiting if part.silence is not None]
+    own = [part for part in silent if part.had.membership == reader.me]
     # Shares that were recorded together count at the same time, except those of members who are away.
-    found += dict.fromkeys(describe_entry_state(one, reader) for one in mine or silent)
-    found.append(
+    sentences += dict.fromkeys(describe_entry_state(part, reader) for part in own or silent)
+    sentences.append(
         describe_unconfirmed(
-            [one.had for one in answer.parts if one.state == "counts" and one.silence and not one.late_no], reader
+            [part.had for part in answer.parts if part.state == "counts" and part.silence and not part.late_no], reader
         )
     )
     return [
-        *filter(None, found),
+        *filter(None, sentences),
         *(
-            describe_entry_state(one, reader)
-            for one in answer.parts
-            if one.state not in ("counts", "waits") or one.late_no
+            describe_entry_state(part, reader)
+            for part in answer.parts
+            if part.state not in ("counts", "waits") or part.late_no
         ),
     ]
 
 
 def describe_payment(payer: PersonAnswer, payee: PersonAnswer, amount: str, reader: Reader) -> str:
     """Describe one payment of a settlement plan, such as `Ana gives Ben €12.00.`"""
-    language, what = reader.language, {"name": payer.name, "other": payee.name, "amount": amount}
+    language, values = reader.language, {"name": payer.name, "other": payee.name, "amount": amount}
     if payer.membership == reader.me:
-        return language.gettext("You give %(other)s %(amount)s.", **what)
+        return language.gettext("You give %(other)s %(amount)s.", **values)
     if payee.membership == reader.me:
-        return language.gettext("%(name)s gives you %(amount)s.", **what)
-    return language.gettext("%(name)s gives %(other)s %(amount)s.", **what)
+        return language.gettext("%(name)s gives you %(amount)s.", **values)
+    return language.gettext("%(name)s gives %(other)s %(amount)s.", **values)
 
 
 def describe_spending(months: Sequence[MonthAnswer], month: str, language: Language) -> list[str]:
     """Describe the shared costs in this month, such as `2027-03`, and in the month before."""
     year, number = map(int, month.split("-"))
-    before = f"{year}-{number - 1:02}" if number > 1 else f"{year - 1}-12"
-    now = [language.money(one.paid, one.unit) for one in months if one.month == month]
-    then = [language.money(one.paid, one.unit) for one in months if one.month == before]
+    previous_month = f"{year}-{number - 1:02}" if number > 1 else f"{year - 1}-12"
+    current = [language.money(total.paid, total.unit) for total in months if total.month == month]
+    previous = [language.money(total.paid, total.unit) for total in months if total.month == previous_month]
     return [
-        *([language.gettext("Shared costs this month: %(amount)s", amount=language.join_parts(now))] if now else []),
-        *([language.gettext("Shared costs last month: %(amount)s", amount=language.join_parts(then))] if then else []),
+        *(
+            [language.gettext("Shared costs this month: %(amount)s", amount=language.join_parts(current))]
+            if current
+            else []
+        ),
+        *(
+            [language.gettext("Shared costs last month: %(amount)s", amount=language.join_parts(previous))]
+            if previous
+            else []
+        ),
     ]
 
 

@@ -23,14 +23,17 @@ def _describe_balance(visit: Visit) -> str:
     language, me = get_reader(visit).language, visit.me
     debts = list_debts_by_member(visit.council).get(me, [])
     if len(debts) == 1:
-        ((who, whom, unit, amount),) = debts
-        what = {"amount": language.money(amount, unit), "name": visit.names.person(whom if who == me else who).name}
-        if who == me:
-            return language.gettext("You owe %(name)s %(amount)s", **what)
-        return language.gettext("You get %(amount)s from %(name)s", **what)
+        ((debtor, creditor, unit, amount),) = debts
+        values = {
+            "amount": language.money(amount, unit),
+            "name": visit.names.person(creditor if debtor == me else debtor).name,
+        }
+        if debtor == me:
+            return language.gettext("You owe %(name)s %(amount)s", **values)
+        return language.gettext("You get %(amount)s from %(name)s", **values)
     balances = Counter[str]()
-    for who, _, unit, amount in debts:
-        balances[unit] += -amount if who == me else amount
+    for debtor, _, unit, amount in debts:
+        balances[unit] += -amount if debtor == me else amount
     totals = [
         language.gettext("You get %(amount)s", amount=language.money(amount, unit))
         if amount > 0
@@ -42,28 +45,26 @@ def _describe_balance(visit: Visit) -> str:
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield what shared costs add to the menu behind the button "New": recording a cost, and paying back the reader's
-    largest debt.
-    """
+    """Yield the entries for the "New" menu: record a cost, and pay back the reader's largest debt."""
     reader = get_reader(visit)
-    language, stood = reader.language, group_debts_by_currency(visit.council)
+    language, debts = reader.language, group_debts_by_currency(visit.council)
     if len(visit.council.head.members) == 1:
         return
     yield Beginning(2, "money#several", language.gettext("I paid for something"))
-    owed = build_money(visit.service, visit.council, visit.names, visit.me, 0, stood).owed if stood else []
-    own = [one for one in owed if one.who.membership == reader.me and not one.given]
+    owed = build_money(visit.service, visit.council, visit.names, visit.me, 0, debts).owed if debts else []
+    own = [item for item in owed if item.who.membership == reader.me and not item.given]
     if own:
-        most = max(own, key=lambda one: one.amount)
+        largest = max(own, key=lambda item: item.amount)
         day = today(reader.now, language.zone).isoformat()
         debt = {
             "day": day,
-            "who": most.who.membership,
-            "whom": most.whom.membership,
-            "unit": most.unit,
-            "amount": most.amount,
+            "who": largest.who.membership,
+            "whom": largest.whom.membership,
+            "unit": largest.unit,
+            "amount": largest.amount,
         }
-        if most.even is not None:
-            debt["even"] = most.even
-        amount = language.money(most.amount, most.unit)
-        words = language.gettext("I paid %(name)s back, %(amount)s", name=most.whom.name, amount=amount)
-        yield Beginning(8, "money", words, act="payBack", data=debt)
+        if largest.even is not None:
+            debt["even"] = largest.even
+        amount = language.money(largest.amount, largest.unit)
+        label = language.gettext("I paid %(name)s back, %(amount)s", name=largest.whom.name, amount=amount)
+        yield Beginning(8, "money", label, act="payBack", data=debt)

@@ -106,38 +106,41 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
     what: the initial description of a new cost.
     """
     reader = get_reader(visit)
-    stood = group_debts_by_currency(visit.council)
-    found = paid.build_money(visit.service, visit.council, visit.names, visit.me, _MAX_SHOWN, stood)
-    kept = visit.hall.get_households(visit.browser)
-    apart, day = messages.list_later_debts(found), today(reader.now, reader.language.zone).isoformat()
-    bills = [_build_bill_view(visit, one, reader) for one in found.bills]
-    given = [_build_entry_view(visit, one, reader) for one in found.given]
+    debts = group_debts_by_currency(visit.council)
+    money = paid.build_money(visit.service, visit.council, visit.names, visit.me, _MAX_SHOWN, debts)
+    households = visit.hall.get_households(visit.browser)
+    later_debts, day = messages.list_later_debts(money), today(reader.now, reader.language.zone).isoformat()
+    bills = [_build_bill_view(visit, bill, reader) for bill in money.bills]
+    payments = [_build_entry_view(visit, entry, reader) for entry in money.given]
     return render_page(
         visit,
         "money.html",
         "us",
-        it=found,
-        evens=[messages.describe_recorded_payments(one, reader) for one in found.evens],
-        owed=[(one, messages.describe_debt(one, reader)) for one in found.owed if one not in apart],
+        it=money,
+        evens=[messages.describe_recorded_payments(plan, reader) for plan in money.evens],
+        owed=[(debt, messages.describe_debt(debt, reader)) for debt in money.owed if debt not in later_debts],
         since=reader.language.gettext(messages.LATER_DEBTS_HEADING),
-        apart=[(one, messages.describe_debt(one, reader)) for one in apart],
+        apart=[(debt, messages.describe_debt(debt, reader)) for debt in later_debts],
         asked=[
-            (one, messages.describe_entry(one, reader), messages.describe_objection(one, reader)) for one in found.asked
+            (entry, messages.describe_entry(entry, reader), messages.describe_objection(entry, reader))
+            for entry in money.asked
         ],
-        coming=messages.describe_coming_amounts(found, reader),
+        coming=messages.describe_coming_amounts(money, reader),
         few=_build_settlements(visit, reader),
         homes=[
-            messages.describe_household_debt(one, reader)
-            for one in list_household_debts(visit.council, visit.names, visit.me, kept)
+            messages.describe_household_debt(debt, reader)
+            for debt in list_household_debts(visit.council, visit.names, visit.me, households)
         ],
-        named=lambda some: _format_people(some, reader),
-        together=[[visit.names.person(one) for one in some] for some in parse_households(visit.council, kept)],
-        spent=messages.describe_spending(found.months, day[:7], reader.language),
-        written=sorted([*bills, *given], key=lambda one: (one.it.day, one.it.time), reverse=True)[:_MAX_SHOWN],
+        named=lambda people: _format_people(people, reader),
+        together=[
+            [visit.names.person(member) for member in people] for people in parse_households(visit.council, households)
+        ],
+        spent=messages.describe_spending(money.months, day[:7], reader.language),
+        written=sorted([*bills, *payments], key=lambda view: (view.it.day, view.it.time), reverse=True)[:_MAX_SHOWN],
         members=visit.people,
-        currencies=[] if found.unit else list_currencies(reader.language.code),
+        currencies=[] if money.unit else list_currencies(reader.language.code),
         money=reader.language.money,
-        usual=found.unit or guess_currency(visit.browser.headers.get("accept-language", "")),
+        usual=money.unit or guess_currency(visit.browser.headers.get("accept-language", "")),
         today=day,
         draft=what[:_MAX_TEXT],
         no_bank=reader.language.gettext(messages.NOT_A_BANK),
@@ -145,30 +148,30 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
     )
 
 
-def _build_bill_view(visit: Visit, one: BillAnswer, reader: Reader) -> _EntryView:
-    shares, still = messages.describe_shares(one, reader), messages.describe_bill_state(one, reader)
-    given, refutable = _join_undoable_entries(one.parts, reader), _join_refutable_entries(visit, one.parts, reader)
+def _build_bill_view(visit: Visit, bill: BillAnswer, reader: Reader) -> _EntryView:
+    shares, state = messages.describe_shares(bill, reader), messages.describe_bill_state(bill, reader)
+    undoable, refutable = _join_undoable_entries(bill.parts, reader), _join_refutable_entries(visit, bill.parts, reader)
     return _EntryView(
-        one,
-        messages.describe_bill(one, reader),
+        bill,
+        messages.describe_bill(bill, reader),
         shares,
-        still,
-        *_list_answerable_entries(visit, one.parts),
-        given or refutable,
+        state,
+        *_list_answerable_entries(visit, bill.parts),
+        undoable or refutable,
         bool(refutable),
     )
 
 
-def _build_entry_view(visit: Visit, one: PartAnswer, reader: Reader) -> _EntryView:
-    refutable = _join_refutable_entries(visit, [one], reader)
-    given = refutable or _join_undoable_entries([one], reader)
+def _build_entry_view(visit: Visit, entry: PartAnswer, reader: Reader) -> _EntryView:
+    refutable = _join_refutable_entries(visit, [entry], reader)
+    reversible = refutable or _join_undoable_entries([entry], reader)
     return _EntryView(
-        one,
-        messages.describe_entry(one, reader),
+        entry,
+        messages.describe_entry(entry, reader),
         "",
-        [messages.describe_entry_state(one, reader)],
-        *_list_answerable_entries(visit, [one]),
-        given,
+        [messages.describe_entry_state(entry, reader)],
+        *_list_answerable_entries(visit, [entry]),
+        reversible,
         bool(refutable),
     )
 
@@ -178,27 +181,27 @@ def _list_answerable_entries(visit: Visit, parts: Sequence[PartAnswer]) -> tuple
 
     The first has those that the reader can undo. The second has those that the reader denied, and can still confirm.
     """
-    mine = {one.entry: visit.get_actions(one.entry) for one in parts if one.state != "counts"}
+    by_entry = {part.entry: visit.get_actions(part.entry) for part in parts if part.state != "counts"}
     return (
-        [entry for entry, deeds in mine.items() if "book.entry" in deeds.undoable],
-        [one.entry for one in parts if one.state == "no" and "book.sign" in mine[one.entry].allowed],
+        [entry for entry, actions in by_entry.items() if "book.entry" in actions.undoable],
+        [part.entry for part in parts if part.state == "no" and "book.sign" in by_entry[part.entry].allowed],
     )
 
 
 def _join_refutable_entries(visit: Visit, parts: Sequence[PartAnswer], reader: Reader) -> str:
-    """Return the ids, separated by spaces, of the payments to the reader that count but that she can still dispute.
+    """Return the ids, separated by spaces, of the payments to the reader that count but can still be disputed.
 
-    These are payments that she recorded herself, or that count only because no one objected. If she reverses one, the
-    payer is asked to agree.
+    These are payments that the reader recorded, or that count only because no one objected. If the reader reverses one,
+    the payer is asked to agree.
     """
     corrected = list_corrected_entries(visit.council)
     return " ".join(
-        one.entry
-        for one in parts
-        if one.state == "counts"
-        and one.had.membership == reader.me
-        and (one.author == one.had or one.silence is not None)
-        and parse_operation_id(one.entry) not in corrected
+        part.entry
+        for part in parts
+        if part.state == "counts"
+        and part.had.membership == reader.me
+        and (part.author == part.had or part.silence is not None)
+        and parse_operation_id(part.entry) not in corrected
     )
 
 
@@ -207,14 +210,14 @@ def _join_undoable_entries(parts: Sequence[PartAnswer], reader: Reader) -> str:
 
     The reader can reverse these without anyone's consent, since no one else loses anything by that.
     """
-    return " ".join(one.entry for one in parts if one.state == "counts" and one.gave.membership == reader.me)
+    return " ".join(part.entry for part in parts if part.state == "counts" and part.gave.membership == reader.me)
 
 
 def _format_people(people: Sequence[PersonAnswer], reader: Reader) -> str:
     """Format people's names as a list, with the reader at the end."""
     language = reader.language
-    you = [language.gettext("you")] if any(one.membership == reader.me for one in people) else []
-    return language.format_list([*(one.name for one in people if one.membership != reader.me), *you])
+    you = [language.gettext("you")] if any(person.membership == reader.me for person in people) else []
+    return language.format_list([*(person.name for person in people if person.membership != reader.me), *you])
 
 
 def _build_settlements(visit: Visit, reader: Reader) -> list[_SettlementView]:
@@ -225,24 +228,27 @@ def _build_settlements(visit: Visit, reader: Reader) -> list[_SettlementView]:
     return [
         _SettlementView(
             unit,
-            "" if len(some) > _MAX_PAYMENTS else _encode_payments(some),
+            "" if len(payments) > _MAX_PAYMENTS else _encode_payments(payments),
             [
-                _describe_payment(visit, one, unit, reader)
-                for one in sorted(some, key=lambda one: visit.me not in one[:2])[:_MAX_PAYMENTS]
+                _describe_payment(visit, payment, unit, reader)
+                for payment in sorted(payments, key=lambda payment: visit.me not in payment[:2])[:_MAX_PAYMENTS]
             ],
-            len(some[_MAX_PAYMENTS:]),
+            len(payments[_MAX_PAYMENTS:]),
         )
-        for unit, some in list_payments_to_record(visit.council).items()
+        for unit, payments in list_payments_to_record(visit.council).items()
     ]
 
 
-def _encode_payments(some: Iterable[Transfer]) -> str:
-    return " ".join(f"{format_operation_id(one.who)} {format_operation_id(one.whom)} {one.amount}" for one in some)
+def _encode_payments(payments: Iterable[Transfer]) -> str:
+    return " ".join(
+        f"{format_operation_id(payment.who)} {format_operation_id(payment.whom)} {payment.amount}"
+        for payment in payments
+    )
 
 
-def _describe_payment(visit: Visit, one: Transfer, unit: str, reader: Reader) -> str:
-    gives, gets = (visit.names.person(Membership(name)) for name in one[:2])
-    return messages.describe_payment(gives, gets, reader.language.money(one.amount, unit), reader)
+def _describe_payment(visit: Visit, payment: Transfer, unit: str, reader: Reader) -> str:
+    payer, payee = (visit.names.person(Membership(name)) for name in payment[:2])
+    return messages.describe_payment(payer, payee, reader.language.money(payment.amount, unit), reader)
 
 
 @post("/c/{council:str}/money/homes", status_code=200, sync_to_thread=False)
@@ -251,19 +257,19 @@ def set_household(visit: VisitDependency, data: JSONBody[HouseholdRequest]) -> R
 
     The grouping is stored in a cookie, so other members do not see it.
     """
-    named = frozenset(one for one in visit.council.head.members if format_operation_id(one) in data.people)
-    kept = visit.hall.get_households(visit.browser)
-    here = [one - named for one in parse_households(visit.council, kept)]
+    selected = frozenset(member for member in visit.council.head.members if format_operation_id(member) in data.people)
+    cookie = visit.hall.get_households(visit.browser)
+    remaining = [household - selected for household in parse_households(visit.council, cookie)]
     # Keep the households of other councils, since a membership belongs to only one.
-    others = [one for one in kept.split("-") if one and not parse_households(visit.council, one)]
-    ends = [
-        ".".join(sorted(format_operation_id(one)[-MEMBER_SUFFIX_LENGTH:] for one in some))
-        for some in (*here, *([] if data.apart else [named]))
-        if len(some) > 1
+    others = [item for item in cookie.split("-") if item and not parse_households(visit.council, item)]
+    encoded = [
+        ".".join(sorted(format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] for member in members))
+        for members in (*remaining, *([] if data.apart else [selected]))
+        if len(members) > 1
     ]
-    answer = Response(Accepted())
-    answer.cookies.append(visit.hall.build_households_cookie("-".join([*others, *ends][-_MAX_HOUSEHOLDS:])))
-    return answer
+    response = Response(Accepted())
+    response.cookies.append(visit.hall.build_households_cookie("-".join([*others, *encoded][-_MAX_HOUSEHOLDS:])))
+    return response
 
 
 @post("/c/{council:str}/money/few", status_code=200, sync_to_thread=False)
@@ -273,7 +279,7 @@ def list_recordable_payments(visit: VisitDependency) -> dict[str, str]:
     A plan is one string with the payer's id, the payee's id and the amount of each payment, separated by spaces. The
     page compares it with the plan that it has shown before it records it.
     """
-    return {unit: _encode_payments(some) for unit, some in list_payments_to_record(visit.council).items()}
+    return {unit: _encode_payments(payments) for unit, payments in list_payments_to_record(visit.council).items()}
 
 
 @post("/c/{council:str}/money/shared", status_code=200, sync_to_thread=False)
@@ -286,15 +292,19 @@ def split_typed_amount(visit: VisitDependency, data: JSONBody[SplitRequest]) -> 
     amount = parse_amount(data.amount, data.unit)
     if isinstance(amount, UnclearAmount):
         return Response({"rule": "amount", "message": describe_amount_error(amount, language)}, status_code=400)
-    whole, unit = amount
-    members = {format_operation_id(one) for one in visit.council.head.members}
+    total, unit = amount
+    members = {format_operation_id(member) for member in visit.council.head.members}
     people = members & set(data.people)
-    parts = {who: part for who, part in split_bill(whole, me, people).items() if part and who != me} if people else {}
+    parts = (
+        {member: part for member, part in split_bill(total, me, people).items() if part and member != me}
+        if people
+        else {}
+    )
     if not parts:
-        why = language.gettext("Choose who shares the cost, and enter the amount.")
-        return Response({"rule": "people", "message": why}, status_code=400)
-    given = [GivenAnswer(who=me, whom=who, unit=unit, amount=part) for who, part in parts.items()]
-    return Response(SharedAnswer(unit=unit, paid=whole, parts=given))
+        message = language.gettext("Choose who shares the cost, and enter the amount.")
+        return Response({"rule": "people", "message": message}, status_code=400)
+    shares = [GivenAnswer(who=me, whom=member, unit=unit, amount=part) for member, part in parts.items()]
+    return Response(SharedAnswer(unit=unit, paid=total, parts=shares))
 
 
 ROUTES = [list_recordable_payments, show_money, set_household, split_typed_amount]
