@@ -56,16 +56,22 @@ def cached_by_texts(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     return _cache_value(compute, lambda council: (council.head, council.talk.changes))
 
 
+def cached_by_proposals_and_ballots(compute: Callable[[Council], T]) -> Callable[[Council], T]:
+    """Decorator: cache a function of a council until a proposal or a ballot is added or discarded."""
+    # Discarding a ballot increases `results`, so the key changes even if another ballot is added at the same time.
+    return _cache_value(compute, lambda council: (council.talk.changes, council.box.results, len(council.box.ballots)))
+
+
 def _cache_value(
     compute: Callable[[Council], T], get_key: Callable[[Council], tuple[object, ...]]
 ) -> Callable[[Council], T]:
     @wraps(compute)
-    def found(council: Council) -> T:
+    def get_value(council: Council) -> T:
         cached: CachedValue[T] = _VALUES.setdefault(council, {}).setdefault(compute, CachedValue())
         return cached.of(get_key(council), lambda: compute(council))
 
-    _CACHED_FUNCTIONS.append(found)
-    return found
+    _CACHED_FUNCTIONS.append(get_value)
+    return get_value
 
 
 def warm_caches(council: Council) -> Iterator[None]:

@@ -6,6 +6,7 @@ operations only build on the ends of the log, and a question that has an idea is
 
 from typing import NamedTuple
 
+from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.operations import find_title
 from node.councils.council_service import CouncilService
 from node.features.ideas.queries import get_question
@@ -34,12 +35,20 @@ def list_follow_ups(service: CouncilService, council: Council, ask: bytes) -> li
     dag, ballots = council.dag, council.box.ballots
     question, ideas = dag.rows[ask], {dag.rows[id] for id in get_question(council, ask).ideas}
     derived = [
-        id
-        for id in (*council.talk.proposals, *ballots)
-        if question in (deps := dag.deps(dag.rows[id])) and not ideas.isdisjoint(deps)
+        id for id in _index_by_dependency(council).get(question, ()) if not ideas.isdisjoint(dag.deps(dag.rows[id]))
     ]
     return [
         FollowUp(format_operation_id(id), find_title(service, council, id), id in ballots)
         for id in sorted(derived, key=lambda id: (council.time_of(id), id))
         if not (ballots[id].called_off() if id in ballots else council.withdrawn(id))
     ]
+
+
+@cached_by_proposals_and_ballots
+def _index_by_dependency(council: Council) -> dict[int, list[bytes]]:
+    """Map each operation's position in the log to the ids of the proposals and ballots that build directly on it."""
+    dag, index = council.dag, dict[int, list[bytes]]()
+    for id in (*council.talk.proposals, *council.box.ballots):
+        for row in dag.deps(dag.rows[id]):
+            index.setdefault(row, []).append(id)
+    return index
