@@ -26,50 +26,59 @@ _PAYMENT_TO_FORMER_MEMBER: Final = gettext_noop(
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    returned, keepers = None, snapshot.members & snapshot.council.book.keepers()
-    for one in list_unconfirmed_entries(snapshot):
-        entry = one.entry
-        if not is_money(entry.body.unit) or any(sort != MEMBER_ACCOUNT for sort, *_ in entry.body.lines):
+    returned, treasurers = None, snapshot.members & snapshot.council.book.keepers()
+    for unconfirmed in list_unconfirmed_entries(snapshot):
+        entry = unconfirmed.entry
+        if not is_money(entry.body.unit) or any(kind != MEMBER_ACCOUNT for kind, *_ in entry.body.lines):
             continue
-        given = snapshot.council.book.bill_of(entry) is None
-        ask = ActionRequest(
-            "money", one.asked, entry.time, entry.author, together=True, says=_PAYMENT_RECORDED if given else None
+        is_payment = snapshot.council.book.bill_of(entry) is None
+        request = ActionRequest(
+            "money",
+            unconfirmed.asked,
+            entry.time,
+            entry.author,
+            together=True,
+            says=_PAYMENT_RECORDED if is_payment else None,
         )
-        ask = one.announce(snapshot, ask, _PAYMENT_ANNOUNCED if given else _SHARE_ANNOUNCED)
+        request = unconfirmed.announce(snapshot, request, _PAYMENT_ANNOUNCED if is_payment else _SHARE_ANNOUNCED)
         if find_reversed_entry(snapshot.council.book, entry):
-            ask = ask._replace(says=ENTRY_DISPUTED, words=_describe_payment(snapshot, entry.body))
-        asks, able = [ask], NO_MEMBERS
-        if one.has_departed:
+            request = request._replace(says=ENTRY_DISPUTED, words=_describe_payment(snapshot, entry.body))
+        requests, confirmers = [request], NO_MEMBERS
+        if unconfirmed.has_departed:
             if returned is None:
                 returned = frozenset().union(
-                    *(stand.returned for stand in group_debts_by_currency(snapshot.council).values())
+                    *(debts.returned for debts in group_debts_by_currency(snapshot.council).values())
                 )
             author = NO_MEMBERS if entry.id in returned else snapshot.members & {entry.author}
             # Someone who has left cannot answer any more. The author can undo the entry, or the treasurer can confirm
             # it for them.
-            able = one.list_confirmers(snapshot, keepers) - {entry.author} if author else NO_MEMBERS
-            asks = [
-                ask._replace(kind="gone", members=author, says=None),
-                ask._replace(members=able, says=_PAYMENT_TO_FORMER_MEMBER if given else _SHARE_OF_FORMER_MEMBER),
+            confirmers = unconfirmed.list_confirmers(snapshot, treasurers) - {entry.author} if author else NO_MEMBERS
+            requests = [
+                request._replace(kind="gone", members=author, says=None),
+                request._replace(
+                    members=confirmers, says=_PAYMENT_TO_FORMER_MEMBER if is_payment else _SHARE_OF_FORMER_MEMBER
+                ),
             ]
-        yield one.build_item(snapshot, [*asks, *one.build_denial_requests(snapshot, "gone")], able)
+        yield unconfirmed.build_item(
+            snapshot, [*requests, *unconfirmed.build_denial_requests(snapshot, "gone")], confirmers
+        )
 
 
 def _describe_payment(snapshot: CouncilSnapshot, body: Entry) -> str:
     """Describe a disputed payment to the member who recorded it, such as `You gave Ben €10.00.`"""
-    (_, _, _), (_, had, amount) = sorted(body.lines, key=lambda line: line[2])
-    language, name = snapshot.names.language, snapshot.names.person(Membership(had)).name
+    (_, _, _), (_, payee, amount) = sorted(body.lines, key=lambda line: line[2])
+    language, name = snapshot.names.language, snapshot.names.person(Membership(payee)).name
     return language.gettext("You gave %(other)s %(amount)s.", other=name, amount=language.money(amount, body.unit))
 
 
 def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
-    some = (
+    debts = (
         list_debts(snapshot.council)
         if snapshot.me is None
         else list_debts_by_member(snapshot.council).get(snapshot.me, ())
     )
-    for member, whom, unit, amount in some:
-        yield Debt(member, whom, unit, amount, partial(snapshot.names.language.money, amount, unit))
+    for debtor, creditor, unit, amount in debts:
+        yield Debt(debtor, creditor, unit, amount, partial(snapshot.names.language.money, amount, unit))
 
 
 FEATURE: Final = Feature(

@@ -39,7 +39,7 @@ from protocol.ids import Membership, format_operation_id
 
 _MAX_DAYS_APART: Final = 3
 """The maximum number of days between two entries that may be about the same payment."""
-_MAX_ASKED: Final = 20
+_MAX_TO_CONFIRM: Final = 20
 """The maximum number of entries about payments that a page asks someone to confirm at a time, since anyone can record
 any number.
 """
@@ -50,39 +50,43 @@ def build_money(
     council: Council,
     names: PeopleNames,
     me: Membership,
-    most: int | None = None,
-    stood: Mapping[str, CurrencyDebts] | None = None,
+    limit: int | None = None,
+    debts_by_currency: Mapping[str, CurrencyDebts] | None = None,
 ) -> MoneyAnswer:
     """Return the shared costs as the membership `me` sees them.
 
-    most: the maximum number of bills to list, and separately of other entries.
-    stood: the result of `group_debts_by_currency`, if the caller has it already.
+    limit: the maximum number of bills to list, and separately of other entries.
+    debts_by_currency: the result of `group_debts_by_currency`, if the caller has it already.
     """
-    stood = group_debts_by_currency(council) if stood is None else stood
-    reader, known, waits = (
+    debts_by_currency = group_debts_by_currency(council) if debts_by_currency is None else debts_by_currency
+    builder, summary, to_confirm = (
         _AnswerBuilder(service, council, names),
         _summarize_book(council),
         list_entries_to_confirm(council, me),
     )
     return MoneyAnswer(
         unit=find_usual_currency(council, me),
-        owed=[one for unit, stand in stood.items() for one in reader.list_debts(unit, stand, me)],
-        evens=[reader.build_recorded_payments(unit, stand) for unit, stand in stood.items() if stand.owed.fixed],
-        asked=[reader.build_part(one) for one in list_member_entries(waits[: -_MAX_ASKED - 1 : -1])],
-        waiting=len(waits),
-        bills=[reader.build_bill(entry) for entry in known.bills[::-1][:most]],
-        given=[reader.build_part(one) for one in known.single[::-1][:most]],
-        months=known.months,
-        coming=_sum_coming(council, me),
+        owed=[debt for unit, debts in debts_by_currency.items() for debt in builder.list_debts(unit, debts, me)],
+        evens=[
+            builder.build_recorded_payments(unit, debts)
+            for unit, debts in debts_by_currency.items()
+            if debts.owed.fixed
+        ],
+        asked=[builder.build_part(entry) for entry in list_member_entries(to_confirm[: -_MAX_TO_CONFIRM - 1 : -1])],
+        waiting=len(to_confirm),
+        bills=[builder.build_bill(entry) for entry in summary.bills[::-1][:limit]],
+        given=[builder.build_part(entry) for entry in summary.single[::-1][:limit]],
+        months=summary.months,
+        coming=_sum_unconfirmed_payments(council, me),
     )
 
 
-def _sum_coming(council: Council, me: Membership) -> list[UncountedAnswer]:
+def _sum_unconfirmed_payments(council: Council, me: Membership) -> list[UncountedAnswer]:
     """Return, for each currency, the total that `me` has paid to or for others in entries that await confirmation."""
     sums = Counter[str]()
-    for one in list_member_entries(council.book.waiting()):
-        if one.given.who == me and _get_entry_state(council, one) == "waits":
-            sums[one.entry.body.unit] += one.given.amount
+    for item in list_member_entries(council.book.waiting()):
+        if item.given.who == me and _get_entry_state(council, item) == "waits":
+            sums[item.entry.body.unit] += item.given.amount
     return [UncountedAnswer(unit=unit, amount=amount) for unit, amount in sorted(sums.items())]
 
 
@@ -95,17 +99,17 @@ def list_entries_to_confirm(council: Council, me: Membership) -> list[SignedEntr
     return [one.entry for one in list_member_entries(council.book.asked(me))]
 
 
-def _get_entry_state(council: Council, one: MemberEntry) -> EntryState:
-    if council.book.counts(list_corrected_entries(council).get(one.entry.id, b"")):
+def _get_entry_state(council: Council, item: MemberEntry) -> EntryState:
+    if council.book.counts(list_corrected_entries(council).get(item.entry.id, b"")):
         return "back"
-    if council.book.counts(one.entry.id):
+    if council.book.counts(item.entry.id):
         return "counts"
-    no = council.book.said(one.entry.id, no=True)
-    if one.entry.author in no:
+    denied_by = council.book.said(item.entry.id, no=True)
+    if item.entry.author in denied_by:
         return "back"
-    if Membership(one.given.whom) in no:
+    if Membership(item.given.whom) in denied_by:
         return "no"
-    return "waits" if one.given.whom in council.head.members else "gone"
+    return "waits" if item.given.whom in council.head.members else "gone"
 
 
 class _BookSummary(NamedTuple):
@@ -125,21 +129,31 @@ class _BookSummary(NamedTuple):
 
 @cached_by_book
 def _summarize_book(council: Council) -> _BookSummary:
-    others, book = frozenset(list_corrected_entries(council).values()), council.book
-    # A corrected entry shows that itself, once the correction counts.
-    every = [one for one, counts in list_entries_with_state(council) if not counts or one.entry.id not in others]
-    waits = list_member_entries(book.waiting())
-    alike: dict[tuple[bytes, bytes, int], list[MemberEntry]] = {one.given[:3]: [] for one in waits}
-    for one in every:
-        if one.given[:3] in alike:
-            alike[one.given[:3]].append(one)
-    given_back = defaultdict[tuple[str, bytes, bytes], list[Transfer]](list)
-    for one in waits:
-        if one.entry.id not in others and book.bill_of(one.entry) is None and _get_entry_state(council, one) == "waits":
-            given_back[one.entry.body.unit, one.given.who, one.given.whom].append(one.given)
+    corrections, book = frozenset(list_corrected_entries(council).values()), council.book
+    # A correction that counts is not listed, because the state of the corrected entry already shows it.
+    entries = [
+        item for item, counts in list_entries_with_state(council) if not counts or item.entry.id not in corrections
+    ]
+    unconfirmed = list_member_entries(book.waiting())
+    alike: dict[tuple[bytes, bytes, int], list[MemberEntry]] = {item.given[:3]: [] for item in unconfirmed}
+    for item in entries:
+        if item.given[:3] in alike:
+            alike[item.given[:3]].append(item)
+    repayments = defaultdict[tuple[str, bytes, bytes], list[Transfer]](list)
+    for item in unconfirmed:
+        if (
+            item.entry.id not in corrections
+            and book.bill_of(item.entry) is None
+            and _get_entry_state(council, item) == "waits"
+        ):
+            repayments[item.entry.body.unit, item.given.who, item.given.whom].append(item.given)
     bills = book.bills()
     return _BookSummary(
-        bills, [one for one in every if not one.given.is_bill_share], alike, given_back, _sum_months(council, bills)
+        bills,
+        [item for item in entries if not item.given.is_bill_share],
+        alike,
+        repayments,
+        _sum_months(council, bills),
     )
 
 
@@ -149,8 +163,8 @@ def _sum_months(council: Council, bills: Iterable[SignedEntry[Bill]]) -> list[Mo
     A bill is included in full once at least one person's share of it is in the balances, usually because that person
     has confirmed it. Repayments are not included.
     """
-    wrong, sums = list_corrected_entries(council), Counter[tuple[str, str]]()
-    paid = {bill for bill, part in _list_confirmed_parts(council) if part not in wrong}
+    corrected, sums = list_corrected_entries(council), Counter[tuple[str, str]]()
+    paid = {bill for bill, part in _list_confirmed_parts(council) if part not in corrected}
     for bill in bills:
         if bill.id in paid:
             sums[bill.body.day[:7], bill.body.unit] += bill.body.paid
@@ -176,7 +190,7 @@ class _AnswerBuilder:
 
     def __init__(self, service: CouncilService, council: Council, names: PeopleNames) -> None:
         self._service, self._council, self._names, self._book = service, council, names, council.book
-        self._text = cache(partial(attachment_text, service, council))  # a bill's text is needed for each of its shares
+        self._text = cache(partial(attachment_text, service, council))  # Each share of a bill needs the bill's text.
         self._known = _summarize_book(council)
 
     def list_debts(self, unit: str, debts: CurrencyDebts, me: Membership) -> Iterator[OwedAnswer]:
@@ -186,21 +200,21 @@ class _AnswerBuilder:
 
         debts: those in the currency `unit`.
         """
-        (pairs, fixed), even = debts.owed, debts.recorded_payments
-        for some, kept in ((fixed, True), (pairs, False)):
-            for pair, amount in some.items():
+        (unplanned, planned), plan = debts.owed, debts.recorded_payments
+        for amounts, is_planned in ((planned, True), (unplanned, False)):
+            for pair, amount in amounts.items():
                 if me in pair:
-                    given = self._split_given_back(unit, pair, fixed.get(pair, 0), pairs.get(pair, 0))
+                    repaid = self._split_repayments(unit, pair, planned.get(pair, 0), unplanned.get(pair, 0))
                     yield OwedAnswer(
                         who=self._names.person(pair[0]),
                         whom=self._names.person(pair[1]),
                         unit=unit,
                         amount=amount,
-                        given=given[0] if kept else given[1],
-                        even=format_operation_id(even.id) if kept and even is not None else None,
+                        given=repaid[0] if is_planned else repaid[1],
+                        even=format_operation_id(plan.id) if is_planned and plan is not None else None,
                     )
 
-    def _split_given_back(
+    def _split_repayments(
         self, unit: str, pair: tuple[bytes, bytes], planned_debt: int, other_debt: int
     ) -> tuple[int, int]:
         """Split the unconfirmed repayments from one member to another between the settlement plan and other debts.
@@ -212,12 +226,12 @@ class _AnswerBuilder:
         planned_debt: how much of the planned payment is still open.
         other_debt: how much the payer owes the payee apart from that.
         """
-        for_fixed = for_other = 0
-        for one in self._known.given_back.get((unit, *pair), ()):
-            counts = count_for_fixed(one, planned_debt - for_fixed, other_debt - for_other)
-            for_fixed += counts
-            for_other += one.amount - counts
-        return for_fixed, for_other
+        for_plan = for_other = 0
+        for repayment in self._known.given_back.get((unit, *pair), ()):
+            plan_part = count_for_fixed(repayment, planned_debt - for_plan, other_debt - for_other)
+            for_plan += plan_part
+            for_other += repayment.amount - plan_part
+        return for_plan, for_other
 
     def build_recorded_payments(self, unit: str, debts: CurrencyDebts) -> EvenAnswer:
         """Summarize a settlement plan for the API: who recorded it, when, and how many of its payments are still open.
@@ -226,67 +240,67 @@ class _AnswerBuilder:
 
         debts: the debts in the currency `unit`, which must have such a plan.
         """
-        even = debts.recorded_payments
-        assert even is not None
+        plan = debts.recorded_payments
+        assert plan is not None
         return EvenAnswer(
-            even=format_operation_id(even.id),
-            author=self._names.person(even.author),
-            time=even.time,
+            even=format_operation_id(plan.id),
+            author=self._names.person(plan.author),
+            time=plan.time,
             unit=unit,
             left=len(debts.owed.fixed),
         )
 
-    def build_part(self, one: MemberEntry) -> PartAnswer:
-        written, state, bill = one.entry, _get_entry_state(self._council, one), self._book.bill_of(one.entry)
-        said = written if bill is None else bill
+    def build_part(self, item: MemberEntry) -> PartAnswer:
+        entry, state, bill = item.entry, _get_entry_state(self._council, item), self._book.bill_of(item.entry)
+        text_source = entry if bill is None else bill
         return PartAnswer(
-            entry=format_operation_id(written.id),
-            author=self._names.person(written.author),
-            time=written.time,
-            day=written.body.day,
-            unit=written.body.unit,
-            amount=one.given.amount,
-            gave=self._names.person(one.given.who),
-            had=self._names.person(one.given.whom),
-            text=self._text(said.id, said.body.text),
+            entry=format_operation_id(entry.id),
+            author=self._names.person(entry.author),
+            time=entry.time,
+            day=entry.body.day,
+            unit=entry.body.unit,
+            amount=item.given.amount,
+            gave=self._names.person(item.given.who),
+            had=self._names.person(item.given.whom),
+            text=self._text(text_source.id, text_source.body.text),
             bill=None if bill is None else format_operation_id(bill.id),
             paid=None if bill is None else bill.body.paid,
             state=state,
-            late_no=state == "counts" and one.given.whom in self._book.said(written.id, no=True),
+            late_no=state == "counts" and item.given.whom in self._book.said(entry.id, no=True),
             twice=state == "waits"
-            and any(self._is_possible_duplicate(one, other) for other in self._known.alike.get(one.given[:3], ())),
-            silence=find_silence(self._book, written.id) if state in ("counts", "waits") else None,
-            undoes=find_reversed_entry(self._book, written) is not None,
+            and any(self._is_possible_duplicate(item, other) for other in self._known.alike.get(item.given[:3], ())),
+            silence=find_silence(self._book, entry.id) if state in ("counts", "waits") else None,
+            undoes=find_reversed_entry(self._book, entry) is not None,
         )
 
-    def build_bill(self, written: SignedEntry[Bill]) -> BillAnswer:
-        body = written.body
-        shared = sorted(
-            map(self.build_part, list_member_entries(self._book.parts(written))),
-            key=lambda one: one.had.name.casefold(),
+    def build_bill(self, bill: SignedEntry[Bill]) -> BillAnswer:
+        body = bill.body
+        shares = sorted(
+            map(self.build_part, list_member_entries(self._book.parts(bill))),
+            key=lambda share: share.had.name.casefold(),
         )
         return BillAnswer(
-            bill=format_operation_id(written.id),
-            author=self._names.person(written.author),
-            time=written.time,
+            bill=format_operation_id(bill.id),
+            author=self._names.person(bill.author),
+            time=bill.time,
             day=body.day,
             unit=body.unit,
             paid=body.paid,
             by=self._names.person(body.by),
-            text=self._text(written.id, body.text),
-            files=list_attached_files(self._service, self._council, written.id, body.files or ()),
-            own=body.paid - sum(one.amount for one in shared if one.state != "back"),
-            parts=shared,
+            text=self._text(bill.id, body.text),
+            files=list_attached_files(self._service, self._council, bill.id, body.files or ()),
+            own=body.paid - sum(share.amount for share in shares if share.state != "back"),
+            parts=shares,
         )
 
-    def _is_possible_duplicate(self, one: MemberEntry, other: MemberEntry) -> bool:
+    def _is_possible_duplicate(self, item: MemberEntry, other: MemberEntry) -> bool:
         """Return whether two accounting entries with the same payer, payee and amount may record the same payment.
 
         They may if their dates are at most `_MAX_DAYS_APART` days apart, unless they are shares of one bill or `other`
         was withdrawn or reversed.
         """
-        first, second = one.entry.body, other.entry.body
-        one_bill = self._book.bill_of(one.entry) is not None and first.on == second.on
-        if one.entry.id == other.entry.id or one_bill or _get_entry_state(self._council, other) == "back":
+        first, second = item.entry.body, other.entry.body
+        same_bill = self._book.bill_of(item.entry) is not None and first.on == second.on
+        if item.entry.id == other.entry.id or same_bill or _get_entry_state(self._council, other) == "back":
             return False
         return abs((date.fromisoformat(first.day) - date.fromisoformat(second.day)).days) <= _MAX_DAYS_APART

@@ -19,9 +19,9 @@ def money(
 
     most: the maximum number of bills to return. The same limit applies separately to other entries.
     """
-    found, me = local.get_council(council), Membership(parse_operation_id(membership))
+    loaded, me = local.get_council(council), Membership(parse_operation_id(membership))
     return paid.build_money(
-        local.service, found, PeopleNames(local.service, found), me, None if most is None else max(0, most)
+        local.service, loaded, PeopleNames(local.service, loaded), me, None if most is None else max(0, most)
     )
 
 
@@ -34,9 +34,9 @@ def homes(
     together: the households. Each is the ends of its members' membership ids joined by `.`, and households are joined
         by `-`: `abcdefgh.ijklmnop-qrstuvwx.yzabcdef` is two households of two. If it is empty, so is the result.
     """
-    found = local.get_council(council)
+    loaded = local.get_council(council)
     return owing.list_household_debts(
-        found, PeopleNames(local.service, found), Membership(parse_operation_id(membership)), together
+        loaded, PeopleNames(local.service, loaded), Membership(parse_operation_id(membership)), together
     )
 
 

@@ -54,58 +54,59 @@ def format_hours(number: int, language: Language) -> str:
     return format_duration(number * _HOUR, language)
 
 
-def name_month(month: int, before: tuple[str, int] | None, language: Language) -> str:
+def name_month(month: int, previous: tuple[str, int] | None, language: Language) -> str:
     """Return a title for a month's work plan, such as `Kitchen rota for May`.
 
     If there is a previous plan, its title is reused with the name of the month replaced.
 
     month: 1 to 12.
-    before: the title and the month of the previous plan, or None.
+    previous: the title and the month of the previous plan, or None.
     """
-    if before is None:
+    if previous is None:
         return language.gettext("Kitchen rota for %(month)s", month=language.get_month_name(month))
-    called, was = before
+    title, previous_month = previous
     # The last plan may have been named in another language.
     names = [
-        (language.get_month_name(was), language.get_month_name(month)),
-        *zip(list_month_names(was), list_month_names(month), strict=True),
+        (language.get_month_name(previous_month), language.get_month_name(month)),
+        *zip(list_month_names(previous_month), list_month_names(month), strict=True),
     ]
     for old, new in names:
-        renamed, found = re.subn(rf"\b{re.escape(old)}\b", new, called)
-        if found:
+        renamed, replacements = re.subn(rf"\b{re.escape(old)}\b", new, title)
+        if replacements:
             return renamed
-    return called
+    return title
 
 
 def describe_tasks(answer: MonthPlanAnswer, language: Language) -> str:
     """Describe how often each task is due in a month, for the members who are asked how many hours they can work."""
-    what = language.join_parts([f"{task} {language.number(often)}" for task, often in answer.times])
+    tasks = language.join_parts([f"{task} {language.number(count)}" for task, count in answer.times])
     return language.gettext(
-        "How often each task is due: %(what)s. If you give twice as many hours, you get twice as much to do.", what=what
+        "How often each task is due: %(what)s. If you give twice as many hours, you get twice as much to do.",
+        what=tasks,
     )
 
 
-def format_hours_by_member(some: Sequence[GivesAnswer], language: Language) -> str:
+def format_hours_by_member(pledges: Sequence[GivesAnswer], language: Language) -> str:
     """Format how many hours each member gives, such as `Ana 24, Ben 30`."""
-    return language.join_parts([f"{one.who.name} {language.number(one.hours)}" for one in some])
+    return language.join_parts([f"{pledge.who.name} {language.number(pledge.hours)}" for pledge in pledges])
 
 
-def describe_plan(given: GivenLine, some: Sequence[GivesAnswer], language: Language) -> str:
+def describe_plan(totals: GivenLine, pledges: Sequence[GivesAnswer], language: Language) -> str:
     """Describe how many hours of work a month's tasks need, and how many each member gives.
 
     The text is for the proposal with that month's list of shifts.
 
-    given: the sum of the hours that members offered, and how many are needed.
-    some: the hours of each member.
+    totals: the sum of the hours that members offered, and how many are needed.
+    pledges: the hours of each member.
     """
-    told = [
-        language.gettext("We need %(need)s.", need=format_hours(given.need, language)),
-        describe_pledge_result([given], language),
-        language.gettext("Hours from each of us: %(people)s.", people=format_hours_by_member(some, language)),
+    sentences = [
+        language.gettext("We need %(need)s.", need=format_hours(totals.need, language)),
+        describe_pledge_result([totals], language),
+        language.gettext("Hours from each of us: %(people)s.", people=format_hours_by_member(pledges, language)),
     ]
-    if given.enough is None:
-        told.append(language.gettext("Shifts that no one covers stay open in the rota, for anyone to take."))
-    return " ".join(told)
+    if totals.enough is None:
+        sentences.append(language.gettext("Shifts that no one covers stay open in the rota, for anyone to take."))
+    return " ".join(sentences)
 
 
 def describe_work_of_member(work: OthersAnswer, reader: Reader) -> str:
@@ -117,7 +118,7 @@ def describe_work_of_member(work: OthersAnswer, reader: Reader) -> str:
         len(work.did),
         name=work.who.name,
         number=len(work.did),
-        long=format_duration(sum(some.minutes for some in work.did), language),
+        long=format_duration(sum(task.minutes for task in work.did), language),
     )
 
 

@@ -33,41 +33,41 @@ async def show_month(visit: VisitDependency, of: FromQuery[str] = "", again: Fro
     again: whether the page offers to ask everyone once more how many hours they can give.
     """
     reader = get_reader(visit)
-    language, here = reader.language, today(reader.now, reader.language.zone)
+    language, current_day = reader.language, today(reader.now, reader.language.zone)
     try:
-        it = await given.build_month_plan(
+        plan = await given.build_month_plan(
             visit.service, visit.council, visit.names, visit.me, reader, given.parse_month(of), language.zone
         )
     except Refused as refusal:
         return render_page(
             visit, "month.html", "us", it=None, why=error_messages.describe_refusal(refusal.rule, language)
         )
-    first = date.fromisoformat(it.first)
-    asks = it.step == "ask" or (again and it.step in ("list", "agree", "agreed"))
+    first = date.fromisoformat(plan.first)
+    is_asking = plan.step == "ask" or (again and plan.step in ("list", "agree", "agreed"))
     durations = visit.council.charter.durations
-    ends, usual = suggest_deadlines(reader.now, durations.notice, language.zone)
+    deadlines, default_deadline = suggest_deadlines(reader.now, durations.notice, language.zone)
     steps = list(messages.STEPS)
     return render_page(
         visit,
         "month.html",
         "us",
-        it=it,
-        step="ask" if asks else it.step,
-        span=format_span(it.first, it.last, reader),
-        following=language.gettext(messages.NEXT_STEPS["ask" if asks else it.step]),
-        steps=[language.gettext(one) for one in messages.STEPS.values()],
-        at=steps.index(_MAIN_STEPS.get(it.step, it.step)),
+        it=plan,
+        step="ask" if is_asking else plan.step,
+        span=format_span(plan.first, plan.last, reader),
+        following=language.gettext(messages.NEXT_STEPS["ask" if is_asking else plan.step]),
+        steps=[language.gettext(heading) for heading in messages.STEPS.values()],
+        at=steps.index(_MAIN_STEPS.get(plan.step, plan.step)),
         hours=lambda number: messages.format_hours(number, language),
         long=lambda minutes: format_duration(minutes, language),
-        about=messages.describe_tasks(it, language),
-        did=lambda one: messages.describe_done_task(one, reader),
-        others=lambda one: messages.describe_work_of_member(one, reader),
-        said=None if it.next is None else msgspec.json.encode(it.next).decode(),
-        months=_list_months(visit, here, first),
-        instead=describe_obstacle(visit) if asks else None,
+        about=messages.describe_tasks(plan, language),
+        did=lambda task: messages.describe_done_task(task, reader),
+        others=lambda work: messages.describe_work_of_member(work, reader),
+        said=None if plan.next is None else msgspec.json.encode(plan.next).decode(),
+        months=_list_months(visit, current_day, first),
+        instead=describe_obstacle(visit) if is_asking else None,
         soon=not durations.notice,
-        ends=ends,
-        usual=usual,
+        ends=deadlines,
+        usual=default_deadline,
     )
 
 
@@ -76,18 +76,18 @@ def _list_months(visit: Visit, current_day: date, shown_month: date) -> list[tup
 
     shown_month: the first day of the month that the page shows.
     """
-    language, found = get_reader(visit).language, []
-    at = (current_day + timedelta(days=1)).replace(day=1)
+    language, months = get_reader(visit).language, []
+    month = (current_day + timedelta(days=1)).replace(day=1)
     for _ in range(_MONTHS_AHEAD + 1):
-        found.append(
+        months.append(
             (
-                f"{at:%Y-%m}",
-                language.get_month_name(at.month),
-                (at.year, at.month) == (shown_month.year, shown_month.month),
+                f"{month:%Y-%m}",
+                language.get_month_name(month.month),
+                (month.year, month.month) == (shown_month.year, shown_month.month),
             )
         )
-        at = (at + timedelta(days=31)).replace(day=1)
-    return found
+        month = (month + timedelta(days=31)).replace(day=1)
+    return months
 
 
 ROUTES = [show_month]

@@ -14,9 +14,9 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     ballot = find_ballot_without_list(snapshot.council, snapshot.day)
     if ballot is not None:
         # The person who asked for the hours creates the list, or anyone if they have left.
-        ask = ActionRequest("list", snapshot.members & {ballot.opener} or snapshot.members, ballot.current.deadline)
+        request = ActionRequest("list", snapshot.members & {ballot.opener} or snapshot.members, ballot.current.deadline)
         title = find_ballot_title(snapshot.service, snapshot.council, ballot)
-        yield PendingItem(format_operation_id(ballot.id), (ask,), title, can={"rota.list": snapshot.members})
+        yield PendingItem(format_operation_id(ballot.id), (request,), title, can={"rota.list": snapshot.members})
 
 
 FEATURE: Final = Feature(

@@ -67,10 +67,10 @@ def parse_month(text: str) -> tuple[int, int] | None:
     """Parse a text such as `2027-05` into `(year, month)`. Return None if it is empty; raise `Refused` if invalid."""
     if not text:
         return None
-    found = re.fullmatch(r"([1-9]\d{3})-(0[1-9]|1[0-2])", text, re.ASCII)
-    if found is None:
+    match = re.fullmatch(r"([1-9]\d{3})-(0[1-9]|1[0-2])", text, re.ASCII)
+    if match is None:
         raise Refused("month", f"{text!r} is not a month. Write it like 2027-05.")
-    return int(found[1]), int(found[2])
+    return int(match[1]), int(match[2])
 
 
 def _name_month(service: CouncilService, council: Council, first: date, language: Language) -> str:
@@ -78,16 +78,16 @@ def _name_month(service: CouncilService, council: Council, first: date, language
 
     first: the first day of the planned work.
     """
-    before = [
+    previous = [
         (ballots.find_ballot_title(service, council, ballot), days[0].month)
         for ballot, _, days in list_hours_ballots(council)
     ]
-    kept = [(title, month) for title, month in before if title is not None]
-    return messages.name_month(first.month, kept[-1] if kept else None, language)
+    titled = [(title, month) for title, month in previous if title is not None]
+    return messages.name_month(first.month, titled[-1] if titled else None, language)
 
 
-def _get_next_month(here: date) -> tuple[int, int]:
-    return (here.year + 1, 1) if here.month == 12 else (here.year, here.month + 1)
+def _get_next_month(day: date) -> tuple[int, int]:
+    return (day.year + 1, 1) if day.month == 12 else (day.year, day.month + 1)
 
 
 async def build_month_plan(
@@ -104,38 +104,42 @@ async def build_month_plan(
     wanted: (year, month); by default the month of the latest plan, or otherwise the next month.
     zone: the time zone in which days begin.
     """
-    here = today(reader.now, zone)
-    found = [one for one in list_hours_ballots(council) if one[2][1] >= here - _SHOWN_AFTER_END]
+    current_day = today(reader.now, zone)
+    candidates = [row for row in list_hours_ballots(council) if row[2][1] >= current_day - _SHOWN_AFTER_END]
     if wanted is not None:
-        found = [one for one in found if (one[2][0].year, one[2][0].month) == wanted]
-    good = [one for one in found if not one[0].certified or count_pledged_hours(council, one[0], one[1]) is not None]
-    asked = next(reversed(good or found), None)
-    first, last = _get_plannable_days(*(wanted or _get_next_month(here)), here) if asked is None else asked[2]
+        candidates = [row for row in candidates if (row[2][0].year, row[2][0].month) == wanted]
+    usable = [
+        row for row in candidates if not row[0].certified or count_pledged_hours(council, row[0], row[1]) is not None
+    ]
+    latest = next(reversed(usable or candidates), None)
+    first, last = (
+        _get_plannable_days(*(wanted or _get_next_month(current_day)), current_day) if latest is None else latest[2]
+    )
     days = (last - first).days + 1
-    needed, known = count_needed_shifts(council, first, days), get_usual_minutes(service, council)
-    line = None if asked is None else ballots.build_ballot_line(service, council, names, asked[0])
-    promised = None if asked is None else count_pledged_hours(council, asked[0], asked[1], known)
+    needed, task_minutes = count_needed_shifts(council, first, days), get_usual_minutes(service, council)
+    line = None if latest is None else ballots.build_ballot_line(service, council, names, latest[0])
+    promised = None if latest is None else count_pledged_hours(council, latest[0], latest[1], task_minutes)
     answer = MonthPlanAnswer(
         step="ask" if sum(needed.values()) else "tasks",
         first=first.isoformat(),
         last=last.isoformat(),
-        times=[(task, often) for task, often in needed.items() if often],
-        hours=-(-sum(often * known.get(task, DEFAULT_TASK_MINUTES) for task, often in needed.items()) // _HOUR),
+        times=[(task, count) for task, count in needed.items() if count],
+        hours=-(-sum(count * task_minutes.get(task, DEFAULT_TASK_MINUTES) for task, count in needed.items()) // _HOUR),
         title=(None if line is None else line.title) or _name_month(service, council, first, reader.language),
         ballot=line,
         gives=[],
         next=None,
         proposal=None,
-        done=list_done_tasks(service, council, me, here),
+        done=list_done_tasks(service, council, me, current_day),
         written=_sum_recorded_minutes(council, first, last),
         others=_list_work_to_confirm(service, council, names, Membership(me), first, last),
     )
-    if asked is None or line is None:
+    if latest is None or line is None:
         return answer
-    answer = replace(answer, hours=asked[1].needs[0].whole)
+    answer = replace(answer, hours=latest[1].needs[0].whole)
     if line.state in ("waiting", "open", "closed") and line.void is None:
-        said = bool(asked[0].own(Membership(me)))
-        return replace(answer, step="answered" if said else "answer")
+        has_answered = bool(latest[0].own(Membership(me)))
+        return replace(answer, step="answered" if has_answered else "answer")
     if promised is None:
         return answer
     return await _add_shift_list(council, names, me, reader, answer, line, promised)
@@ -157,34 +161,42 @@ async def _add_shift_list(
     promised: the hours that they pledged in it.
     """
     first, last = date.fromisoformat(answer.first), date.fromisoformat(answer.last)
-    holds = [one.body for one in list_active_shift_lists(council) if get_shift_list_period(one.body) == (first, last)]
-    waits = [body for _, body in list_proposed_lists(council) if get_shift_list_period(body) == (first, last)]
-    for step, lists in (("do", holds), ("agree", waits)):
+    adopted = [
+        active.body
+        for active in list_active_shift_lists(council)
+        if get_shift_list_period(active.body) == (first, last)
+    ]
+    proposed = [body for _, body in list_proposed_lists(council) if get_shift_list_period(body) == (first, last)]
+    for step, lists in (("do", adopted), ("agree", proposed)):
         if lists:
             body = lists[-1]
-            has = Counter(member for member in _list_assignees(body) if member in council.head.members)
+            shift_counts = Counter(member for member in _list_assignees(body) if member in council.head.members)
             return replace(
                 answer,
                 step="agreed" if step == "agree" and _has_agreed(council, me, body.on) else step,
-                gives=_build_given_hours(names, promised, has),
+                gives=_build_pledges(names, promised, shift_counts),
                 proposal=format_operation_id(council.talk.proposal_of[body.on]),
             )
     days = (last - first).days + 1
     if not answer.times:
-        return answer  # the tasks were removed since, so new ones have to be listed first
+        return answer  # The tasks have been removed in the meantime, so new ones have to be listed first.
     if not can_fit_one_list(council, first, days):
         raise Refused("rota-long", "There are more shifts than one list can have. Remove some tasks first.")
-    found = await draft_shift_list(council, first, days, promised)
-    has = Counter(found.people[who][0] for _, _, who in found.shifts if who is not None)
-    gives, following = _build_given_hours(names, promised, has), build_next_shifts(names, found, reader)
+    draft = await draft_shift_list(council, first, days, promised)
+    shift_counts = Counter(draft.people[who][0] for _, _, who in draft.shifts if who is not None)
+    pledges, next_shifts = _build_pledges(names, promised, shift_counts), build_next_shifts(names, draft, reader)
     assert line.brief is not None
-    given, sum_ = line.brief.given[0], sum(promised.parts.values())
-    here = replace(
-        given, sums=[sum_], enough=0 if sum_ >= given.need else None, short=max(given.need - sum_, 0)
-    )  # some people may have left since the hours were counted
-    told = messages.describe_plan(here, gives, reader.language)
-    listed = replace(following, title=line.title or following.title, text=f"{told}\n\n{following.text}")
-    return replace(answer, step="list", gives=gives, next=listed)
+    totals, total_hours = line.brief.given[0], sum(promised.parts.values())
+    # Some people may have left since the hours were counted.
+    current_totals = replace(
+        totals,
+        sums=[total_hours],
+        enough=0 if total_hours >= totals.need else None,
+        short=max(totals.need - total_hours, 0),
+    )
+    summary = messages.describe_plan(current_totals, pledges, reader.language)
+    proposal = replace(next_shifts, title=line.title or next_shifts.title, text=f"{summary}\n\n{next_shifts.text}")
+    return replace(answer, step="list", gives=pledges, next=proposal)
 
 
 def _list_assignees(body: ShiftList) -> Iterator[Membership]:
@@ -192,21 +204,25 @@ def _list_assignees(body: ShiftList) -> Iterator[Membership]:
     return (Membership(body.people[who[0]][0]) for _, _, *who in body.shifts if who)
 
 
-def _has_agreed(council: Council, me: bytes, text: bytes) -> bool:
+def _has_agreed(council: Council, me: bytes, version_id: bytes) -> bool:
     """Return whether the member `me` supports an open motion to adopt a text, such as a proposed list of shifts.
 
-    text: the id of the text's version.
+    version_id: the id of the text's version.
     """
-    moved = (one for one in council.pending().motions.values() if isinstance(one.effect, Adopt))
-    return any(me in council.count(one).yes for one in moved if getattr(one.effect, "version", None) == text)
+    motions = (motion for motion in council.pending().motions.values() if isinstance(motion.effect, Adopt))
+    return any(
+        me in council.count(motion).yes for motion in motions if getattr(motion.effect, "version", None) == version_id
+    )
 
 
-def _build_given_hours(names: PeopleNames, promised: PromisedWork, has: Counter[Membership]) -> list[GivesAnswer]:
-    parts = {**dict.fromkeys(has, 0), **promised.parts}
-    found = [
-        GivesAnswer(names.person(member), hours, has[member]) for member, hours in parts.items() if hours or has[member]
+def _build_pledges(names: PeopleNames, promised: PromisedWork, shift_counts: Counter[Membership]) -> list[GivesAnswer]:
+    hours_by_member = {**dict.fromkeys(shift_counts, 0), **promised.parts}
+    pledges = [
+        GivesAnswer(names.person(member), hours, shift_counts[member])
+        for member, hours in hours_by_member.items()
+        if hours or shift_counts[member]
     ]
-    return sorted(found, key=lambda one: (-one.hours, one.who.name.casefold(), one.who.membership or ""))
+    return sorted(pledges, key=lambda pledge: (-pledge.hours, pledge.who.name.casefold(), pledge.who.membership or ""))
 
 
 def find_ballot_without_list(council: Council, current_day: date) -> Ballot | None:
@@ -214,23 +230,23 @@ def find_ballot_without_list(council: Council, current_day: date) -> Ballot | No
 
     None if the ballot has not been counted yet, or if such a list was already proposed or adopted.
     """
-    found = [one for one in list_hours_ballots(council) if one[2][1] >= current_day]
-    if not found:
+    candidates = [row for row in list_hours_ballots(council) if row[2][1] >= current_day]
+    if not candidates:
         return None
-    ballot, asked, days = found[-1]
-    given = count_pledged_hours(council, ballot, asked)
-    if given is None or not any(given.parts.values()):
+    ballot, question, days = candidates[-1]
+    pledged = count_pledged_hours(council, ballot, question)
+    if pledged is None or not any(pledged.parts.values()):
         return None
     if not any(count_needed_shifts(council, days[0], (days[1] - days[0]).days + 1).values()):
-        return None  # the tasks were removed since
+        return None  # The tasks have been removed in the meantime.
     lists = [
-        *(one.body for one in list_active_shift_lists(council)),
+        *(active.body for active in list_active_shift_lists(council)),
         *(body for _, body in list_proposed_lists(council)),
     ]
-    return None if any(get_shift_list_period(one) == days for one in lists) else ballot
+    return None if any(get_shift_list_period(body) == days for body in lists) else ballot
 
 
-# --- what was done ----------------------------------------------------------------------------
+# --- recorded work ----------------------------------------------------------------------------
 
 
 def _sum_recorded_minutes(council: Council, first: date, last: date) -> int:
@@ -241,25 +257,25 @@ def _sum_recorded_minutes(council: Council, first: date, last: date) -> int:
 def _list_work_to_confirm(
     service: CouncilService, council: Council, names: PeopleNames, me: Membership, first: date, last: date
 ) -> list[OthersAnswer]:
-    found = defaultdict[bytes, list[SignedEntry[Entry]]](list)
+    by_worker = defaultdict[bytes, list[SignedEntry[Entry]]](list)
     for entry in council.book.waiting():
         body = entry.body
         if body.unit == MINUTES and first.isoformat() <= body.day <= last.isoformat():
             account = next(iter(council.book.may_say(me, entry.id)), None)
             if account is not None and account.sort == COMMON_ACCOUNT and not council.book.said(entry.id, no=True):
-                found[next(name for _, name, minutes in body.lines if minutes > 0)].append(entry)
+                by_worker[next(name for _, name, minutes in body.lines if minutes > 0)].append(entry)
     return [
         OthersAnswer(
-            names.person(who),
-            [format_operation_id(entry.id) for entry in some[:_MAX_CONFIRMED]],
+            names.person(worker),
+            [format_operation_id(entry.id) for entry in entries[:_MAX_CONFIRMED]],
             [
                 DidAnswer(
                     entry.body.day,
                     attachment_text(service, council, entry.id, entry.body.text) or "",
                     get_worked_minutes(entry),
                 )
-                for entry in some[:_MAX_CONFIRMED]
+                for entry in entries[:_MAX_CONFIRMED]
             ],
         )
-        for who, some in sorted(found.items(), key=lambda one: names.person(one[0]).name.casefold())
+        for worker, entries in sorted(by_worker.items(), key=lambda item: names.person(item[0]).name.casefold())
     ]

@@ -20,10 +20,10 @@ async def month(
 
     of: the month, such as `2027-05`, by default the one that was planned last.
     """
-    found = local.get_council(council)
-    names, reader = PeopleNames(local.service, found), Reader(local.clock(), None, TERMINAL_LANGUAGE)
+    loaded = local.get_council(council)
+    names, reader = PeopleNames(local.service, loaded), Reader(local.clock(), None, TERMINAL_LANGUAGE)
     return await given.build_month_plan(
-        local.service, found, names, parse_operation_id(membership), reader, given.parse_month(of)
+        local.service, loaded, names, parse_operation_id(membership), reader, given.parse_month(of)
     )
 
 

@@ -54,37 +54,37 @@ def parse_articles(typed: Iterable[TypedArticle], money: str | None) -> tuple[st
     typed: the articles as someone typed them. Rows without a name are left out.
     money: the currency of prices that do not name one. If all prices name the same currency, the order uses that.
     """
-    rows = [one._replace(name=" ".join(one.name.split())) for one in typed if one.name.strip()]
+    rows = [row._replace(name=" ".join(row.name.split())) for row in typed if row.name.strip()]
     if not 1 <= len(rows) <= MAX_ARTICLES:
         return ArticleProblem("many" if rows else "none")
-    named = {
-        price.unit if isinstance(price, Money) else None for price in (parse_amount(one.price, None) for one in rows)
+    currencies = {
+        price.unit if isinstance(price, Money) else None for price in (parse_amount(row.price, None) for row in rows)
     }
-    found, names, unit = list[Article](), set[str](), (named.pop() if len(named) == 1 else None) or money
-    for one in rows:
-        price = parse_amount(one.price, unit)
+    articles, names, unit = list[Article](), set[str](), (currencies.pop() if len(currencies) == 1 else None) or money
+    for row in rows:
+        price = parse_amount(row.price, unit)
         if isinstance(price, UnclearAmount):
-            return ArticleProblem("price", one.name, price)
+            return ArticleProblem("price", row.name, price)
         if price.unit != (unit or price.unit):
-            return ArticleProblem("money", one.name)
+            return ArticleProblem("money", row.name)
         unit = price.unit
-        pack, least = (_parse_count(text, usual) for text, usual in ((one.pack, 1), (one.least, 0)))
-        counted = " ".join(one.unit.split())
-        wrong: tuple[tuple[Literal["name", "twice", "price", "pack", "unit", "least"], bool], ...] = (
-            ("name", len(one.name) > _MAX_NAME),
-            ("twice", one.name.casefold() in names),
+        pack, least = (_parse_count(text, default) for text, default in ((row.pack, 1), (row.least, 0)))
+        piece_unit = " ".join(row.unit.split())
+        checks: tuple[tuple[Literal["name", "twice", "price", "pack", "unit", "least"], bool], ...] = (
+            ("name", len(row.name) > _MAX_NAME),
+            ("twice", row.name.casefold() in names),
             ("price", price.amount > _MAX_PRICE),
             ("pack", pack is None or not 1 <= pack <= MAX_PIECES),
-            ("unit", len(counted) > _MAX_UNIT),
+            ("unit", len(piece_unit) > _MAX_UNIT),
             ("least", least is None or least > MAX_PIECES),
         )
-        for rule, is_so in wrong:
-            if is_so:
-                return ArticleProblem(rule, one.name, UnclearAmount("amount", one.price) if rule == "price" else None)
-        names.add(one.name.casefold())
-        found.append((one.name, counted, price.amount, pack or 1, least or 0))
+        for rule, failed in checks:
+            if failed:
+                return ArticleProblem(rule, row.name, UnclearAmount("amount", row.price) if rule == "price" else None)
+        names.add(row.name.casefold())
+        articles.append((row.name, piece_unit, price.amount, pack or 1, least or 0))
     assert unit is not None
-    return unit, found
+    return unit, articles
 
 
 def format_article(name: str, unit: str, price: int, pack: int, least: int, money: str) -> TypedArticle:
@@ -94,9 +94,9 @@ def format_article(name: str, unit: str, price: int, pack: int, least: int, mone
     pack: the pieces in a pack.
     least: the smallest number of pieces that the supplier sends.
     """
-    numbers = ("" if number == usual else str(number) for number, usual in ((pack, 1), (least, 0)))
+    numbers = ("" if number == default else str(number) for number, default in ((pack, 1), (least, 0)))
     return TypedArticle(name, format_amount(price, money), next(numbers), unit, next(numbers))
 
 
-def _parse_count(text: str, usual: int) -> int | None:
-    return parse_whole_number(normalize_digits(text.strip())) if text.strip() else usual
+def _parse_count(text: str, default: int) -> int | None:
+    return parse_whole_number(normalize_digits(text.strip())) if text.strip() else default

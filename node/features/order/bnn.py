@@ -23,11 +23,11 @@ def add_bnn_headings(rows: Sequence[Row]) -> Sequence[Row]:
     """
     if not rows or rows[0][1][0].upper() != "BNN":
         return rows
-    found = [(rows[0][0], [*_COLUMNS, "MwSt", "Status"])]
+    table = [(rows[0][0], [*_COLUMNS, "MwSt", "Status"])]
     for line, row in rows[1:]:
         if len(row) > max(_COLUMNS.values()) and row[0]:
             state = "nein" if row[_STATE_COLUMN].upper() in _UNAVAILABLE else ""
-            found.append(
-                (line, [*(row[place] for place in _COLUMNS.values()), _TAX_RATES.get(row[_TAX_COLUMN], ""), state])
+            table.append(
+                (line, [*(row[index] for index in _COLUMNS.values()), _TAX_RATES.get(row[_TAX_COLUMN], ""), state])
             )
-    return found
+    return table

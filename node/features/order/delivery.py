@@ -17,12 +17,12 @@ class OrderedArticle(NamedTuple):
     packs: int
 
 
-def compute_cost(one: OrderedArticle, pieces: int) -> int:
+def compute_cost(article: OrderedArticle, pieces: int) -> int:
     """Return the price of a number of pieces of an article, in the smallest coin.
 
     It is calculated from the price of a pack, and rounded.
     """
-    return (2 * one.price * pieces + one.pack) // (2 * one.pack)
+    return (2 * article.price * pieces + article.pack) // (2 * article.pack)
 
 
 def list_delivery_differences(
@@ -33,14 +33,14 @@ def list_delivery_differences(
     These are the rows of the operation `order.came`, which records a delivery.
 
     delivered: the index of an article -> how many pieces arrived, and their total cost. None stands for the ordered
-    quantity or the regular price.
+        quantity or the regular price.
     """
-    found = []
-    for place, (typed, paid) in sorted(delivered.items()):
-        one = ordered[place]
-        whole = one.pack * one.packs
-        pieces = whole if typed is None else typed
-        costs = compute_cost(one, pieces) if paid is None or not pieces else paid
-        if (pieces, costs) != (whole, one.price * one.packs):
-            found.append((place, pieces, costs))
-    return found
+    differences = []
+    for index, (arrived, paid) in sorted(delivered.items()):
+        article = ordered[index]
+        ordered_pieces = article.pack * article.packs
+        pieces = ordered_pieces if arrived is None else arrived
+        cost = compute_cost(article, pieces) if paid is None or not pieces else paid
+        if (pieces, cost) != (ordered_pieces, article.price * article.packs):
+            differences.append((index, pieces, cost))
+    return differences

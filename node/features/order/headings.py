@@ -75,7 +75,7 @@ CONTAINER_WORDS: Final = parse_phrases("""
     sack | sacks | bag | box | case | crate | carton | tub | bucket | kiste | karton | beutel | eimer | kanister | sac | caisse | bidon | saco | caja |
     bolsa | cubo | çuval | kasa | kutu | zak | doos | krat | sacco | cassa
 """)
-"""Words for containers, which can be before the size of a pack."""
+"""Words for containers, which can precede the size of a pack."""
 PRICE_QUALIFIERS: Final = frozenset(
     [
         "ht",
@@ -124,35 +124,35 @@ LINE_TOTAL_WORDS: Final = parse_phrases("""
 """)
 """Headings of a column with the total for all packs of a row, in an order or an invoice."""
 
-_PRICES: Final = parse_phrases("""
+_PRICE_WORDS: Final = parse_phrases("""
     price | cost | preis | prix | precio | prezzo | prijs | fiyat | fiyatı | cena | pris | pu | ek | wholesale | listenpreis | katalogpreis |
     sonderpreis | aktionspreis | endpreis
 """)
-_FULL_PRICES: Final = parse_phrases("""
+_LIST_PRICE_WORDS: Final = parse_phrases("""
     list | regular | standard | catalogue | catalog | original | full | base | before | listenpreis | katalogpreis | tarif | catalogue | liste |
     tarifa | lista | catálogo | listino | catalogus
 """)
-"""Words next to a price that is still reduced by a discount."""
-_GROSS_PRICES: Final = parse_phrases("gross | brutto | brut | bruto | lordo")
-"""Words next to a price that is still reduced by a discount, if there is a discount column.
+"""Words in the heading of a list price, from which a discount has yet to be subtracted."""
+_GROSS_PRICE_WORDS: Final = parse_phrases("gross | brutto | brut | bruto | lordo")
+"""Words in the heading of a price before the discount, if the table has a discount column.
 
 Otherwise they mean the price with tax.
 """
-_OWN_PRICES: Final = parse_phrases("""
+_FINAL_PRICE_WORDS: Final = parse_phrases("""
     your | our | discounted | discount | special | final | after | ihr | euer | unser | sonderpreis | aktionspreis | endpreis | votre | notre | remisé |
     su | nuestro | descuento | scontato | uw | indirimli
 """)
-"""Words next to the price that has to be paid."""
-_RETAIL: Final = parse_phrases("""
+"""Words in the heading of the price that the buyer has to pay."""
+_RETAIL_WORDS: Final = parse_phrases("""
     rrp | srp | msrp | retail | uvp | vk | pvp | pvc | empfohlen | empf | verkaufspreis | ladenpreis | consumer | consumentenprijs | adviesprijs | conseillé |
     vente | ttc | venta | consigliato | old | alt | kg | kilo | l | liter | litre | litro | lt
 """)
-"""Words next to a retail price, or a price per kilo."""
-_PACKS: Final = parse_phrases("""
+"""Words in the heading of a retail price or a price per kilo."""
+_PACK_WORDS: Final = parse_phrases("""
     case | pack | vpe | ve | gebinde | kiste | karton | colis | lot | carton | caja | paquete | bulto | cartone | collo | confezione | colli | doos | koli |
     paket | kutu | outer | box | tray
 """)
-_PIECES: Final = parse_phrases("""
+_PIECE_WORDS: Final = parse_phrases("""
     unit | each | piece | einzel | stück | stk | einheit | unitaire | unité | pièce | unidad | unitario | ud | unità | pezzo | stuk | eenheid | birim | adet |
     pu | pce
 """)
@@ -160,7 +160,7 @@ _COUNT_WORDS: Final = parse_phrases("""
     qty | quantity | units | pieces | count | anzahl | stück | stückzahl | einheiten | nombre | nb | unités | pièces | uds | unidades | número | pezzi | unità |
     aantal | stuks | adet | adedi | no
 """)
-_NAMES: Final = parse_phrases("""
+_PRODUCT_WORDS: Final = parse_phrases("""
     product | item | article | artikel | produkt | produit | article | producto | artículo | prodotto | articolo | ürün
 """)
 _DESCRIPTION_WORDS: Final = parse_phrases(
@@ -175,14 +175,14 @@ def guess_column_kind(heading: str) -> str | None:
     None if that is unclear, or if the column has retail prices.
     """
     words = set(normalize_words(split_joined_words(heading)).split())
-    packs, pieces = words & _PACKS, words & _PIECES
-    if words & _PRICES:
-        return None if words & _RETAIL else "pack price" if packs else "piece price" if pieces else "price"
+    packs, pieces = words & _PACK_WORDS, words & _PIECE_WORDS
+    if words & _PRICE_WORDS:
+        return None if words & _RETAIL_WORDS else "pack price" if packs else "piece price" if pieces else "price"
     if words & HEADINGS["discount"]:
         return "discount"
     if packs and words & _COUNT_WORDS:
         return "many"
-    return "name" if words <= _NAMES or (words & _NAMES and words & _DESCRIPTION_WORDS) else None
+    return "name" if words <= _PRODUCT_WORDS or (words & _PRODUCT_WORDS and words & _DESCRIPTION_WORDS) else None
 
 
 def rank_price_heading(heading: str, header: Iterable[str]) -> int:
@@ -194,8 +194,8 @@ def rank_price_heading(heading: str, header: Iterable[str]) -> int:
     header: the headings of all columns.
     """
     words = set(normalize_words(heading).split())
-    if words & _FULL_PRICES:
+    if words & _LIST_PRICE_WORDS:
         return -1
-    if words & _GROSS_PRICES and any(HEADINGS["discount"] & set(normalize_words(one).split()) for one in header):
+    if words & _GROSS_PRICE_WORDS and any(HEADINGS["discount"] & set(normalize_words(cell).split()) for cell in header):
         return -1
-    return int(bool(words & _OWN_PRICES))
+    return int(bool(words & _FINAL_PRICE_WORDS))

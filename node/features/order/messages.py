@@ -28,34 +28,36 @@ def describe_offer(article: ArticleAnswer, money: str, language: Language) -> st
 
     money: the currency of the order.
     """
-    what = {
+    values = {
         "price": language.money(article.price, money),
         "pack": f"{language.number(article.pack)} {article.unit}".rstrip(),
     }
-    price = language.gettext("%(price)s for %(pack)s", **what) if article.pack > 1 or article.unit else what["price"]
+    price = (
+        language.gettext("%(price)s for %(pack)s", **values) if article.pack > 1 or article.unit else values["price"]
+    )
     least = language.gettext("at least %(number)s", number=language.number(article.least)) if article.least else ""
     return language.join_parts(filter(None, (price, least)))
 
 
-def describe_packs(rows: Iterable[TypedArticle], money: str | None, language: Language) -> list[str]:
+def describe_packs(rows: Iterable[TypedArticle], currency: str | None, language: Language) -> list[str]:
     """Describe what one pack of each article contains and costs.
 
     An example is `Oats: 1 pack = 6 x 500 g, €7.74`. Unclear rows are returned as they were typed.
     """
-    found = list[str]()
+    descriptions = list[str]()
     for row in rows:
-        read = parse_articles([row], money)
-        if isinstance(read, ArticleProblem):
-            found.append(language.join_parts([row.name, row.price]))
+        parsed = parse_articles([row], currency)
+        if isinstance(parsed, ArticleProblem):
+            descriptions.append(language.join_parts([row.name, row.price]))
             continue
-        unit, ((name, counted_in, price, pack, _),) = read
-        whole = f"{language.number(pack)} {counted_in}".rstrip()
-        found.append(
+        unit, ((name, counted_in, price, pack, _),) = parsed
+        pack_size = f"{language.number(pack)} {counted_in}".rstrip()
+        descriptions.append(
             language.gettext(
-                "%(name)s: 1 pack = %(pack)s, %(price)s", name=name, pack=whole, price=language.money(price, unit)
+                "%(name)s: 1 pack = %(pack)s, %(price)s", name=name, pack=pack_size, price=language.money(price, unit)
             )
         )
-    return found
+    return descriptions
 
 
 def describe_skipped_lines(lines: Sequence[int], language: Language) -> str:
@@ -76,10 +78,10 @@ def describe_skipped_lines(lines: Sequence[int], language: Language) -> str:
     )
 
 
-def describe_article_problem(fault: ArticleProblem, language: Language) -> str:
+def describe_article_problem(problem: ArticleProblem, language: Language) -> str:
     """Describe why an article cannot be offered as it was typed, and what to write instead."""
-    most = language.number(MAX_PIECES)
-    match fault.rule:
+    max_pieces = language.number(MAX_PIECES)
+    match problem.rule:
         case "none":
             return language.gettext("Enter what people can order, and what it costs.")
         case "many":
@@ -87,25 +89,29 @@ def describe_article_problem(fault: ArticleProblem, language: Language) -> str:
                 "An order can have up to %(number)s items. Split this one in two.", number=language.number(MAX_ARTICLES)
             )
         case "twice":
-            why = language.gettext("This is listed twice. Give each item its own name.")
+            reason = language.gettext("This is listed twice. Give each item its own name.")
         case "money":
-            why = language.gettext("An order uses one currency. Enter all prices in the same one.")
+            reason = language.gettext("An order uses one currency. Enter all prices in the same one.")
         case "pack":
-            why = language.gettext(
-                "A pack has 1 to %(most)s whole pieces. Count in something else, such as kilos or bags.", most=most
+            reason = language.gettext(
+                "A pack has 1 to %(most)s whole pieces. Count in something else, such as kilos or bags.",
+                most=max_pieces,
             )
         case "least":
-            why = language.gettext("The minimum has to be a whole number, up to %(most)s.", most=most)
-        case "price" if fault.price is not None:
-            why = describe_amount_error(fault.price, language)
+            reason = language.gettext("The minimum has to be a whole number, up to %(most)s.", most=max_pieces)
+        case "price" if problem.price is not None:
+            reason = describe_amount_error(problem.price, language)
         case _:
-            why = language.gettext("This is too long. Make it shorter.")
-    return language.gettext("%(name)s: %(words)s", name=fault.name, words=why)
+            reason = language.gettext("This is too long. Make it shorter.")
+    return language.gettext("%(name)s: %(words)s", name=problem.name, words=reason)
 
 
-def describe_full_order(it: OrderAnswer, reader: Reader) -> str:
+def describe_full_order(order: OrderAnswer, reader: Reader) -> str:
     """Say that the reader cannot join a group order because `MAX_ORDER_PEOPLE` others have. Empty if fewer have."""
-    language, others = reader.language, [one for one in it.parts if one.wants and one.who.membership != reader.me]
+    language, others = (
+        reader.language,
+        [part for part in order.parts if part.wants and part.who.membership != reader.me],
+    )
     if len(others) < MAX_ORDER_PEOPLE:
         return ""
     people = language.number(MAX_ORDER_PEOPLE)
@@ -118,90 +124,92 @@ def describe_demand(article: ArticleAnswer, language: Language) -> str:
     The text adds how many pieces arrived if that differs, or how many more must be wanted so that everyone gets theirs.
     """
     wanted, ordered = language.number(article.wanted), language.number(article.packs * article.pack)
-    told = language.gettext("%(wanted)s wanted, %(ordered)s ordered", wanted=wanted, ordered=ordered)
+    summary = language.gettext("%(wanted)s wanted, %(ordered)s ordered", wanted=wanted, ordered=ordered)
     if article.pieces != article.packs * article.pack:
-        return f"{told}. " + language.gettext("%(number)s arrived.", number=language.number(article.pieces))
+        return f"{summary}. " + language.gettext("%(number)s arrived.", number=language.number(article.pieces))
     if not article.missing:
-        return told
+        return summary
     number = language.number(article.missing)
-    return f"{told}. " + language.gettext(
+    return f"{summary}. " + language.gettext(
         "If someone takes %(number)s more, there is enough for everyone.", number=number
     )
 
 
-def format_goods(it: OrderAnswer, part: PartAnswer, language: Language) -> str:
-    """List the goods that one person (`part`) gets from the group order `it`: `7 kg Flour, 2 l Oil`, or `Nothing`."""
-    found = [
-        format_quantity(number, one, language) for one, number in zip(it.articles, part.gets, strict=True) if number
+def format_goods(order: OrderAnswer, part: PartAnswer, language: Language) -> str:
+    """List the goods that one person (`part`) gets from a group order: `7 kg Flour, 2 l Oil`, or `Nothing`."""
+    quantities = [
+        format_quantity(number, article, language)
+        for article, number in zip(order.articles, part.gets, strict=True)
+        if number
     ]
-    return language.join_parts(found) if found else language.gettext("Nothing")
+    return language.join_parts(quantities) if quantities else language.gettext("Nothing")
 
 
-def describe_order(it: OrderAnswer, reader: Reader) -> str:
+def describe_order(order: OrderAnswer, reader: Reader) -> str:
     """Say who is placing, has placed or has cancelled a group order (a purchase that several members make together).
 
     Once it is placed, add what the reader gets: `Ana has placed the order. You get 7 kg Flour for €9.00.`
     """
-    language, mine = reader.language, it.by.membership == reader.me
-    if it.back:
-        if not it.sent:
+    language, is_organizer = reader.language, order.by.membership == reader.me
+    if order.back:
+        if not order.sent:
             return language.gettext(
                 "%(name)s has left, so this will not be ordered. Someone else can offer the same again.",
-                name=it.by.name,
+                name=order.by.name,
             )
         return (
             language.gettext("You cancelled this order.")
-            if mine
-            else language.gettext("%(name)s cancelled this order.", name=it.by.name)
+            if is_organizer
+            else language.gettext("%(name)s cancelled this order.", name=order.by.name)
         )
-    if not it.sent:
+    if not order.sent:
         return (
             language.gettext("You are ordering this.")
-            if mine
-            else language.gettext("%(name)s is ordering this.", name=it.by.name)
+            if is_organizer
+            else language.gettext("%(name)s is ordering this.", name=order.by.name)
         )
-    begins = (
+    status = (
         language.gettext("You have placed the order.")
-        if mine
-        else language.gettext("%(name)s has placed the order.", name=it.by.name)
+        if is_organizer
+        else language.gettext("%(name)s has placed the order.", name=order.by.name)
     )
-    part = next((one for one in it.parts if one.who.membership == reader.me), None)
-    late = it.late and not mine and reader.me in it.late
-    if late:
-        begins = f"{begins} " + language.gettext(TOO_LATE, name=it.by.name)
+    part = next((one for one in order.parts if one.who.membership == reader.me), None)
+    is_late = order.late and not is_organizer and reader.me in order.late
+    if is_late:
+        status = f"{status} " + language.gettext(TOO_LATE, name=order.by.name)
     if part is None or not part.wants:
-        if mine or late or it.by_left:
-            return begins
-        ask = language.gettext("You did not ask for anything. Ask %(name)s if anything is left.", name=it.by.name)
-        return f"{begins} {ask}"
-    ends = language.gettext("You get nothing.")
+        if is_organizer or is_late or order.by_left:
+            return status
+        hint = language.gettext("You did not ask for anything. Ask %(name)s if anything is left.", name=order.by.name)
+        return f"{status} {hint}"
+    share_text = language.gettext("You get nothing.")
     if any(part.gets):
-        pays = language.money(part.pays, it.money)
-        ends = language.gettext(
-            "You get %(goods)s for %(amount)s.", goods=format_goods(it, part, language), amount=pays
+        amount = language.money(part.pays, order.money)
+        share_text = language.gettext(
+            "You get %(goods)s for %(amount)s.", goods=format_goods(order, part, language), amount=amount
         )
-        if it.by_left and part.entry is None and part.pays:
-            ends = f"{ends} " + language.gettext(
-                "%(name)s left before recording who pays what. Pay them your share yourself.", name=it.by.name
+        if order.by_left and part.entry is None and part.pays:
+            share_text = f"{share_text} " + language.gettext(
+                "%(name)s left before recording who pays what. Pay them your share yourself.", name=order.by.name
             )
-    return f"{begins} {ends}"
+    return f"{status} {share_text}"
 
 
-def describe_former_members(it: OrderAnswer, language: Language) -> str:
+def describe_former_members(order: OrderAnswer, language: Language) -> str:
     """Name the people who joined a group order and then left the council, and say what happens to their share.
 
     Returns an empty string if there are none, or if the order will not be placed.
     """
-    if not it.gone or it.back:
+    if not order.gone or order.back:
         return ""
-    if it.sent:
+    if order.sent:
         return language.gettext(
             "%(names)s left after the order was placed. No one can ask them for their share: it stays with %(name)s until someone else takes it.",
-            names=language.format_list(it.gone),
-            name=it.by.name,
+            names=language.format_list(order.gone),
+            name=order.by.name,
         )
     return language.gettext(
-        "%(names)s left. What they wanted will not be ordered.", names=language.format_list(it.gone)
+        "%(names)s left. What they wanted will not be ordered.", names=language.format_list(order.gone)
     )
 
 
@@ -226,62 +234,66 @@ def describe_order_deadline(order: OrderAnswer, reader: Reader) -> str:
     return language.gettext("Time is up. You can still join until %(name)s places the order.", name=order.by.name)
 
 
-def describe_own_part(it: OrderAnswer, reader: Reader) -> str:
+def describe_own_part(order: OrderAnswer, reader: Reader) -> str:
     """Describe the reader's share of the bill for a group order: `Ana paid €40.00. Your share is €12.00.`
 
     The reader is asked to confirm this share. Empty if they have none.
     """
-    language, part = reader.language, next((one for one in it.parts if one.who.membership == reader.me), None)
+    language, part = reader.language, next((one for one in order.parts if one.who.membership == reader.me), None)
     if part is None:
         return ""
-    paid, amount = language.money(it.whole, it.money), language.money(part.pays, it.money)
+    paid, amount = language.money(order.whole, order.money), language.money(part.pays, order.money)
     return language.gettext(
-        "%(name)s paid %(paid)s. Your share is %(amount)s.", name=it.by.name, paid=paid, amount=amount
+        "%(name)s paid %(paid)s. Your share is %(amount)s.", name=order.by.name, paid=paid, amount=amount
     )
 
 
-def describe_objection(it: OrderAnswer, reader: Reader) -> str:
+def describe_objection(order: OrderAnswer, reader: Reader) -> str:
     """Describe the deadline until which the reader can object to their share of a group order's bill.
 
     Returns an empty string if there is no such deadline, for example because they have to confirm the share.
     """
-    mine = next((one for one in it.parts if one.who.membership == reader.me), None)
-    silence = None if mine is None or mine.state != "waits" else mine.silence
-    return "" if mine is None or silence is None else describe_objection_time(silence, mine.who, reader)
+    own_part = next((part for part in order.parts if part.who.membership == reader.me), None)
+    silence = None if own_part is None or own_part.state != "waits" else own_part.silence
+    return "" if own_part is None or silence is None else describe_objection_time(silence, own_part.who, reader)
 
 
-def describe_bill_state(it: OrderAnswer, reader: Reader) -> list[str]:
+def describe_bill_state(order: OrderAnswer, reader: Reader) -> list[str]:
     """Return sentences on a group order's bill: its total, who has yet to confirm their share, and who disputes it.
 
     Empty until the bill has been split among the people who ordered.
     """
     language = reader.language
-    if it.bill is None or all(one.entry is None for one in it.parts):
+    if order.bill is None or all(part.entry is None for part in order.parts):
         return []
-    found = [language.gettext("The bill has been split: %(amount)s.", amount=language.money(it.whole, it.money))]
-    others = [one for one in it.parts if one.who.membership != reader.me]
-    waits = [one for one in others if one.state == "waits"]
-    if names := [one.who.name for one in waits if one.silence is None]:
-        found.append(describe_missing_confirmations(names, language))
-    found += dict.fromkeys(
-        describe_objection_time(one.silence, one.who, reader) for one in waits if one.silence is not None
+    sentences = [
+        language.gettext("The bill has been split: %(amount)s.", amount=language.money(order.whole, order.money))
+    ]
+    others = [part for part in order.parts if part.who.membership != reader.me]
+    unconfirmed = [part for part in others if part.state == "waits"]
+    if names := [part.who.name for part in unconfirmed if part.silence is None]:
+        sentences.append(describe_missing_confirmations(names, language))
+    sentences += dict.fromkeys(
+        describe_objection_time(part.silence, part.who, reader) for part in unconfirmed if part.silence is not None
     )
-    found.append(describe_unconfirmed([one.who for one in others if one.state == "counts" and one.silence], reader))
+    sentences.append(
+        describe_unconfirmed([part.who for part in others if part.state == "counts" and part.silence], reader)
+    )
     return [
-        *filter(None, found),
+        *filter(None, sentences),
         *(
             language.gettext("%(name)s says this was wrong.", name=name)
-            for name in _list_names_by_state(it, "no", reader)
+            for name in _list_names_by_state(order, "no", reader)
         ),
         *(
             language.gettext("%(name)s has left and can no longer confirm this.", name=name)
-            for name in _list_names_by_state(it, "gone", reader)
+            for name in _list_names_by_state(order, "gone", reader)
         ),
     ]
 
 
-def _list_names_by_state(it: OrderAnswer, state: str, reader: Reader) -> Sequence[str]:
-    return [one.who.name for one in it.parts if one.state == state and one.who.membership != reader.me]
+def _list_names_by_state(order: OrderAnswer, state: str, reader: Reader) -> Sequence[str]:
+    return [part.who.name for part in order.parts if part.state == state and part.who.membership != reader.me]
 
 
 LIST_ERRORS: Final = {

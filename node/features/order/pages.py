@@ -39,7 +39,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 _PAGE_SIZE: Final = 20
 """The number of orders on one page."""
-_SEARCH_FROM: Final = 10
+_MIN_ARTICLES_FOR_SEARCH: Final = 10
 """The lowest number of articles for which the page has a search field."""
 _SAMPLE_ROWS: Final = 3
 """The number of articles that are shown as examples of how a list can be read."""
@@ -62,13 +62,13 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the line "Orders" for the council's overview page ("Us"), naming the open group order that closes next."""
     reader = get_reader(visit)
     language = reader.language
-    running = [one for one in visit.council.orders.all() if one.sent is None and one.until > reader.now]
-    words = language.gettext("None open")
-    if running:
-        first = min(running, key=lambda one: (one.until, one.id))
+    open_orders = [order for order in visit.council.orders.all() if order.sent is None and order.until > reader.now]
+    summary = language.gettext("None open")
+    if open_orders:
+        first = min(open_orders, key=lambda order: (order.until, order.id))
         title = queries.get_order(visit.service, visit.council, first.id).title or ""
-        words = language.join_parts([title, language.until(first.until, reader.now)])
-    yield SharedItem(5, "orders", language.gettext("Orders"), words, bool(visit.council.orders.all()))
+        summary = language.join_parts([title, language.until(first.until, reader.now)])
+    yield SharedItem(5, "orders", language.gettext("Orders"), summary, bool(visit.council.orders.all()))
 
 
 @get("/c/{council:str}/orders", sync_to_thread=False)
@@ -79,27 +79,28 @@ def show_orders(visit: VisitDependency, like: FromQuery[str] = "", after: FromQu
     after: how many orders to skip, for paging.
     """
     reader = get_reader(visit)
-    ends, usually = suggest_deadlines(reader.now, 0, reader.language.zone)
-    first = max(0, after)
-    found = queries.list_orders(visit.service, visit.council, first, _PAGE_SIZE + 1)
-    meant = next((one.id for one in visit.council.orders.all() if format_operation_id(one.id) == like), None)
-    again = None if meant is None else queries.get_order(visit.service, visit.council, meant)
-    unit = again.money if again else find_usual_currency(visit.council)
+    deadlines, default_deadline = suggest_deadlines(reader.now, 0, reader.language.zone)
+    offset = max(0, after)
+    orders = queries.list_orders(visit.service, visit.council, offset, _PAGE_SIZE + 1)
+    earlier_id = next((order.id for order in visit.council.orders.all() if format_operation_id(order.id) == like), None)
+    earlier = None if earlier_id is None else queries.get_order(visit.service, visit.council, earlier_id)
+    unit = earlier.money if earlier else find_usual_currency(visit.council)
     return render_page(
         visit,
         "orders.html",
         "us",
-        found=found[:_PAGE_SIZE],
-        next=first + _PAGE_SIZE if len(found) > _PAGE_SIZE else None,
+        found=orders[:_PAGE_SIZE],
+        next=offset + _PAGE_SIZE if len(orders) > _PAGE_SIZE else None,
         when=partial(told.describe_order_deadline, reader=reader),
-        again=again,
+        again=earlier,
         rows=[TypedArticle("", "")]
-        if again is None
+        if earlier is None
         else [
-            format_article(one.name, one.unit, one.price, one.pack, one.least, again.money) for one in again.articles
+            format_article(item.name, item.unit, item.price, item.pack, item.least, earlier.money)
+            for item in earlier.articles
         ],
-        ends=ends,
-        usually=usually,
+        ends=deadlines,
+        usually=default_deadline,
         unit=unit,
         currencies=[] if unit else list_currencies(reader.language.code),
         usual=guess_currency(visit.browser.headers.get("accept-language", "")),
@@ -147,44 +148,44 @@ class _DeliveryRow(NamedTuple):
 def order(visit: VisitDependency, order: FromPath[str]) -> Response[str]:
     """Show the page of one group order: its articles, who wants how much and, later, the delivery and the bill."""
     reader = get_reader(visit)
-    it = queries.get_order(visit.service, visit.council, parse_operation_id(order))
-    mine = next((one for one in it.parts if one.who.membership == format_operation_id(visit.me)), None)
-    wanted = {} if mine is None else {place: (few, most) for place, few, most in mine.wants}
-    ends, usually = suggest_deadlines(reader.now, 0, reader.language.zone)
+    details = queries.get_order(visit.service, visit.council, parse_operation_id(order))
+    own_part = next((part for part in details.parts if part.who.membership == format_operation_id(visit.me)), None)
+    wanted = {} if own_part is None else {index: (minimum, maximum) for index, minimum, maximum in own_part.wants}
+    deadlines, default_deadline = suggest_deadlines(reader.now, 0, reader.language.zone)
     return render_page(
         visit,
         "order.html",
         "us",
-        it=it,
-        when=told.describe_order_deadline(it, reader),
-        parts=[one for one in it.parts if one.wants],
-        undone=_join_undoable_entries(visit, it),
+        it=details,
+        when=told.describe_order_deadline(details, reader),
+        parts=[part for part in details.parts if part.wants],
+        undone=_join_undoable_entries(visit, details),
         counted=partial(told.format_quantity, language=reader.language),
-        gone=told.describe_former_members(it, reader.language),
-        packs=describe_ordered_packs(it, reader.language),
-        no=[one for one in it.parts if one.state in ("no", "gone")],
-        lead=told.describe_order(it, reader),
-        offered=partial(told.describe_offer, money=it.money, language=reader.language),
+        gone=told.describe_former_members(details, reader.language),
+        packs=describe_ordered_packs(details, reader.language),
+        no=[part for part in details.parts if part.state in ("no", "gone")],
+        lead=told.describe_order(details, reader),
+        offered=partial(told.describe_offer, money=details.money, language=reader.language),
         standing=partial(told.describe_demand, language=reader.language),
-        goods=lambda part: told.format_goods(it, part, reader.language),
-        billed=told.describe_bill_state(it, reader),
-        asked=mine.entry if mine is not None and mine.state == "waits" else None,
-        part=told.describe_own_part(it, reader),
-        objection=told.describe_objection(it, reader),
-        refused=mine.entry if mine is not None and mine.state == "no" else None,
+        goods=lambda part: told.format_goods(details, part, reader.language),
+        billed=told.describe_bill_state(details, reader),
+        asked=own_part.entry if own_part is not None and own_part.state == "waits" else None,
+        part=told.describe_own_part(details, reader),
+        objection=told.describe_objection(details, reader),
+        refused=own_part.entry if own_part is not None and own_part.state == "no" else None,
         mine=wanted,
-        mine_first=sorted(enumerate(it.articles), key=lambda one: one[0] not in wanted),
-        many=_SEARCH_FROM,
-        own=it.by.membership == format_operation_id(visit.me),
-        full=told.describe_full_order(it, reader),
-        says=" ".join(one.said for one in it.parts if one.wants),
-        delivered=_build_delivery_rows(it, reader.language),
-        besides=format_amount(it.besides, it.money) if it.besides else "",
-        left=[[one.whom, one.amount] for one in it.left],
+        mine_first=sorted(enumerate(details.articles), key=lambda item: item[0] not in wanted),
+        many=_MIN_ARTICLES_FOR_SEARCH,
+        own=details.by.membership == format_operation_id(visit.me),
+        full=told.describe_full_order(details, reader),
+        says=" ".join(part.said for part in details.parts if part.wants),
+        delivered=_build_delivery_rows(details, reader.language),
+        besides=format_amount(details.besides, details.money) if details.besides else "",
+        left=[[share.whom, share.amount] for share in details.left],
         money=reader.language.money,
         today=today(reader.now, reader.language.zone).isoformat(),
-        ends=ends,
-        usually=usually,
+        ends=deadlines,
+        usually=default_deadline,
     )
 
 
@@ -193,29 +194,29 @@ def _join_undoable_entries(visit: Visit, order: OrderAnswer) -> str:
 
     A bill can only be undone as a whole, and only until someone has confirmed a share. Empty otherwise.
     """
-    written = [one.entry for one in order.parts if one.entry is not None]
-    return " ".join(written) if all("book.entry" in visit.get_actions(one).undoable for one in written) else ""
+    entries = [part.entry for part in order.parts if part.entry is not None]
+    return " ".join(entries) if all("book.entry" in visit.get_actions(entry).undoable for entry in entries) else ""
 
 
-def _build_delivery_rows(it: OrderAnswer, language: Language) -> list[_DeliveryRow]:
+def _build_delivery_rows(order: OrderAnswer, language: Language) -> list[_DeliveryRow]:
     """Return the articles that were ordered, with what arrived if that is different."""
     rows = []
-    for place, one in enumerate(it.articles):
-        ordered = one.packs * one.pack
+    for index, article in enumerate(order.articles):
+        ordered = article.packs * article.pack
         if ordered:
-            usually = compute_cost(OrderedArticle(one.price, one.pack, one.packs), one.pieces)
+            regular_cost = compute_cost(OrderedArticle(article.price, article.pack, article.packs), article.pieces)
             rows.append(
                 _DeliveryRow(
-                    place,
-                    one,
+                    index,
+                    article,
                     language.join_parts(
                         [
-                            f"{language.number(ordered)} {one.unit}".rstrip(),
-                            language.money(one.price * one.packs, it.money),
+                            f"{language.number(ordered)} {article.unit}".rstrip(),
+                            language.money(article.price * article.packs, order.money),
                         ]
                     ),
-                    str(one.pieces) if one.pieces != ordered else "",
-                    format_amount(one.cost, it.money) if one.cost != usually else "",
+                    str(article.pieces) if article.pieces != ordered else "",
+                    format_amount(article.cost, order.money) if article.cost != regular_cost else "",
                 )
             )
     return rows
@@ -224,13 +225,15 @@ def _build_delivery_rows(it: OrderAnswer, language: Language) -> list[_DeliveryR
 @get("/c/{council:str}/orders/{order:str}/{file:str}", sync_to_thread=False)
 def download_purchase_file(visit: VisitDependency, order: FromPath[str], file: FromPath[str]) -> Response[bytes]:
     """Return what to order as a file for the wholesaler: `order.xlsx` or `order.csv`."""
-    ending = next((one for one in FILE_TYPES if file == f"order{one}"), None)
-    if ending is None:
+    extension = next((suffix for suffix in FILE_TYPES if file == f"order{suffix}"), None)
+    if extension is None:
         raise Refused("unknown-page", "There is no such file. Ask for order.xlsx or order.csv.")
-    it = queries.get_order(visit.service, visit.council, parse_operation_id(order))
+    details = queries.get_order(visit.service, visit.council, parse_operation_id(order))
     headers = {"content-disposition": f'attachment; filename="{file}"'}
     return Response(
-        build_purchase_file(it, ending, get_reader(visit).language), media_type=FILE_TYPES[ending], headers=headers
+        build_purchase_file(details, extension, get_reader(visit).language),
+        media_type=FILE_TYPES[extension],
+        headers=headers,
     )
 
 
@@ -241,26 +244,26 @@ def parse_delivery(visit: VisitDependency, order: FromPath[str], data: JSONBody[
     The response has the fields of the operation that records the delivery (`order.came`), or an error message.
     """
     language = get_reader(visit).language
-    it = queries.get_order(visit.service, visit.council, parse_operation_id(order))
-    said = dict[int, tuple[int | None, int | None]]()
-    for place, typed, costs in zip(data.places, data.pieces, data.costs, strict=False):
-        one = it.articles[place] if 0 <= place < len(it.articles) else None
-        if one is None:
+    details = queries.get_order(visit.service, visit.council, parse_operation_id(order))
+    delivered = dict[int, tuple[int | None, int | None]]()
+    for index, pieces_text, cost_text in zip(data.places, data.pieces, data.costs, strict=False):
+        article = details.articles[index] if 0 <= index < len(details.articles) else None
+        if article is None:
             continue
-        pieces = parse_whole_number(typed) if typed.strip() else one.packs * one.pack
+        pieces = parse_whole_number(pieces_text) if pieces_text.strip() else article.packs * article.pack
         if pieces is None:
             return _build_refusal(error_messages.describe_refusal("need-amount", language))
-        if pieces > one.packs * one.pack:
-            return _build_refusal(told.describe_excess_delivery(one, language))
-        amount = _parse_order_amount(costs, it.money, language) if costs.strip() else None
+        if pieces > article.packs * article.pack:
+            return _build_refusal(told.describe_excess_delivery(article, language))
+        amount = _parse_order_amount(cost_text, details.money, language) if cost_text.strip() else None
         if isinstance(amount, str):
             return _build_refusal(amount)
-        said[place] = (pieces, amount)
-    besides = _parse_order_amount(data.besides or "0", it.money, language)
-    if isinstance(besides, str):
-        return _build_refusal(besides)
-    ordered = [OrderedArticle(one.price, one.pack, one.packs) for one in it.articles]
-    return Response({"came": list_delivery_differences(ordered, said), "besides": besides})
+        delivered[index] = (pieces, amount)
+    extra_costs = _parse_order_amount(data.besides or "0", details.money, language)
+    if isinstance(extra_costs, str):
+        return _build_refusal(extra_costs)
+    ordered = [OrderedArticle(item.price, item.pack, item.packs) for item in details.articles]
+    return Response({"came": list_delivery_differences(ordered, delivered), "besides": extra_costs})
 
 
 @post("/c/{council:str}/orders/articles", status_code=200, sync_to_thread=False)
@@ -269,10 +272,10 @@ def parse_offer(visit: VisitDependency, data: JSONBody[ArticlesRequest]) -> Resp
 
     The response has the currency (`money`) and the `articles`, or an error message.
     """
-    found = parse_articles([TypedArticle(*row) for row in data.rows], data.unit)
-    if isinstance(found, ArticleProblem):
-        return _build_refusal(told.describe_article_problem(found, get_reader(visit).language))
-    return Response({"money": found[0], "articles": found[1]})
+    result = parse_articles([TypedArticle(*row) for row in data.rows], data.unit)
+    if isinstance(result, ArticleProblem):
+        return _build_refusal(told.describe_article_problem(result, get_reader(visit).language))
+    return Response({"money": result[0], "articles": result[1]})
 
 
 @post("/c/{council:str}/orders/list", status_code=200, request_max_body_size=_MAX_LIST_BYTES, sync_to_thread=True)
@@ -284,18 +287,22 @@ def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            found = parse_price_list(body)
-        except Malformed as fault:
-            return _build_refusal(describe_file_error(fault, language, told.LIST_ERRORS))
-    if len(found.rows) > MAX_ARTICLES:
+            price_list = parse_price_list(body)
+        except Malformed as error:
+            return _build_refusal(describe_file_error(error, language, told.LIST_ERRORS))
+    if len(price_list.rows) > MAX_ARTICLES:
         return _build_refusal(told.describe_article_problem(ArticleProblem("many"), language))
     unit = find_usual_currency(visit.council) or guess_currency(visit.browser.headers.get("accept-language", ""))
     choices = [
-        {"words": told.describe_packs(one.rows[:_SAMPLE_ROWS], unit, language), "rows": one.rows}
-        for one in found.choices
+        {"words": told.describe_packs(choice.rows[:_SAMPLE_ROWS], unit, language), "rows": choice.rows}
+        for choice in price_list.choices
     ]
     return Response(
-        {"rows": found.rows, "choices": choices, "left": told.describe_skipped_lines(found.skipped_lines, language)}
+        {
+            "rows": price_list.rows,
+            "choices": choices,
+            "left": told.describe_skipped_lines(price_list.skipped_lines, language),
+        }
     )
 
 
@@ -305,27 +312,27 @@ def parse_typed_amount(visit: VisitDependency, data: JSONBody[AmountRequest]) ->
 
     The response has the amount in the currency's smallest coin, such as 1250 for 12.50, or an error message.
     """
-    found = _parse_order_amount(data.amount, data.unit, get_reader(visit).language)
-    return _build_refusal(found) if isinstance(found, str) else Response({"amount": found})
+    result = _parse_order_amount(data.amount, data.unit, get_reader(visit).language)
+    return _build_refusal(result) if isinstance(result, str) else Response({"amount": result})
 
 
-def _parse_order_amount(typed: str, unit: str, language: Language) -> int | str:
+def _parse_order_amount(text: str, unit: str, language: Language) -> int | str:
     """Parse an amount in the currency of an order.
 
     Return it in the smallest coin, or a sentence that says why it is invalid.
     """
-    found = parse_amount(typed, unit)
-    if isinstance(found, UnclearAmount):
-        return describe_amount_error(found, language)
+    parsed = parse_amount(text, unit)
+    if isinstance(parsed, UnclearAmount):
+        return describe_amount_error(parsed, language)
     return (
-        found.amount
-        if found.unit == unit
+        parsed.amount
+        if parsed.unit == unit
         else language.gettext("An order uses one currency. Enter all prices in the same one.")
     )
 
 
-def _build_refusal(why: str) -> Response[Any]:
-    return Response({"rule": "amount", "message": why}, status_code=400)
+def _build_refusal(message: str) -> Response[Any]:
+    return Response({"rule": "amount", "message": message}, status_code=400)
 
 
 ROUTES = [parse_delivery, download_purchase_file, parse_offer, order, show_orders, read_list, parse_typed_amount]

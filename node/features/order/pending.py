@@ -32,77 +32,92 @@ Members who leave within this time are reminded that this record is missing.
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
-    for one in list_active_orders(council):
-        title, wants = attachment_text(snapshot.service, council, one.id, one.terms.title), list_participants(one)
-        found, by = PendingItem(format_operation_id(one.id), title=title), snapshot.members & {one.by}
+    for order in list_active_orders(council):
+        title, participants = (
+            attachment_text(snapshot.service, council, order.id, order.terms.title),
+            list_participants(order),
+        )
+        item, organizer = PendingItem(format_operation_id(order.id), title=title), snapshot.members & {order.by}
         missed = [
-            ActionRequest("missed", [member], time, one.by, fresh=True)
-            for member, said in one.late.items()
-            if member != one.by
-            and not snapshot.has_passed((time := max(said.time, one.sent.time if one.sent else 0)) + _WEEK)
+            ActionRequest("missed", [member], time, order.by, fresh=True)
+            for member, request in order.late.items()
+            if member != order.by
+            and not snapshot.has_passed((time := max(request.time, order.sent.time if order.sent else 0)) + _WEEK)
         ]
-        if one.sent is not None:
-            owes = by and not snapshot.has_passed(_get_sent_time(one) + _YEAR) and list_unbilled_amounts(council, one)
-            bill = [ActionRequest("bill", by, _get_sent_time(one), one.by)] if owes else []
+        if order.sent is not None:
+            unbilled = (
+                organizer
+                and not snapshot.has_passed(_get_sent_time(order) + _YEAR)
+                and list_unbilled_amounts(council, order)
+            )
+            bill_requests = [ActionRequest("bill", organizer, _get_sent_time(order), order.by)] if unbilled else []
             # Someone who left and returned can record the bill, but sign nothing about the order itself.
-            came = NO_MEMBERS if is_billed(council, one) else by & {council.membership_of(one.id)}
-            can = {"book.bill": by, "order.came": came} if owes else {}
-            if bill or missed:
-                yield found._replace(requests=(*bill, *missed), until=None if owes else snapshot.now + _WEEK, can=can)
-        elif by:
-            over = snapshot.has_passed(one.until)
-            can = {"order.sent": by, "order.longer": by, "order.say": snapshot.members}
-            found = found._replace(can=can, undoable={"order.open": by})
-            if not wants and snapshot.has_passed(one.until + _SHOWN_AFTER_END):
-                yield found._replace(is_optional=True)
+            delivery_recorders = (
+                NO_MEMBERS if is_billed(council, order) else organizer & {council.membership_of(order.id)}
+            )
+            can = {"book.bill": organizer, "order.came": delivery_recorders} if unbilled else {}
+            if bill_requests or missed:
+                yield item._replace(
+                    requests=(*bill_requests, *missed), until=None if unbilled else snapshot.now + _WEEK, can=can
+                )
+        elif organizer:
+            is_over = snapshot.has_passed(order.until)
+            can = {"order.sent": organizer, "order.longer": organizer, "order.say": snapshot.members}
+            item = item._replace(can=can, undoable={"order.open": organizer})
+            if not participants and snapshot.has_passed(order.until + _SHOWN_AFTER_END):
+                yield item._replace(is_optional=True)
                 continue
-            asks = [ActionRequest("order", by, one.until, one.by)] if over and wants else []
-            if not over:
-                asks = [ActionRequest("offered", snapshot.members - by - wants, one.time, one.by, fresh=True)]
-            until = None if over and wants else one.until if not over else one.until + _SHOWN_AFTER_END
-            yield found._replace(requests=(*asks, *missed), until=until)
-        elif not snapshot.has_passed(one.until + _SHOWN_AFTER_END):
-            ask = ActionRequest("unordered", wants, one.until, one.by)
-            yield found._replace(
-                requests=(ask, *missed), until=one.until + _SHOWN_AFTER_END, can={"order.open": snapshot.members}
+            requests = [ActionRequest("order", organizer, order.until, order.by)] if is_over and participants else []
+            if not is_over:
+                requests = [
+                    ActionRequest(
+                        "offered", snapshot.members - organizer - participants, order.time, order.by, fresh=True
+                    )
+                ]
+            until = None if is_over and participants else order.until if not is_over else order.until + _SHOWN_AFTER_END
+            yield item._replace(requests=(*requests, *missed), until=until)
+        elif not snapshot.has_passed(order.until + _SHOWN_AFTER_END):
+            notice = ActionRequest("unordered", participants, order.until, order.by)
+            yield item._replace(
+                requests=(notice, *missed), until=order.until + _SHOWN_AFTER_END, can={"order.open": snapshot.members}
             )
 
 
-def _get_sent_time(one: Order) -> int:
+def _get_sent_time(order: Order) -> int:
     """Return when a group order was placed with the supplier, in ms.
 
     The result is never earlier than a member's request for goods, even if the clock of the person who placed the order
     was wrong.
     """
-    return max(one.time, one.sent.time if one.sent else 0, *(said.time for said in one.wants.values()))
+    return max(order.time, order.sent.time if order.sent else 0, *(request.time for request in order.wants.values()))
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    for one in list_active_orders(snapshot.council):
-        called = attachment_text(snapshot.service, snapshot.council, one.id, one.terms.title) or ""
-        page, wants = f"orders/{format_operation_id(one.id)}", list_participants(one)
-        if one.sent is None:
-            if wants:
+    for order in list_active_orders(snapshot.council):
+        title = attachment_text(snapshot.service, snapshot.council, order.id, order.terms.title) or ""
+        page, participants = f"orders/{format_operation_id(order.id)}", list_participants(order)
+        if order.sent is None:
+            if participants:
                 yield Responsibility(
-                    one.by, gettext_noop("You are ordering this for everyone: %(words)s"), page, called
+                    order.by, gettext_noop("You are ordering this for everyone: %(words)s"), page, title
                 )
-            for member in wants - {one.by} if one.by in snapshot.members else ():
+            for member in participants - {order.by} if order.by in snapshot.members else ():
                 yield Responsibility(
-                    member, gettext_noop("You asked for something from this order: %(words)s"), page, called
+                    member, gettext_noop("You asked for something from this order: %(words)s"), page, title
                 )
-        elif not snapshot.has_passed(_get_sent_time(one) + _YEAR) and (
-            owes := list_unbilled_amounts(snapshot.council, one)
+        elif not snapshot.has_passed(_get_sent_time(order) + _YEAR) and (
+            unbilled := list_unbilled_amounts(snapshot.council, order)
         ):
             yield Responsibility(
-                one.by, gettext_noop("You ordered this, and no one has paid you yet: %(words)s"), page, called
+                order.by, gettext_noop("You ordered this, and no one has paid you yet: %(words)s"), page, title
             )
-            for member, amount in owes.items() if one.by in snapshot.members else ():
-                part = f"{called} ({snapshot.names.language.money(amount, one.terms.money)})"
+            for member, amount in unbilled.items() if order.by in snapshot.members else ():
+                label = f"{title} ({snapshot.names.language.money(amount, order.terms.money)})"
                 yield Responsibility(
                     member,
                     gettext_noop("This was ordered for you, and your share of the cost is not recorded yet: %(words)s"),
                     page,
-                    part,
+                    label,
                 )
 
 

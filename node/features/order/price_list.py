@@ -57,17 +57,21 @@ def parse_price_list(data: bytes) -> PriceList:
     """
     tables = list(_read_tables(data))
     for rows in tables:
-        sure, ways = interpret_price_list(rows)
-        if ways:
-            money = next((code for _, row in rows for cell in row if (code := find_currency(cell))), None)
-            meant = [
-                ReadingChoice(one.price_basis, one.taxed, [_format_article(row, one, money) for row in one.articles])
-                for one in ways
+        is_certain, readings = interpret_price_list(rows)
+        if readings:
+            currency = next((code for _, row in rows for cell in row if (code := find_currency(cell))), None)
+            choices = [
+                ReadingChoice(
+                    reading.price_basis,
+                    reading.taxed,
+                    [_format_article(row, reading, currency) for row in reading.articles],
+                )
+                for reading in readings
             ]
-            return PriceList(meant[0].rows, () if sure else meant, ways[0].skipped_lines)
+            return PriceList(choices[0].rows, () if is_certain else choices, readings[0].skipped_lines)
     for rows in tables:
-        if found := _parse_without_headings(rows):
-            return PriceList(found)
+        if articles := _parse_without_headings(rows):
+            return PriceList(articles)
     raise Malformed(
         "orders.articles", "No row of this table has a name and a price. Write 'what' and 'price' above these columns."
     )
@@ -92,8 +96,10 @@ def _format_article(article: PricedArticle, reading: ListReading, currency: str 
     number = f" #{article.number}" if article.number and len(article.name) + len(article.number) < _MAX_NAME - 1 else ""
     price = article.cell
     if reading.price_basis == "piece" or reading.taxed or not price:
-        whole = (Decimal(article.price.numerator) / article.price.denominator).quantize(Decimal("0.01"), ROUND_HALF_UP)
-        price = f"{whole} {currency}" if currency else str(whole)
+        rounded = (Decimal(article.price.numerator) / article.price.denominator).quantize(
+            Decimal("0.01"), ROUND_HALF_UP
+        )
+        price = f"{rounded} {currency}" if currency else str(rounded)
     return TypedArticle(article.name + number, price, *_format_pack(article.size), article.least)
 
 
@@ -106,14 +112,14 @@ def _format_pack(size: PackSize) -> tuple[str, str]:
 def _parse_without_headings(rows: Sequence[Row]) -> list[TypedArticle]:
     """Parse a price list without headings. Its columns are name, price, pieces in a pack, unit and minimum order."""
     _check_headings(rows)
-    found, empty = list[TypedArticle](), dict.fromkeys(HEADINGS, "")
+    articles, empty = list[TypedArticle](), dict.fromkeys(HEADINGS, "")
     for _, row in rows:
         cells = empty | dict(zip(TypedArticle._fields, row, strict=False))
         if cells["name"] and any(map(str.isdecimal, cells["price"])):
-            found.append(
+            articles.append(
                 TypedArticle(cells["name"], cells["price"], *_format_pack(get_pack_size(cells)), cells["least"])
             )
-    return found
+    return articles
 
 
 def _check_headings(rows: Sequence[Row]) -> None:
@@ -122,10 +128,12 @@ def _check_headings(rows: Sequence[Row]) -> None:
     That is a row with several cells and no digits, above rows with numbers. Reading such a list by the position of its
     columns could mistake one column for another. The error names the unknown headings.
     """
-    first = [cell for cell in rows[0][1] if cell]
-    words = len(first) > 1 and not any(letter.isdecimal() for cell in first for letter in cell)
-    if words and any(len(row) > 1 and any(map(str.isdecimal, "".join(row[1:]))) for _, row in rows[1:]):
-        unknown = [cell for cell in first if not any(normalize_words(cell) in called for called in HEADINGS.values())]
+    header = [cell for cell in rows[0][1] if cell]
+    is_text_only = len(header) > 1 and not any(char.isdecimal() for cell in header for char in cell)
+    if is_text_only and any(len(row) > 1 and any(map(str.isdecimal, "".join(row[1:]))) for _, row in rows[1:]):
+        unknown = [
+            cell for cell in header if not any(normalize_words(cell) in phrases for phrases in HEADINGS.values())
+        ]
         names = ", ".join(f"'{shorten_text(cell)}'" for cell in unknown)
         raise_file_error(
             rows[0][0],

@@ -93,22 +93,26 @@ def parse_pack_size(text: str) -> PackSize | None:
 
     Return None if the text is something else, such as an article's name.
     """
-    words = " ".join(normalize_digits(text).replace("\u00d7", "x").split())
-    holder, _, rest = words.partition(" ")
-    if rest and normalize_words(holder) in CONTAINER_WORDS:
-        words = rest
-    match = _SIZE_PATTERN.fullmatch(words)
-    if match is None or not words or (match["unit"] and normalize_words(match["unit"]) not in MEASURE_WORDS):
+    cleaned = " ".join(normalize_digits(text).replace("\u00d7", "x").split())
+    container, _, rest = cleaned.partition(" ")
+    if rest and normalize_words(container) in CONTAINER_WORDS:
+        cleaned = rest
+    match = _SIZE_PATTERN.fullmatch(cleaned)
+    if match is None or not cleaned or (match["unit"] and normalize_words(match["unit"]) not in MEASURE_WORDS):
         return None
-    unit, much, count = match["unit"] or "", match["much"], int(match["count"] or 1)
-    if much is None:
+    unit, quantity, count = match["unit"] or "", match["much"], int(match["count"] or 1)
+    if quantity is None:
         return PackSize(count, unit, count) if match["count"] or unit else None
-    whole = much.isdecimal() and 1 < int(much) <= _MAX_PIECES and (not unit or normalize_words(unit) in DIVISIBLE_UNITS)
-    if count == 1 and whole:
-        return PackSize(int(much), unit, 1 if normalize_words(unit) in BULK_UNITS else int(much))
-    if words == "1":
+    is_divisible = (
+        quantity.isdecimal()
+        and 1 < int(quantity) <= _MAX_PIECES
+        and (not unit or normalize_words(unit) in DIVISIBLE_UNITS)
+    )
+    if count == 1 and is_divisible:
+        return PackSize(int(quantity), unit, 1 if normalize_words(unit) in BULK_UNITS else int(quantity))
+    if cleaned == "1":
         return PackSize(1, "", 1)
-    return PackSize(count, f"{much} {unit}".strip(), count) if 1 <= count <= _MAX_PIECES else None
+    return PackSize(count, f"{quantity} {unit}".strip(), count) if 1 <= count <= _MAX_PIECES else None
 
 
 def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListReading]]:
@@ -116,50 +120,57 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListReading]]:
 
     The list of interpretations is empty if no row has both a name and a price.
     """
-    place, columns = _find_columns(rows)
-    prices = [one for one in _PRICE_KINDS if one in columns]
+    header_index, columns = _find_columns(rows)
+    prices = [kind for kind in _PRICE_KINDS if kind in columns]
     if "name" not in columns or not prices:
         return False, []
-    body = [_map_cells(line, row, columns) for line, row in rows[place + 1 :]]
-    if not _has_list_prices(rows[place][1], columns, prices):
-        body = [(line, {**row, "discount": ""}) for line, row in body]  # the discount was already subtracted
-    figures = AmountReader(row[one] for _, row in body for one in prices)
-    stocked = any(_parse_stock(row["state"]) for _, row in body)
-    kept, left = list[tuple[int, Mapping[str, str], PackSize]](), list[int]()
+    body = [_map_cells(line, row, columns) for line, row in rows[header_index + 1 :]]
+    if not _has_list_prices(rows[header_index][1], columns, prices):
+        body = [(line, {**row, "discount": ""}) for line, row in body]  # The discount was already subtracted.
+    amounts = AmountReader(row[kind] for _, row in body for kind in prices)
+    has_stock = any(_parse_stock(row["state"]) for _, row in body)
+    articles, skipped = list[tuple[int, Mapping[str, str], PackSize]](), list[int]()
     for line, row in body:
         size = get_pack_size(row)
         words = f" {normalize_words(' '.join(row.values()))} "
-        gone = (
+        is_unavailable = (
             normalize_words(row["state"]) in NO_WORDS
-            or (stocked and _parse_stock(row["state"]) is False)
+            or (has_stock and _parse_stock(row["state"]) is False)
             or any(f" {word} " in words for word in UNAVAILABLE_WORDS)
         )
-        priced = any(_parse_price(figures, row[one]) for one in prices)
-        if row["name"] and priced and not gone and normalize_words(row["name"]) not in TOTAL_WORDS:
-            kept.append((line, row, size))
-        elif any(row[one] for one in prices):
-            left.append(line)
-    if not kept:
+        has_price = any(_parse_price(amounts, row[kind]) for kind in prices)
+        if row["name"] and has_price and not is_unavailable and normalize_words(row["name"]) not in TOTAL_WORDS:
+            articles.append((line, row, size))
+        elif any(row[kind] for kind in prices):
+            skipped.append(line)
+    if not articles:
         return False, []
-    net = bool(_list_tax_rates(kept)) and any(
-        word in normalize_words(rows[place][1][columns[one]]).split() for one in prices for word in NET_PRICE_WORDS
+    is_net = bool(_list_tax_rates(articles)) and any(
+        word in normalize_words(rows[header_index][1][columns[kind]]).split()
+        for kind in prices
+        for word in NET_PRICE_WORDS
     )
-    ways = list(_match_price_columns(kept, figures, prices))
-    if prices == ["price"] and not any(row["unit"] or row["many"] for _, row, _ in kept):
-        ways = ways[:1]  # each row is about a pack, and so is its price
-    return len(ways) == 1 and not net, [
-        ListReading([_build_priced_article(figures, *one, price, of, taxed) for one in kept], of, taxed, left)
-        for taxed in ((True, False) if net else (False,))
-        for price, of in ways
+    readings = list(_match_price_columns(articles, amounts, prices))
+    if prices == ["price"] and not any(row["unit"] or row["many"] for _, row, _ in articles):
+        readings = readings[:1]  # Each row describes a pack, so its price is that of a pack.
+    return len(readings) == 1 and not is_net, [
+        ListReading(
+            [_build_priced_article(amounts, *article, price, basis, taxed) for article in articles],
+            basis,
+            taxed,
+            skipped,
+        )
+        for taxed in ((True, False) if is_net else (False,))
+        for price, basis in readings
     ]
 
 
 def _build_priced_article(
-    figures: AmountReader, line: int, row: Mapping[str, str], size: PackSize, price: str, of: str, taxed: bool
+    amounts: AmountReader, line: int, row: Mapping[str, str], size: PackSize, column: str, basis: str, taxed: bool
 ) -> PricedArticle:
-    whole = _get_pack_price(figures, row, size, price, of, taxed)
-    cell = "" if _parse_deposit(row) or _parse_discount(row) else row[price]
-    return PricedArticle(line, row["name"], size, whole, cell, row["number"], row["least"])
+    pack_price = _get_pack_price(amounts, row, size, column, basis, taxed)
+    cell = "" if _parse_deposit(row) or _parse_discount(row) else row[column]
+    return PricedArticle(line, row["name"], size, pack_price, cell, row["number"], row["least"])
 
 
 def _match_price_columns(
@@ -171,21 +182,21 @@ def _match_price_columns(
     amounts: parses numbers in the list's notation.
     """
     if {"pack price", "piece price"} <= set(price_columns):
-        both = [
+        prices = [
             (_parse_price(amounts, row["pack price"]), _parse_price(amounts, row["piece price"]), size)
             for _, row, size in articles
         ]
-        if all(abs(pack - piece * size.pieces) * 100 <= size.pieces for pack, piece, size in both if pack and piece):
-            yield "pack price", "pack"  # the remaining differences are half a cent per piece
+        if all(abs(pack - piece * size.pieces) * 100 <= size.pieces for pack, piece, size in prices if pack and piece):
+            yield "pack price", "pack"  # Differences of up to a cent per piece are due to rounding.
             return
-    several = any(size.pieces > 1 for _, _, size in articles)
-    for one in price_columns:
-        ways = [(one, "pack")] if one != "piece price" or not several else []
-        if several and one != "pack price":
-            ways.append((one, "piece"))
-        # A list with the size of one piece usually has the price of one, too.
-        yield from reversed(ways) if any(row["unit"] for _, row, _ in articles) else ways
-        if one == "pack price" or not several:
+    has_multipacks = any(size.pieces > 1 for _, _, size in articles)
+    for column in price_columns:
+        readings = [(column, "pack")] if column != "piece price" or not has_multipacks else []
+        if has_multipacks and column != "pack price":
+            readings.append((column, "piece"))
+        # A list that gives the size of one piece usually gives the price per piece too.
+        yield from reversed(readings) if any(row["unit"] for _, row, _ in articles) else readings
+        if column == "pack price" or not has_multipacks:
             return
 
 
@@ -200,14 +211,14 @@ def _get_pack_price(
     basis: whether that price is for a `pack` or a `piece`.
     taxed: whether tax has to be added.
     """
-    paid = _parse_price(amounts, row[column]) * (100 - _parse_discount(row)) / 100
-    found = (paid + _parse_deposit(row)) * (size.pieces if basis == "piece" else 1)
-    return found * (100 + ((_parse_tax_rate(row) if taxed else None) or Fraction())) / 100
+    discounted = _parse_price(amounts, row[column]) * (100 - _parse_discount(row)) / 100
+    net_price = (discounted + _parse_deposit(row)) * (size.pieces if basis == "piece" else 1)
+    return net_price * (100 + ((_parse_tax_rate(row) if taxed else None) or Fraction())) / 100
 
 
-def _parse_price(figures: AmountReader, cell: str) -> Fraction:
+def _parse_price(amounts: AmountReader, cell: str) -> Fraction:
     try:
-        return figures.read(cell, 0) or Fraction()
+        return amounts.read(cell, 0) or Fraction()
     except Malformed:
         return Fraction()
 
@@ -222,7 +233,7 @@ def _has_list_prices(header: Sequence[str], columns: Mapping[str, int], prices: 
     return (
         "discount" in columns
         and "%" in header[columns["discount"]]
-        and all(rank_price_heading(header[columns[one]], header) < 0 for one in prices)
+        and all(rank_price_heading(header[columns[kind]], header) < 0 for kind in prices)
     )
 
 
@@ -250,8 +261,8 @@ def _parse_tax_rate(row: Mapping[str, str]) -> Fraction | None:
     return AmountReader(["0.5"]).read(row["tax"].rstrip("% "), 0) if any(map(str.isdecimal, row["tax"])) else None
 
 
-def _list_tax_rates(kept: Iterable[tuple[int, Mapping[str, str], PackSize]]) -> set[Fraction]:
-    return {rate for _, row, _ in kept if (rate := _parse_tax_rate(row))}
+def _list_tax_rates(articles: Iterable[tuple[int, Mapping[str, str], PackSize]]) -> set[Fraction]:
+    return {rate for _, row, _ in articles if (rate := _parse_tax_rate(row))}
 
 
 def get_pack_size(row: Mapping[str, str]) -> PackSize:
@@ -262,29 +273,29 @@ def get_pack_size(row: Mapping[str, str]) -> PackSize:
     row: the article's cells, keyed by the kind of their column. This reads `pack` (the size of the pack), `unit` (the
         size of one piece) and `many` (the number of pieces).
     """
-    whole, each, many = parse_pack_size(row["pack"]), parse_pack_size(row["unit"]), parse_pack_size(row["many"])
-    if row["pack"] and whole is None:
+    pack, piece, count = parse_pack_size(row["pack"]), parse_pack_size(row["unit"]), parse_pack_size(row["many"])
+    if row["pack"] and pack is None:
         return PackSize(1, row["pack"], 1)
-    if whole is not None and (whole.each or not row["unit"]):
-        if whole.pieces > 1 or many is None or many.parts == 1 or not row["pack"]:
-            return whole
+    if pack is not None and (pack.each or not row["unit"]):
+        if pack.pieces > 1 or count is None or count.parts == 1 or not row["pack"]:
+            return pack
         # The size is that of one piece, and another column has the number of pieces.
-        return PackSize(many.parts, whole.each if whole.parts == 1 else row["pack"], many.parts)
-    pieces = (whole or many or PackSize(1, "", 1)).parts
-    if pieces == 1 and each is not None:
-        return each
+        return PackSize(count.parts, pack.each if pack.parts == 1 else row["pack"], count.parts)
+    pieces = (pack or count or PackSize(1, "", 1)).parts
+    if pieces == 1 and piece is not None:
+        return piece
     return PackSize(pieces, row["unit"], pieces)
 
 
 def _map_cells(line: int, row: Sequence[str], columns: Mapping[str, int]) -> tuple[int, Mapping[str, str]]:
-    found = {
-        sort: " ".join(row[columns[sort]].split()) if columns.get(sort, len(row)) < len(row) else ""
-        for sort in (*HEADINGS, _MEASURE)
+    cells = {
+        kind: " ".join(row[columns[kind]].split()) if columns.get(kind, len(row)) < len(row) else ""
+        for kind in (*HEADINGS, _MEASURE)
     }
-    measure = found.pop(_MEASURE)
-    if found["unit"] and not any(map(str.isalpha, found["unit"])):
-        found["unit"] = f"{found['unit']} {measure}".strip()
-    return line, found
+    measure = cells.pop(_MEASURE)
+    if cells["unit"] and not any(map(str.isalpha, cells["unit"])):
+        cells["unit"] = f"{cells['unit']} {measure}".strip()
+    return line, cells
 
 
 def _find_columns(rows: Sequence[Row]) -> tuple[int, dict[str, int]]:
@@ -293,39 +304,41 @@ def _find_columns(rows: Sequence[Row]) -> tuple[int, dict[str, int]]:
     Return the index of this row, and a mapping from what a column contains, such as `name`, to its index. The mapping
     is empty if there is no such row.
     """
-    for place, (_, row) in enumerate(rows):
+    for index, (_, row) in enumerate(rows):
         filled = [
-            sum(column < len(below) and bool(below[column]) for _, below in rows[place + 1 :])
+            sum(column < len(below) and bool(below[column]) for _, below in rows[index + 1 :])
             for column in range(len(row))
         ]
-        found: dict[str, int] = {}
-        others = list[int]()
-        ordered = _find_ordered_columns(row, rows[place + 1 :])
+        columns: dict[str, int] = {}
+        unknown = list[int]()
+        ordered = _find_ordered_columns(row, rows[index + 1 :])
         ranks = [rank_price_heading(cell, row) for cell in row]
         for column, cell in enumerate(row):
             if column in ordered:
                 continue
             words = normalize_words(cell)
             price = " ".join(word for word in words.split() if word not in PRICE_QUALIFIERS)
-            sort = next((sort for sort, called in HEADINGS.items() if {words, price} & called), None)
+            kind = next((kind for kind, phrases in HEADINGS.items() if {words, price} & phrases), None)
             if "#" in cell:
-                sort = "number"
-            there = filled[found[sort]] if sort in found else -1
-            # A column that is nearly empty is to be filled in by the customer.
-            better = sort in _PRICE_KINDS and 0 <= there <= filled[column] and ranks[column] > ranks[found[sort]]
-            if sort is not None and (there < 0 or better or filled[column] >= max(2 * there, 1)):
-                found[sort] = column
+                kind = "number"
+            best_filled = filled[columns[kind]] if kind in columns else -1
+            # Prefer the fuller column, since one that is nearly empty is meant for the customer to fill in.
+            is_better = (
+                kind in _PRICE_KINDS and 0 <= best_filled <= filled[column] and ranks[column] > ranks[columns[kind]]
+            )
+            if kind is not None and (best_filled < 0 or is_better or filled[column] >= max(2 * best_filled, 1)):
+                columns[kind] = column
             elif words in HEADINGS["unit"]:
-                found.setdefault(_MEASURE, column)
-            elif sort is None and cell:
-                others.append(column)
-        for column in others:
-            if (sort := guess_column_kind(row[column])) is not None:
-                other = found.setdefault(sort, column)
-                if sort in _PRICE_KINDS and filled[other] <= filled[column] and ranks[column] > ranks[other]:
-                    found[sort] = column
-        if "name" in found and found.keys() & {"price", "pack price", "piece price"}:
-            return place, found | _find_columns_by_numbers(rows[place + 1 :], found, others)
+                columns.setdefault(_MEASURE, column)
+            elif kind is None and cell:
+                unknown.append(column)
+        for column in unknown:
+            if (kind := guess_column_kind(row[column])) is not None:
+                other = columns.setdefault(kind, column)
+                if kind in _PRICE_KINDS and filled[other] <= filled[column] and ranks[column] > ranks[other]:
+                    columns[kind] = column
+        if "name" in columns and columns.keys() & {"price", "pack price", "piece price"}:
+            return index, columns | _find_columns_by_numbers(rows[index + 1 :], columns, unknown)
     return 0, {}
 
 
@@ -337,17 +350,17 @@ def _find_ordered_columns(header: Sequence[str], rows: Sequence[Row]) -> set[int
     header: the headings.
     rows: the rows below them.
     """
-    called = [normalize_words(cell) for cell in header]
-    totals = {one for one, words in enumerate(called) if words in LINE_TOTAL_WORDS}
+    headings = [normalize_words(cell) for cell in header]
+    totals = {index for index, words in enumerate(headings) if words in LINE_TOTAL_WORDS}
     if not totals:
         return set()
-    sizes = [one for one, words in enumerate(called) if words in HEADINGS["pack"] | HEADINGS["many"]]
+    sizes = [index for index, words in enumerate(headings) if words in HEADINGS["pack"] | HEADINGS["many"]]
     prices = {
-        one
-        for one, words in enumerate(called)
-        if one not in totals and (guess_column_kind(words) or any(words in HEADINGS[kind] for kind in _PRICE_KINDS))
+        index
+        for index, words in enumerate(headings)
+        if index not in totals and (guess_column_kind(words) or any(words in HEADINGS[kind] for kind in _PRICE_KINDS))
     }
-    columns = [_parse_column(rows, one) for one in range(len(header))]
+    columns = [_parse_column(rows, index) for index in range(len(header))]
 
     def is_count(column: int) -> bool:
         return any(
@@ -364,33 +377,38 @@ def _are_products(counts: Sequence[Fraction], prices: Sequence[Fraction], totals
 
     Rows that lack one of the three numbers are ignored, but at least one row has to be complete.
     """
-    some = [one for one in zip(counts, prices, totals, strict=True) if all(one)]
-    return bool(some) and all(
-        count.denominator == 1 and abs(count * price - total) * 100 < 1 for count, price, total in some
+    rows = [row for row in zip(counts, prices, totals, strict=True) if all(row)]
+    return bool(rows) and all(
+        count.denominator == 1 and abs(count * price - total) * 100 < 1 for count, price, total in rows
     )
 
 
 def _find_columns_by_numbers(rows: Sequence[Row], known: Mapping[str, int], unknown: Sequence[int]) -> dict[str, int]:
-    """Identify columns from their values, using that the pack price is the piece price times the number of pieces.
+    """Identify columns from their values: the pack price is the piece price times the number of pieces.
 
     Return a dict that maps `piece price`, `many` and `pack price` to column indexes. Empty if no three columns fit.
 
     known: the same kind of dict for the columns with known headings.
     unknown: the indexes of the other columns.
     """
-    prices = {known[one] for one in ("price", "pack price", "piece price") if one in known}
-    counts = {known[one] for one in ("pack", "many") if one in known}
-    columns = {one: _parse_column(rows, one) for one in {*prices, *counts, *unknown}}
+    prices = {known[kind] for kind in ("price", "pack price", "piece price") if kind in known}
+    counts = {known[kind] for kind in ("pack", "many") if kind in known}
+    columns = {index: _parse_column(rows, index) for index in {*prices, *counts, *unknown}}
     for piece in (prices | set(unknown)) - counts:
         for many in (counts | set(unknown)) - prices:
             for pack in (prices | set(unknown)) - counts:
                 if len({piece, many, pack}) == 3 and prices & {piece, pack}:
-                    some = [one for one in zip(columns[piece], columns[many], columns[pack], strict=True) if all(one)]
+                    triples = [
+                        row for row in zip(columns[piece], columns[many], columns[pack], strict=True) if all(row)
+                    ]
                     if (
-                        some
-                        and any(count > 1 for _, count, _ in some)
-                        and all(count.denominator == 1 and abs(a * count - c) * 100 <= count for a, count, c in some)
-                        and len(some) * 2 > sum(map(bool, columns[pack]))
+                        triples
+                        and any(count > 1 for _, count, _ in triples)
+                        and all(
+                            count.denominator == 1 and abs(piece_price * count - pack_price) * 100 <= count
+                            for piece_price, count, pack_price in triples
+                        )
+                        and len(triples) * 2 > sum(map(bool, columns[pack]))
                     ):
                         return {"piece price": piece, "many": many, "pack price": pack}
     return {}
@@ -399,5 +417,5 @@ def _find_columns_by_numbers(rows: Sequence[Row], known: Mapping[str, int], unkn
 def _parse_column(rows: Sequence[Row], column: int) -> list[Fraction]:
     """Return the numbers in a column, with 0 for cells without a number."""
     cells = [row[column] if column < len(row) else "" for _, row in rows]
-    figures = AmountReader(cells)
-    return [_parse_price(figures, cell) for cell in cells]
+    amounts = AmountReader(cells)
+    return [_parse_price(amounts, cell) for cell in cells]

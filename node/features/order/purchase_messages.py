@@ -24,36 +24,38 @@ def split_article_number(name: str) -> tuple[str, str]:
     return (match[1], match[2]) if match else (name, "")
 
 
-def describe_ordered_packs(it: OrderAnswer, language: Language) -> list[str]:
+def describe_ordered_packs(order: OrderAnswer, language: Language) -> list[str]:
     """Describe each article that is ordered, such as `2 packs: Oats #1001, 6 x 500 g`."""
-    found = []
-    for one in it.articles:
-        if one.packs:
+    lines = []
+    for article in order.articles:
+        if article.packs:
             packs = language.ngettext(
-                "%(number)s pack", "%(number)s packs", one.packs, number=language.number(one.packs)
+                "%(number)s pack", "%(number)s packs", article.packs, number=language.number(article.packs)
             )
-            size = f"{language.number(one.pack)} {one.unit}".rstrip() if one.pack > 1 or one.unit else ""
-            found.append(
+            size = (
+                f"{language.number(article.pack)} {article.unit}".rstrip() if article.pack > 1 or article.unit else ""
+            )
+            lines.append(
                 language.gettext(
-                    "%(packs)s: %(goods)s", packs=packs, goods=language.join_parts(filter(None, (one.name, size)))
+                    "%(packs)s: %(goods)s", packs=packs, goods=language.join_parts(filter(None, (article.name, size)))
                 )
             )
-    return found
+    return lines
 
 
-def build_purchase_file(it: OrderAnswer, ending: str, language: Language) -> bytes:
+def build_purchase_file(order: OrderAnswer, extension: str, language: Language) -> bytes:
     """Return the packs to be ordered as a table for the wholesaler, in a file.
 
-    ending: one of `FILE_TYPES`.
+    extension: one of `FILE_TYPES`.
     """
     return (
-        write_csv(_build_rows(it, language), language.decimal_separator)
-        if ending == ".csv"
-        else write_xlsx(_build_rows(it, language))
+        write_csv(_build_rows(order, language), language.decimal_separator)
+        if extension == ".csv"
+        else write_xlsx(_build_rows(order, language))
     )
 
 
-def _build_rows(it: OrderAnswer, language: Language) -> Iterator[list[Cell]]:
+def _build_rows(order: OrderAnswer, language: Language) -> Iterator[list[Cell]]:
     yield [
         language.gettext("Product code"),
         language.gettext("Item"),
@@ -62,9 +64,9 @@ def _build_rows(it: OrderAnswer, language: Language) -> Iterator[list[Cell]]:
         language.gettext("Price per pack"),
         language.gettext("Total"),
     ]
-    cent = Decimal(10) ** -(get_decimal_places(it.money) or 0)
-    for one in it.articles:
-        if one.packs:
-            name, number = split_article_number(one.name)
-            size = f"{one.pack} {one.unit}".rstrip()
-            yield [number, name, one.packs, size, one.price * cent, one.packs * one.price * cent]
+    cent = Decimal(10) ** -(get_decimal_places(order.money) or 0)
+    for article in order.articles:
+        if article.packs:
+            name, number = split_article_number(article.name)
+            size = f"{article.pack} {article.unit}".rstrip()
+            yield [number, name, article.packs, size, article.price * cent, article.packs * article.price * cent]

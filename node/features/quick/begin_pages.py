@@ -14,11 +14,11 @@ from node.web.visits import Visit, VisitDependency
 @get("/c/{council:str}/begin", sync_to_thread=False)
 def show_beginnings(visit: VisitDependency) -> Response[str]:
     """Show the "New" page: the form for a quick question, and links to other activities, such as calling a meeting."""
-    found = features.collect_from_features(visit.service.faults, "pages", "list_beginnings", visit)
-    found.sort(key=lambda one: one.place)
+    beginnings = features.collect_from_features(visit.service.faults, "pages", "list_beginnings", visit)
+    beginnings.sort(key=lambda one: one.place)
     can_ask = visit.council.head.members[visit.me].seat is None and len(visit.council.head.members) > 1
     form = build_question_form(visit) if can_ask else {}
-    return render_page(visit, "begin.html", "new", beginnings=found, can_ask=can_ask, **form)
+    return render_page(visit, "begin.html", "new", beginnings=beginnings, can_ask=can_ask, **form)
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:

@@ -9,31 +9,31 @@ from node.features.quick.schemas import ChoiceAnswer, QuickAnswer
 from node.i18n.languages import Language, gettext_noop
 
 
-def format_answer(it: QuickAnswer, one: ChoiceAnswer, reader: Reader) -> str:
+def format_answer(question: QuickAnswer, choice: ChoiceAnswer, reader: Reader) -> str:
     """Format one of the possible answers to a question: `Soup`, `Yes`, or `Thursday 24 December, 7 pm`.
 
     Times are in the council's time zone.
     """
     language = reader.language
-    if not one.answer:
+    if not choice.answer:
         return language.gettext("Yes")
-    if not it.days:
-        return one.answer
-    day, _, hour = one.answer.partition(" ")
+    if not question.days:
+        return choice.answer
+    day, _, hour = choice.answer.partition(" ")
     if not hour:
         return language.format_weekday_date(day, reader.now)
-    at = datetime.fromisoformat(one.answer).replace(tzinfo=language.zone)
+    moment = datetime.fromisoformat(choice.answer).replace(tzinfo=language.zone)
     return language.gettext(
         "%(day)s, %(hour)s",
         day=language.format_weekday_date(day, reader.now),
-        hour=language.hour(round(at.timestamp() * 1000)),
+        hour=language.hour(round(moment.timestamp() * 1000)),
     )
 
 
 def _get_rank(choice: ChoiceAnswer) -> tuple[int, int]:
     """Return the sort key of a possible answer: how many people can accept it, then how many like it.
 
-    So a day on which everyone can come ranks above one that most would prefer.
+    As a result, a day on which everyone can come ranks above one that most would prefer.
     """
     return len(choice.yes) + len(choice.if_need_be), len(choice.yes)
 
@@ -45,59 +45,63 @@ def list_best_answers(question: QuickAnswer) -> list[ChoiceAnswer]:
     """
     if question.of_people:
         return []
-    most = max(map(_get_rank, question.choices))
-    return [one for one in question.choices if _get_rank(one) == most] if most[0] else []
+    best_rank = max(map(_get_rank, question.choices))
+    return [choice for choice in question.choices if _get_rank(choice) == best_rank] if best_rank[0] else []
 
 
-def sort_answers(it: QuickAnswer) -> list[ChoiceAnswer]:
+def sort_answers(question: QuickAnswer) -> list[ChoiceAnswer]:
     """Return a poll's options, starting with the one that suits the most people.
 
     If the poll is about members, its options keep their original order, so that people are not ranked.
     """
-    return it.choices if it.of_people else sorted(it.choices, key=_get_rank, reverse=True)
+    return question.choices if question.of_people else sorted(question.choices, key=_get_rank, reverse=True)
 
 
-def describe_own_answers(it: QuickAnswer, reader: Reader) -> str:
+def describe_own_answers(question: QuickAnswer, reader: Reader) -> str:
     """Describe what the reader has answered to a quick question."""
     language = reader.language
-    if not (it.choices[0].answer or it.choices[0].mine != "no"):
+    if not (question.choices[0].answer or question.choices[0].mine != "no"):
         return language.gettext("No")
     return language.format_list(
-        [format_answer(it, one, reader) for one in it.choices if one.mine in ("yes", "if need be")]
+        [format_answer(question, choice, reader) for choice in question.choices if choice.mine in ("yes", "if need be")]
     ) or language.gettext("None of them")
 
 
-def describe_result(it: QuickAnswer, reader: Reader) -> str:
+def describe_result(question: QuickAnswer, reader: Reader) -> str:
     """Describe which answer leads in a quick question (a poll), such as `Soup: 5 of 6`, or why none does.
 
     If the possible answers are members, only say how many people have answered.
     """
-    language, first = reader.language, list_best_answers(it)
-    if it.of_people:
-        number = it.people - len(it.missing)
+    language, best = reader.language, list_best_answers(question)
+    if question.of_people:
+        number = question.people - len(question.missing)
         return language.gettext(
-            "%(number)s of %(people)s have answered.", number=language.number(number), people=language.number(it.people)
+            "%(number)s of %(people)s have answered.",
+            number=language.number(number),
+            people=language.number(question.people),
         )
-    if not first:
-        nobody = len(it.missing) == it.people
-        return language.gettext("No one has answered.") if nobody else _describe_no_result(it, language)
-    names = language.format_list([format_answer(it, one, reader) for one in first])
-    number, gladly = _get_rank(first[0])
-    what = {"answer": names, "number": language.number(number), "people": language.number(it.people)}
-    if len(first) > 1:
-        return language.gettext("%(answer)s: %(number)s of %(people)s each", **what)
-    if number == gladly:
-        return language.gettext("%(answer)s: %(number)s of %(people)s", **what)
+    if not best:
+        is_unanswered = len(question.missing) == question.people
+        return language.gettext("No one has answered.") if is_unanswered else _describe_no_result(question, language)
+    names = language.format_list([format_answer(question, choice, reader) for choice in best])
+    number, yes_count = _get_rank(best[0])
+    values = {"answer": names, "number": language.number(number), "people": language.number(question.people)}
+    if len(best) > 1:
+        return language.gettext("%(answer)s: %(number)s of %(people)s each", **values)
+    if number == yes_count:
+        return language.gettext("%(answer)s: %(number)s of %(people)s", **values)
     return language.gettext(
         "%(answer)s: %(number)s of %(people)s, %(some)s of them if need be",
-        **what,
-        some=language.number(number - gladly),
+        **values,
+        some=language.number(number - yes_count),
     )
 
 
-def _describe_no_result(it: QuickAnswer, language: Language) -> str:
+def _describe_no_result(question: QuickAnswer, language: Language) -> str:
     return (
-        language.gettext("No one said yes.") if len(it.choices) == 1 else language.gettext("None of these suit anyone.")
+        language.gettext("No one said yes.")
+        if len(question.choices) == 1
+        else language.gettext("None of these suit anyone.")
     )
 
 

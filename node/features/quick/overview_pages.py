@@ -31,29 +31,33 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     if parse_operation_id(id) not in visit.council.quick.said:
         return None
     reader = get_reader(visit)
-    it = build_question(visit.service, visit.council, parse_operation_id(id), visit.me, reader.now)
-    if it.over:
+    question = build_question(visit.service, visit.council, parse_operation_id(id), visit.me, reader.now)
+    if question.over:
         return None
-    what = {"it": it, "fits": _fits_on_card(it), **build_text_functions(reader)}
-    return AnswerForm("quick_answer.html", what, it.title, it.until)
+    context = {"it": question, "fits": _fits_on_card(question), **build_text_functions(reader)}
+    return AnswerForm("quick_answer.html", context, question.title, question.until)
 
 
-def _fits_on_card(it: QuickAnswer) -> bool:
-    if it.days:
-        return len(it.choices) <= _MAX_DAYS
-    return len(it.choices) <= _MAX_ANSWERS and all(len(one.answer) <= _MAX_ANSWER_LENGTH for one in it.choices)
+def _fits_on_card(question: QuickAnswer) -> bool:
+    if question.days:
+        return len(question.choices) <= _MAX_DAYS
+    return len(question.choices) <= _MAX_ANSWERS and all(
+        len(one.answer) <= _MAX_ANSWER_LENGTH for one in question.choices
+    )
 
 
 def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
     """Yield the open quick questions (polls that decide nothing) that the reader has answered."""
     reader = get_reader(visit)
-    for it in list_questions(visit.service, visit.council, visit.me, reader.now, since=reader.now):
-        if it.over or it.said is None or any(one.membership == reader.me for one in it.missing):
+    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=reader.now):
+        if question.over or question.said is None or any(one.membership == reader.me for one in question.missing):
             continue
-        own = reader.language.gettext("Your answer: %(answer)s", answer=describe_own_answers(it, reader))
-        words = own if it.of_people else f"{describe_result(it, reader)}. {own}"
-        address, missing = f"{visit.path}/quick/{it.ask}", len(it.missing)
-        yield AnsweredQuestion(it.until, it.title or "", words, address, it.people - missing, it.people)
+        own_answer = reader.language.gettext("Your answer: %(answer)s", answer=describe_own_answers(question, reader))
+        summary = own_answer if question.of_people else f"{describe_result(question, reader)}. {own_answer}"
+        address, missing = f"{visit.path}/quick/{question.ask}", len(question.missing)
+        yield AnsweredQuestion(
+            question.until, question.title or "", summary, address, question.people - missing, question.people
+        )
 
 
 def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
@@ -62,12 +66,14 @@ def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
     since: questions that ended before this time are left out (ms).
     """
     reader = get_reader(visit)
-    for it in list_questions(visit.service, visit.council, visit.me, reader.now, since=since):
-        if it.over and it.title is not None:
-            times = visit.council.quick.question(parse_operation_id(it.ask)).times.values()  # type: ignore[union-attr]  # it is listed
-            last = max((time for said in times for time in said.values()), default=it.until)
-            ended = it.until if it.missing else min(last, it.until)
-            yield PastEvent(ended, it.title, describe_result(it, reader), f"{visit.path}/quick/{it.ask}")
+    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since):
+        if question.over and question.title is not None:
+            times = visit.council.quick.question(parse_operation_id(question.ask)).times.values()  # type: ignore[union-attr]  # A listed question exists.
+            last = max((time for by_option in times for time in by_option.values()), default=question.until)
+            ended = question.until if question.missing else min(last, question.until)
+            yield PastEvent(
+                ended, question.title, describe_result(question, reader), f"{visit.path}/quick/{question.ask}"
+            )
 
 
 def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
@@ -81,14 +87,18 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
     if parse_operation_id(id) not in visit.council.quick.said:
         return None
     reader = get_reader(visit)
-    it = build_question(visit.service, visit.council, parse_operation_id(id), visit.me, reader.now)
-    title, suits = it.title or "", list_best_answers(it)
+    question = build_question(visit.service, visit.council, parse_operation_id(id), visit.me, reader.now)
+    title, best = question.title or "", list_best_answers(question)
     if what == "vote":
         return FormDefaults(
-            title, "", "\n".join(format_answer(it, one, reader) for one in it.choices) if len(it.choices) > 1 else ""
+            title,
+            "",
+            "\n".join(format_answer(question, choice, reader) for choice in question.choices)
+            if len(question.choices) > 1
+            else "",
         )
-    chosen = f"{title} {format_answer(it, suits[0], reader)}" if len(suits) == 1 and suits[0].answer else title
-    return FormDefaults(chosen, f"{title} {describe_result(it, reader)}.", "")
+    chosen = f"{title} {format_answer(question, best[0], reader)}" if len(best) == 1 and best[0].answer else title
+    return FormDefaults(chosen, f"{title} {describe_result(question, reader)}.", "")
 
 
 def find_page_path(council: Council, id: bytes) -> str | None:

@@ -21,7 +21,7 @@ _HOUR: Final = 3_600_000  # ms
 _MAX_EARLIER: Final = 10
 """The maximum number of earlier questions below the form."""
 _END_HOURS: Final = (13, 18, 20, 22)
-_DAYS: Final = 14
+_DAY_BUTTONS: Final = 14
 """The number of days that have a button. People type later ones."""
 _MAX_DAYS_AHEAD: Final = 3 * 366
 _MIN_HOURS: Final = 2
@@ -41,7 +41,7 @@ def build_text_functions(reader: Reader) -> dict[str, Any]:
 
 def _join_unanswered_indexes(question: QuickAnswer) -> str:
     """Return the indexes of a poll's options that the reader has not answered yet, as a string such as `"0 2"`."""
-    return " ".join(str(place) for place, one in enumerate(question.choices) if one.mine is None)
+    return " ".join(str(index) for index, choice in enumerate(question.choices) if choice.mine is None)
 
 
 @get("/c/{council:str}/quick", sync_to_thread=False)
@@ -53,28 +53,30 @@ def ask(visit: VisitDependency, title: FromQuery[str] = "", sort: FromQuery[str]
         `ideas` (members' own suggestions).
     """
     reader = get_reader(visit)
-    found = queries.list_questions(visit.service, visit.council, visit.me, reader.now, most=_MAX_EARLIER)
-    what = {**build_question_form(visit, title, sort), **build_text_functions(reader)}
-    return render_page(visit, "quick.html", "now", it=None, before=found, **what)
+    earlier = queries.list_questions(visit.service, visit.council, visit.me, reader.now, most=_MAX_EARLIER)
+    context = {**build_question_form(visit, title, sort), **build_text_functions(reader)}
+    return render_page(visit, "quick.html", "now", it=None, before=earlier, **context)
 
 
-def build_question_form(visit: Visit, title: str = "", sort: str = "yes") -> dict[str, Any]:
+def build_question_form(visit: Visit, title: str = "", kind: str = "yes") -> dict[str, Any]:
     """Return the template variables of `quick_form.html`, the form for asking a quick question (an informal poll).
 
     title: the initial text of the question.
-    sort: the preselected type of answer: `yes` (yes or no), `words` (options that the asker types), `days` (dates) or
+    kind: the preselected type of answer: `yes` (yes or no), `words` (options that the asker types), `days` (dates) or
         `ideas` (members' own suggestions).
     """
     reader = get_reader(visit)
-    times, usual = list_end_times(reader.now, reader.language.zone)
+    times, default_time = list_end_times(reader.now, reader.language.zone)
     first = today(reader.now, reader.language.zone)
     return {
-        "filled": (title, sort),
+        "filled": (title, kind),
         "ends": times,
-        "usual": usual,
-        "evening": next(one for one in times if one >= next_day_start(reader.now, reader.language.zone) + 20 * _HOUR),
-        "days": [_describe_day(first + timedelta(days=number), reader) for number in range(_DAYS)],
-        "later": (first + timedelta(days=_DAYS), first + timedelta(days=_MAX_DAYS_AHEAD)),
+        "usual": default_time,
+        "evening": next(
+            time for time in times if time >= next_day_start(reader.now, reader.language.zone) + 20 * _HOUR
+        ),
+        "days": [_describe_day(first + timedelta(days=number), reader) for number in range(_DAY_BUTTONS)],
+        "later": (first + timedelta(days=_DAY_BUTTONS), first + timedelta(days=_MAX_DAYS_AHEAD)),
     }
 
 
@@ -92,12 +94,12 @@ def _describe_day(day: date, reader: Reader) -> tuple[str, str, str]:
 def show_quick_question(visit: VisitDependency, ask: FromPath[str]) -> Response[str]:
     """Show the page of the quick question (an informal poll) with the id `ask`, with its responses and comments."""
     reader = get_reader(visit)
-    it = queries.build_question(visit.service, visit.council, parse_operation_id(ask), visit.me, reader.now)
+    question = queries.build_question(visit.service, visit.council, parse_operation_id(ask), visit.me, reader.now)
     return render_page(
         visit,
         "quick.html",
         "now",
-        it=it,
+        it=question,
         comments=comments.list_comments(visit.service, visit.council, visit.names, parse_operation_id(ask)),
         **build_text_functions(reader),
     )
@@ -108,17 +110,17 @@ def list_end_times(now: int, zone: tzinfo | None) -> tuple[list[int], int]:
 
     They are in about an hour, at fixed hours of today and tomorrow, and at 8 pm on each of the six days after that.
     """
-    here = datetime.fromtimestamp(now / 1000, UTC).astimezone(zone)
-    soon = (here + timedelta(hours=1)).replace(minute=0 if here.minute < 30 else 30, second=0, microsecond=0)
-    found = [
+    local_now = datetime.fromtimestamp(now / 1000, UTC).astimezone(zone)
+    soon = (local_now + timedelta(hours=1)).replace(minute=0 if local_now.minute < 30 else 30, second=0, microsecond=0)
+    candidates = [
         datetime(day.year, day.month, day.day, hour, tzinfo=zone)
         for number in range(8)
-        for day in [here + timedelta(days=number)]
+        for day in [local_now + timedelta(days=number)]
         for hour in (_END_HOURS if number < 2 else (20,))
     ]
-    later = [round(one.timestamp() * 1000) for one in found if one.timestamp() > soon.timestamp()]
-    usual = next(one for one in later if one >= now + _MIN_HOURS * _HOUR)
-    return [round(soon.timestamp() * 1000), *later], usual
+    later = [round(moment.timestamp() * 1000) for moment in candidates if moment.timestamp() > soon.timestamp()]
+    default_time = next(time for time in later if time >= now + _MIN_HOURS * _HOUR)
+    return [round(soon.timestamp() * 1000), *later], default_time
 
 
 class _QuestionState(Struct, frozen=True):
@@ -139,11 +141,11 @@ class _QuestionState(Struct, frozen=True):
 def get_question_state(visit: VisitDependency, ask: FromPath[str]) -> _QuestionState:
     """Return the deadline of the quick question with the id `ask`, and when the signed-in member answered it."""
     now = get_reader(visit).now
-    one = queries.get_question(visit.council, parse_operation_id(ask))
-    said = one.times.get(visit.me, {})
-    if said and not one.several:
-        said = dict.fromkeys(range(max(1, len(one.asked.answers))), max(said.values()))
-    return _QuestionState(now, 0 if one.back else one.until, said)
+    question = queries.get_question(visit.council, parse_operation_id(ask))
+    answer_times = question.times.get(visit.me, {})
+    if answer_times and not question.several:
+        answer_times = dict.fromkeys(range(max(1, len(question.asked.answers))), max(answer_times.values()))
+    return _QuestionState(now, 0 if question.back else question.until, answer_times)
 
 
 ROUTES = [ask, show_quick_question, get_question_state]

@@ -14,24 +14,24 @@ from protocol.ids import format_operation_id
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    for one in snapshot.council.quick.all():
-        if one.back:
+    for question in snapshot.council.quick.all():
+        if question.back:
             continue
-        back = {"quick.ask": snapshot.members & {one.by}}
-        if snapshot.has_passed(one.until):
-            yield PendingItem(format_operation_id(one.id), undoable=back, is_optional=True)
+        undoable = {"quick.ask": snapshot.members & {question.by}}
+        if snapshot.has_passed(question.until):
+            yield PendingItem(format_operation_id(question.id), undoable=undoable, is_optional=True)
             continue
-        people, missing = list_asked_members(snapshot.council, one)
+        people, missing = list_asked_members(snapshot.council, question)
         yield PendingItem(
-            format_operation_id(one.id),
-            (ActionRequest("quick", missing, one.time, one.by),),
-            title=attachment_text(snapshot.service, snapshot.council, one.id, one.asked.title),
-            until=one.until,
-            can={"quick.say": people, "quick.end": snapshot.members & {one.by} if missing else NO_MEMBERS},
-            undoable=back,
+            format_operation_id(question.id),
+            (ActionRequest("quick", missing, question.time, question.by),),
+            title=attachment_text(snapshot.service, snapshot.council, question.id, question.asked.title),
+            until=question.until,
+            can={"quick.say": people, "quick.end": snapshot.members & {question.by} if missing else NO_MEMBERS},
+            undoable=undoable,
             answered=people - missing,
-            urgent_asker=one.by if missing else None,
-            is_optional=not missing,  # the last person to answer can still correct a mistake
+            urgent_asker=question.by if missing else None,
+            is_optional=not missing,  # The last person to answer can still correct a mistake.
         )
 
 

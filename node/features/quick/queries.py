@@ -33,16 +33,16 @@ def list_questions(
     since: questions that ended before this time are left out (ms).
     most: the maximum number.
     """
-    every, ends = council.quick.all(), _sort_by_end(council)
-    places = sorted((place for _, place in ends[bisect_right(ends, (since, len(every))) :]), reverse=True)
-    found = (one for one in map(every.__getitem__, places) if not one.back)
-    return [_build_question(service, council, one, me, now) for one in islice(found, most)]
+    questions, ends = council.quick.all(), _sort_by_end(council)
+    indexes = sorted((index for _, index in ends[bisect_right(ends, (since, len(questions))) :]), reverse=True)
+    visible = (question for question in map(questions.__getitem__, indexes) if not question.back)
+    return [_build_question(service, council, question, me, now) for question in islice(visible, most)]
 
 
 @cached_by_subject(lambda council: council.quick)
 def _sort_by_end(council: Council) -> list[tuple[int, int]]:
     """Return `(end in ms, index in council.quick.all())` for each informal poll (quick question), earliest first."""
-    return sorted((one.until, place) for place, one in enumerate(council.quick.all()))
+    return sorted((question.until, index) for index, question in enumerate(council.quick.all()))
 
 
 def build_question(service: CouncilService, council: Council, id: bytes, me: Membership, now: int) -> QuickAnswer:
@@ -57,64 +57,68 @@ def build_question(service: CouncilService, council: Council, id: bytes, me: Mem
 
 def get_question(council: Council, id: bytes) -> QuickQuestion:
     """Return the quick question (a poll that decides nothing) with this id. Raise `Refused` if there is none."""
-    found = council.quick.question(id)
-    if found is None:
+    question = council.quick.question(id)
+    if question is None:
         raise Refused("unknown-operation", "That is not a quick question in this council.")
-    return found
+    return question
 
 
-def list_asked_members(council: Council, one: QuickQuestion) -> tuple[frozenset[Membership], frozenset[Membership]]:
+def list_asked_members(
+    council: Council, question: QuickQuestion
+) -> tuple[frozenset[Membership], frozenset[Membership]]:
     """Return the members whom an informal poll (quick question) asks, and those who have not finished answering it.
 
     It asks all members except member councils, and except people who are away and have not answered. In a poll about
     dates, a member has finished only after answering for every date.
     """
     away = list_absent_members(council)
-    here = [who for who, member in council.head.members.items() if member.seat is None]
+    persons = [who for who, member in council.head.members.items() if member.seat is None]
     # If the answers are days, members say for each one whether it suits them. Otherwise one response is enough.
-    whole = len(one.asked.answers) if one.asked.days else 1
-    people = frozenset(who for who in here if who not in away or who in one.says)
-    return people, frozenset(who for who in people if len(one.says.get(who, ())) < whole)
+    required = len(question.asked.answers) if question.asked.days else 1
+    people = frozenset(who for who in persons if who not in away or who in question.says)
+    return people, frozenset(who for who in people if len(question.says.get(who, ())) < required)
 
 
 def _build_question(
-    service: CouncilService, council: Council, one: QuickQuestion, me: Membership, now: int
+    service: CouncilService, council: Council, question: QuickQuestion, me: Membership, now: int
 ) -> QuickAnswer:
     names = PeopleNames(service, council)
-    here = {who for who, member in council.head.members.items() if member.seat is None}
-    says = {who: said for who, said in one.says.items() if who in here and not one.back}
-    people, missing = list_asked_members(council, one)
+    persons = {who for who, member in council.head.members.items() if member.seat is None}
+    responses = {who: own for who, own in question.says.items() if who in persons and not question.back}
+    people, missing = list_asked_members(council, question)
     choices = []
-    for place, words in enumerate(one.asked.answers or [""]):
-        told = {
-            what: [names.person(who) for who, said in says.items() if said.get(place) == what]
-            for what in ("yes", "if need be", "no")
+    for index, text in enumerate(question.asked.answers or [""]):
+        people_by_response = {
+            response: [names.person(who) for who, own in responses.items() if own.get(index) == response]
+            for response in ("yes", "if need be", "no")
         }
         choices.append(
             ChoiceAnswer(
-                answer=words,
-                yes=told["yes"],
-                if_need_be=told["if need be"],
-                no=told["no"],
-                mine=says.get(me, {}).get(place),
+                answer=text,
+                yes=people_by_response["yes"],
+                if_need_be=people_by_response["if need be"],
+                no=people_by_response["no"],
+                mine=responses.get(me, {}).get(index),
             )
         )
-    title = None if one.back else attachment_text(service, council, one.id, one.asked.title)
+    title = None if question.back else attachment_text(service, council, question.id, question.asked.title)
     return QuickAnswer(
-        ask=format_operation_id(one.id),
+        ask=format_operation_id(question.id),
         title=title,
-        by=names.person(one.by),
-        time=one.time,
-        until=one.until,
-        days=one.asked.days,
-        several=one.several,
-        of_people=_is_about_people(one.asked.answers or _split_words(title), [names.person(who).name for who in here]),
-        back=one.back,
+        by=names.person(question.by),
+        time=question.time,
+        until=question.until,
+        days=question.asked.days,
+        several=question.several,
+        of_people=_is_about_people(
+            question.asked.answers or _split_words(title), [names.person(who).name for who in persons]
+        ),
+        back=question.back,
         choices=choices,
         people=len(people),
-        missing=sorted((names.person(who) for who in missing), key=lambda one: one.name.casefold()),
-        said=max(one.times.get(me, {}).values(), default=None),
-        over=one.back or now >= one.until or not missing,
+        missing=sorted((names.person(who) for who in missing), key=lambda person: person.name.casefold()),
+        said=max(question.times.get(me, {}).values(), default=None),
+        over=question.back or now >= question.until or not missing,
     )
 
 
@@ -127,5 +131,5 @@ def _is_about_people(texts: list[str], names: list[str]) -> bool:
 
     texts: the options to choose from or, for a yes/no question, the words of the question.
     """
-    called = {part.casefold() for name in names for part in (name, *name.split()[:1])}
-    return any(one.casefold() in called for one in texts)
+    known_names = {part.casefold() for name in names for part in (name, *name.split()[:1])}
+    return any(text.casefold() in known_names for text in texts)

@@ -33,7 +33,7 @@ WORKLOADS: Final = {
     1: gettext_noop("a quarter of that"),
     0: gettext_noop("nothing for now"),
 }
-_FAULTS: Final = {
+_FAULT_TEXTS: Final = {
     "cannot": gettext_noop("%(name)s cannot do this: %(task)s, %(day)s."),
     "away": gettext_noop("%(name)s is away then: %(task)s, %(day)s."),
     "twice": gettext_noop("%(name)s is down twice: %(task)s, %(day)s."),
@@ -45,10 +45,10 @@ _WEEK: Final = 7
 
 def describe_schedule(task: TaskAnswer, language: Language) -> str:
     """Describe on which days a task is done, and by how many people: `every day, 2 people`."""
-    whole = len(task.days) == _WEEK
+    is_daily = len(task.days) == _WEEK
     days = (
         language.gettext("every day")
-        if whole
+        if is_daily
         else language.format_list([language.get_weekday_name(day) for day in task.days])
     )
     parts = [days]
@@ -73,7 +73,7 @@ def describe_fault(answer: FaultAnswer, reader: Reader) -> str:
     """Describe a problem with a list of shifts, such as a person who is away on the day of their shift."""
     day = "" if answer.day is None else reader.language.format_weekday_date(answer.day, reader.now)
     name = "" if answer.who is None else answer.who.name
-    return reader.language.gettext(_FAULTS[answer.kind], name=name, task=answer.task or "", day=day)
+    return reader.language.gettext(_FAULT_TEXTS[answer.kind], name=name, task=answer.task or "", day=day)
 
 
 def group_shifts_by_day(
@@ -84,60 +84,65 @@ def group_shifts_by_day(
     Return for each day its date, such as `2027-03-01`, its name for the reader, and the tasks with their shifts.
     """
     return [
-        (day, reader.language.format_weekday_date(day, reader.now), _group_by_task(some))
-        for day, some in groupby(shifts, lambda one: one.day)
+        (day, reader.language.format_weekday_date(day, reader.now), _group_by_task(group))
+        for day, group in groupby(shifts, lambda shift: shift.day)
     ]
 
 
 def _group_by_task(shifts: Iterable[ShiftAnswer]) -> list[tuple[str, list[ShiftAnswer]]]:
-    return [(task, list(some)) for task, some in groupby(shifts, lambda one: one.task)]
+    return [(task, list(group)) for task, group in groupby(shifts, lambda shift: shift.task)]
 
 
-def describe_next_turn(own: Sequence[ShiftAnswer], today: date, reader: Reader) -> str:
+def describe_next_turn(own_shifts: Sequence[ShiftAnswer], today: date, reader: Reader) -> str:
     """Describe when the reader's next shift is, and for which tasks.
 
-    own: the reader's shifts from today on.
+    own_shifts: the reader's shifts from today on.
     """
     language = reader.language
-    if not own:
+    if not own_shifts:
         return language.gettext("Rota")
-    tasks = language.format_list([one.task for one in own if one.day == own[0].day])
-    if own[0].day == today.isoformat():
+    tasks = language.format_list([shift.task for shift in own_shifts if shift.day == own_shifts[0].day])
+    if own_shifts[0].day == today.isoformat():
         return language.gettext("Your turn today: %(tasks)s.", tasks=tasks)
     return language.gettext(
         "Your next turn is on %(day)s: %(tasks)s.",
-        day=language.format_weekday_date(own[0].day, reader.now),
+        day=language.format_weekday_date(own_shifts[0].day, reader.now),
         tasks=tasks,
     )
 
 
 def describe_shift_counts(answer: NextShiftsAnswer, names: PeopleNames, reader: Reader) -> str:
     """Describe how many shifts everyone has in a proposed list of shifts: `Ana 7, Ben 7, Cleo 4`."""
-    counts = Counter(who for _, _, *some in answer.shifts for who in some)
+    counts = Counter(index for _, _, *assignees in answer.shifts for index in assignees)
     language = reader.language
-    called = [names.person(parse_operation_id(who)).name for who, _ in answer.people]
-    order = sorted(range(len(called)), key=lambda who: (called[who].casefold(), who))
-    return language.join_parts([f"{called[who]} {language.number(counts[who])}" for who in order])
+    labels = [names.person(parse_operation_id(id)).name for id, _ in answer.people]
+    order = sorted(range(len(labels)), key=lambda index: (labels[index].casefold(), index))
+    return language.join_parts([f"{labels[index]} {language.number(counts[index])}" for index in order])
 
 
 def describe_first_shifts(answer: NextShiftsAnswer, names: PeopleNames, reader: Reader) -> str:
-    """Describe when a proposed list of shifts begins, and who does what then: `It begins on Thursday 24 December.
-    Cooking: Ana`.
+    """Describe when a proposed list of shifts begins, and who does what on that day.
+
+    An example is `It begins on Thursday 24 December. Cooking: Ana`.
     """
     language, first = reader.language, min((shift[0] for shift in answer.shifts), default=0)
-    called = [names.person(parse_operation_id(who)).name for who, _ in answer.people]
+    labels = [names.person(parse_operation_id(who)).name for who, _ in answer.people]
     day = (date.fromisoformat(answer.day) + timedelta(days=first)).isoformat()
     shifts = [
-        (answer.tasks[task][0], called[who[0]] if who else None) for at, task, *who in answer.shifts if at == first
+        (answer.tasks[task][0], labels[who[0]] if who else None)
+        for offset, task, *who in answer.shifts
+        if offset == first
     ]
-    told = [
-        language.gettext("%(task)s: %(people)s", task=task, people=_format_people([name for _, name in some], language))
-        for task, some in groupby(sorted(shifts, key=lambda one: one[0]), lambda one: one[0])
+    parts = [
+        language.gettext(
+            "%(task)s: %(people)s", task=task, people=_format_people([name for _, name in group], language)
+        )
+        for task, group in groupby(sorted(shifts, key=lambda shift: shift[0]), lambda shift: shift[0])
     ]
     return language.gettext(
         "It begins on %(day)s. %(shifts)s",
         day=language.format_weekday_date(day, reader.now),
-        shifts=language.join_parts(told),
+        shifts=language.join_parts(parts),
     )
 
 
@@ -154,41 +159,41 @@ def _format_people(names: Sequence[str | None], language: Language) -> str:
 
     names: one item for each person who is needed; None if no one is assigned yet.
     """
-    here = [name for name in names if name is not None]
-    if not here:
+    assigned = [name for name in names if name is not None]
+    if not assigned:
         return language.gettext("no one yet")
-    missing = len(names) - len(here)
+    missing = len(names) - len(assigned)
     more = language.ngettext("%(number)s more needed", "%(number)s more needed", missing, number=missing)
-    return language.format_list([*here, more] if missing else here)
+    return language.format_list([*assigned, more] if missing else assigned)
 
 
 def build_list_text(first: date, shifts: Iterable[tuple[int, str, str | None]], reader: Reader) -> str:
     """Return a list of shifts as the text of a proposal, grouped by day.
 
     shifts: for each, how many days after `first` it is, the task, and the person's name, in ascending order. The name
-    is None if no one can do it.
+        is None if no one can do it.
     """
     language, lines = reader.language, []
-    for day, some in groupby(shifts, lambda one: one[0]):
-        called = language.format_weekday_date((first + timedelta(days=day)).isoformat(), reader.now)
-        done = [
+    for day, day_shifts in groupby(shifts, lambda shift: shift[0]):
+        heading = language.format_weekday_date((first + timedelta(days=day)).isoformat(), reader.now)
+        items = [
             language.gettext(
-                "%(task)s: %(people)s", task=task, people=_format_people([name for *_, name in of], language)
+                "%(task)s: %(people)s", task=task, people=_format_people([name for *_, name in task_shifts], language)
             )
-            for task, of in groupby(some, lambda one: one[1])
+            for task, task_shifts in groupby(day_shifts, lambda shift: shift[1])
         ]
-        lines.append("\n".join([called, *(f"– {one}" for one in done)]))
+        lines.append("\n".join([heading, *(f"– {item}" for item in items)]))
     return "\n\n".join(lines)
 
 
-def describe_done_task(one: DidAnswer, reader: Reader) -> str:
+def describe_done_task(done: DidAnswer, reader: Reader) -> str:
     """Describe a completed task: `Cooking, Monday 3 May: 2 hours`."""
     language = reader.language
     return language.gettext(
         "%(task)s, %(day)s: %(long)s",
-        task=one.task,
-        day=language.format_weekday_date(one.day, reader.now),
-        long=format_duration(one.minutes, language),
+        task=done.task,
+        day=language.format_weekday_date(done.day, reader.now),
+        long=format_duration(done.minutes, language),
     )
 
 

@@ -19,17 +19,17 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
     council, reader = visit.council, get_reader(visit)
     if not council.rota.said:
         return
-    here, last = today(reader.now, reader.language.zone), first + timedelta(days=days)
-    left = {
+    current_day, end = today(reader.now, reader.language.zone), first + timedelta(days=days)
+    unrecorded = {
         (shift.of, shift.number)
-        for shift in queries.list_unrecorded_shifts(visit.service, council, visit.me, here)
-        if shift.day == here
+        for shift in queries.list_unrecorded_shifts(visit.service, council, visit.me, current_day)
+        if shift.day == current_day
     }
-    coming = (shift for shift in list_shifts(council) if first <= shift.day < last)
-    for (day, task), some in groupby(coming, lambda shift: (shift.day, shift.task)):
-        shifts = sorted(some, key=lambda shift: shift.who != visit.me)
+    upcoming = (shift for shift in list_shifts(council) if first <= shift.day < end)
+    for (day, task), group in groupby(upcoming, lambda shift: (shift.day, shift.task)):
+        shifts = sorted(group, key=lambda shift: shift.who != visit.me)
         is_mine = shifts[0].who == visit.me
-        is_due = any((shift.of, shift.number) in left for shift in shifts)
+        is_due = any((shift.of, shift.number) in unrecorded for shift in shifts)
         yield DayEntry(
             day, "mine" if is_mine else "others", task, [_build_part(visit, shift) for shift in shifts], is_due
         )
@@ -47,33 +47,31 @@ def _build_part(visit: Visit, shift: Shift) -> DayPart:
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the row for the rota on the page "Us", with the day of the reader's next shift."""
     reader = get_reader(visit)
-    language, here = reader.language, today(reader.now, reader.language.zone)
-    own = queries.list_own_shifts(visit.council, visit.me, here)
-    words = language.gettext("You have no shifts")
+    language, current_day = reader.language, today(reader.now, reader.language.zone)
+    own = queries.list_own_shifts(visit.council, visit.me, current_day)
+    summary = language.gettext("You have no shifts")
     if own:
-        is_soon = own[0].day < here + timedelta(days=7)
+        is_soon = own[0].day < current_day + timedelta(days=7)
         day = own[0].day.isoformat()
         name = (
             language.get_weekday_name(own[0].day.weekday())
             if is_soon
             else language.format_calendar_day(day, reader.now)
         )
-        words = language.gettext("Your turn: %(day)s", day=name)
-    yield SharedItem(3, "rota", language.gettext("Rota"), words, bool(visit.council.rota.said))
+        summary = language.gettext("Your turn: %(day)s", day=name)
+    yield SharedItem(3, "rota", language.gettext("Rota"), summary, bool(visit.council.rota.said))
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
-    """Yield what the rota adds to the menu behind the button "New": finding someone else for the reader's next shift,
-    if that is within a week.
-    """
+    """Yield the "New" menu entry for finding a replacement for the reader's next shift, if that is within a week."""
     reader = get_reader(visit)
-    here = today(reader.now, reader.language.zone)
-    own = [shift for shift in queries.list_own_shifts(visit.council, visit.me, here) if shift.offer is None]
-    if own and own[0].day < here + timedelta(days=7):
+    current_day = today(reader.now, reader.language.zone)
+    own = [shift for shift in queries.list_own_shifts(visit.council, visit.me, current_day) if shift.offer is None]
+    if own and own[0].day < current_day + timedelta(days=7):
         day = reader.language.format_weekday_date(own[0].day.isoformat(), reader.now)
-        words = reader.language.gettext("I can’t do this: %(task)s, %(day)s", task=own[0].task, day=day)
+        label = reader.language.gettext("I can’t do this: %(task)s, %(day)s", task=own[0].task, day=day)
         shift = {"of": format_operation_id(own[0].of), "number": own[0].number}
-        yield Beginning(9, "rota", words, act="askForCover", data=shift)
+        yield Beginning(9, "rota", label, act="askForCover", data=shift)
 
 
 def find_effect_link(visit: Visit, version: bytes) -> tuple[str, str] | None:
@@ -104,23 +102,23 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
 
     id: the operation that last offered the shifts to others or, for unassigned shifts, the list that contains them.
     """
-    about, council, reader = parse_operation_id(id), visit.council, get_reader(visit)
-    if about not in council.rota.said:
+    operation_id, council, reader = parse_operation_id(id), visit.council, get_reader(visit)
+    if operation_id not in council.rota.said:
         return None
-    here = today(reader.now, reader.language.zone)
-    found = queries.list_requested_shifts(council, visit.me, here)
-    some = [shift for shift in found if (shift.offer is None) == (shift.of == about)]
+    current_day = today(reader.now, reader.language.zone)
+    requested = queries.list_requested_shifts(council, visit.me, current_day)
+    shifts = [shift for shift in requested if (shift.offer is None) == (shift.of == operation_id)]
     taken = [
         shift
-        for shift in queries.list_own_shifts(council, visit.me, here)
+        for shift in queries.list_own_shifts(council, visit.me, current_day)
         if shift.taken is not None
-        and (shift.taken[0].id == about or (shift.of == about and shift.taken[0].author == visit.me))
+        and (shift.taken[0].id == operation_id or (shift.of == operation_id and shift.taken[0].author == visit.me))
     ]
-    last = max(taken, key=lambda shift: shift.taken[1].time, default=None)  # type: ignore[index]  # these were taken
-    what = {
-        "shifts": some,
+    last = max(taken, key=lambda shift: shift.taken[1].time, default=None)  # type: ignore[index]  # `taken` is set for all of these.
+    context = {
+        "shifts": shifts,
         "taken": last,
         "dated": lambda day: reader.language.format_weekday_date(day.isoformat(), reader.now),
         "text_id": format_operation_id,
     }
-    return AnswerForm("rota_answer.html", what, None if last is None else last.task)
+    return AnswerForm("rota_answer.html", context, None if last is None else last.task)

@@ -23,11 +23,11 @@ from protocol.ids import format_operation_id
 
 _DAYS_SHOWN: Final = 28
 """The number of days on the page and on the printed sheet."""
-_MAX_OWN: Final = 4
+_MAX_OWN_SHIFTS: Final = 4
 """The number of the reader's next shifts that are visible at once."""
 _WEEK: Final = 7
 """The number of days of the rota that are visible at once."""
-_WEEKS: Final = (1, 2, 4, 8, given.MAX_WEEKS)
+_WEEK_CHOICES: Final = (1, 2, 4, 8, given.MAX_WEEKS)
 _DEFAULT_WEEKS: Final = 4
 
 
@@ -35,74 +35,74 @@ _DEFAULT_WEEKS: Final = 4
 def show_rota(visit: VisitDependency) -> Response[str]:
     """Show who does which task in the next weeks, and the reader's own shifts above that."""
     reader = get_reader(visit)
-    found = given.build_rota(visit.service, visit.council, visit.names, visit.me, reader.language.zone)
+    rota = given.build_rota(visit.service, visit.council, visit.names, visit.me, reader.language.zone)
     day = today(reader.now, reader.language.zone)
     until = (day + timedelta(days=_DAYS_SHOWN)).isoformat()
-    soon = [one for one in found.shifts if one.day < until]
+    shown = [shift for shift in rota.shifts if shift.day < until]
     wanted = {
         (format_operation_id(shift.of), shift.number)
         for shift in given.list_shifts_to_take(visit.council, visit.me, day)
     }
-    own = [one for one in found.shifts if _is_assigned_to(one, reader.me)]
+    own = [shift for shift in rota.shifts if _is_assigned_to(shift, reader.me)]
     return render_page(
         visit,
         "rota.html",
         "us",
-        it=found,
+        it=rota,
         headline=messages.describe_next_turn(own, day, reader),
         own=own,
-        soon=_MAX_OWN,
-        wanted=[one for one in found.shifts if (one.of, one.number) in wanted],
-        late=[one for one in found.shifts if one.late],
-        instead=[one for one in found.shifts if one.instead and one.who],
-        days=messages.group_shifts_by_day(soon, reader),
+        soon=_MAX_OWN_SHIFTS,
+        wanted=[shift for shift in rota.shifts if (shift.of, shift.number) in wanted],
+        late=[shift for shift in rota.shifts if shift.late],
+        instead=[shift for shift in rota.shifts if shift.instead and shift.who],
+        days=messages.group_shifts_by_day(shown, reader),
         week=_WEEK,
-        columns=sorted({one.task for one in soon}),
+        columns=sorted({shift.task for shift in shown}),
         proposed=[
             (
-                one,
-                messages.format_span(one.first, one.last, reader),
-                [messages.describe_fault(fault, reader) for fault in one.faults],
+                proposed,
+                messages.format_span(proposed.first, proposed.last, reader),
+                [messages.describe_fault(fault, reader) for fault in proposed.faults],
             )
-            for one in found.proposed
+            for proposed in rota.proposed
         ],
         dated=lambda day: reader.language.format_weekday_date(day, reader.now),
         done=done(visit.service, visit.council, visit.me, day),
-        did=lambda one: describe_done_task(one, reader),
+        did=lambda task: describe_done_task(task, reader),
         today=day.isoformat(),
         planned=find_planned_title(visit.service, visit.council, day),
-        gone=_list_tasks_while_away(found, reader.me),
+        gone=_list_shifts_while_away(rota, reader.me),
     )
 
 
-def _list_tasks_while_away(found: RotaAnswer, me: str | None) -> list[ShiftAnswer]:
+def _list_shifts_while_away(rota: RotaAnswer, me: str | None) -> list[ShiftAnswer]:
     """Return the reader's shifts on days on which they are away, if they have not looked for a replacement yet."""
-    mine = [one for one in found.shifts if _is_assigned_to(one, me) and one.offer is None]
-    return [one for one in mine if any(first <= one.day <= last for first, last in found.away)]
+    mine = [shift for shift in rota.shifts if _is_assigned_to(shift, me) and shift.offer is None]
+    return [shift for shift in mine if any(first <= shift.day <= last for first, last in rota.away)]
 
 
-def _is_assigned_to(one: ShiftAnswer, me: str | None) -> bool:
-    return one.who is not None and one.who.membership == me
+def _is_assigned_to(shift: ShiftAnswer, me: str | None) -> bool:
+    return shift.who is not None and shift.who.membership == me
 
 
 @get("/c/{council:str}/rota/tasks", sync_to_thread=False)
 def show_tasks(visit: VisitDependency) -> Response[str]:
     """Show the rota's recurring tasks, how hard each is, and how much of the work the signed-in member takes on."""
     reader = get_reader(visit)
-    found = given.build_rota(visit.service, visit.council, visit.names, visit.me, reader.language.zone)
+    rota = given.build_rota(visit.service, visit.council, visit.names, visit.me, reader.language.zone)
     language = reader.language
     return render_page(
         visit,
         "rota_tasks.html",
         "us",
-        it=found,
+        it=rota,
         often=lambda task: messages.describe_schedule(task, language),
-        sorts=[(sort, language.gettext(called)) for sort, called in messages.TASK_KINDS.items()],
-        can=[(can, language.gettext(called)) for can, called in messages.ABILITY_TEXTS.items()],
-        parts=[(quarters, language.gettext(called)) for quarters, called in messages.WORKLOADS.items()],
+        sorts=[(kind, language.gettext(label)) for kind, label in messages.TASK_KINDS.items()],
+        can=[(can, language.gettext(label)) for can, label in messages.ABILITY_TEXTS.items()],
+        parts=[(quarters, language.gettext(label)) for quarters, label in messages.WORKLOADS.items()],
         today=today(reader.now, language.zone).isoformat(),
         span=lambda away: messages.format_span(away[0], away[1], reader),
-        gone=_list_tasks_while_away(found, reader.me),
+        gone=_list_shifts_while_away(rota, reader.me),
     )
 
 
@@ -116,13 +116,13 @@ async def show_next_list(
     day: its first day; by default the first day that no list covers yet.
     """
     reader = get_reader(visit)
-    here, usual = (
+    current_day, default_start = (
         today(reader.now, reader.language.zone),
         given.find_next_start(visit.council, reader.now, reader.language.zone),
     )
-    first = usual if day is None or day < here else day
+    first = default_start if day is None or day < current_day else day
     try:
-        found = await given.draft_next_shifts(visit.council, visit.names, first, weeks, reader)
+        draft = await given.draft_next_shifts(visit.council, visit.names, first, weeks, reader)
     except Refused as refusal:
         return render_page(
             visit, "rota_next.html", "us", it=None, why=error_messages.describe_refusal(refusal.rule, reader.language)
@@ -131,24 +131,24 @@ async def show_next_list(
         visit,
         "rota_next.html",
         "us",
-        it=found,
-        said=msgspec.json.encode(found).decode(),
-        weeks=found.days // 7,
-        choice=_WEEKS,
+        it=draft,
+        said=msgspec.json.encode(draft).decode(),
+        weeks=draft.days // 7,
+        choice=_WEEK_CHOICES,
         first=first.isoformat(),
-        starts=_list_starts(usual, first, reader),
-        begins=messages.describe_first_shifts(found, visit.names, reader),
-        parts=messages.describe_shift_counts(found, visit.names, reader),
+        starts=_list_starts(default_start, first, reader),
+        begins=messages.describe_first_shifts(draft, visit.names, reader),
+        parts=messages.describe_shift_counts(draft, visit.names, reader),
     )
 
 
-def _list_starts(usual: date, selected: date, reader: Reader) -> list[tuple[str, str]]:
+def _list_starts(default: date, selected: date, reader: Reader) -> list[tuple[str, str]]:
     """Return the choices for the first day of the next list of shifts, each as (ISO date, label).
 
-    These are the default day `usual`, the Monday after it, and the day that is selected now.
+    These are the default day, the Monday after it, and the day that is selected now.
     """
-    monday = usual + timedelta(days=_WEEK - usual.weekday())
-    days = (day.isoformat() for day in sorted({usual, monday, selected}))
+    monday = default + timedelta(days=_WEEK - default.weekday())
+    days = (day.isoformat() for day in sorted({default, monday, selected}))
     return [(day, reader.language.format_weekday_date(day, reader.now)) for day in days]
 
 

@@ -32,24 +32,26 @@ from protocol.ids import Membership, format_operation_id
 _WEEK: Final = 7 * 86_400_000
 """The time for which a change of the person who does a shift is announced, in ms."""
 _MAX_NAMED: Final = 3
-"""The largest number of shifts that an item about shifts without a person names. It names the next ones."""
-_SEVERAL: Final = gettext_noop("Several of us are looking for someone to take over: %(words)s.")
+"""The maximum number of shifts that are named in a request to take over shifts. The earliest ones are named."""
+_SEVERAL_OFFERS_TEXT: Final = gettext_noop("Several of us are looking for someone to take over: %(words)s.")
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     yield from _list_outdated_proposals(snapshot)
-    coming = [shift for shift in list_shifts(council) if shift.day >= snapshot.day] if council.rota.said else []
-    if not coming:
+    upcoming = [shift for shift in list_shifts(council) if shift.day >= snapshot.day] if council.rota.said else []
+    if not upcoming:
         return
-    for who in sorted(snapshot.members):
-        yield from _list_member_items(snapshot, coming, who)
-    for of in {shift.of: None for shift in coming}:
-        yield _build_list_item(snapshot, of, [shift for shift in coming if shift.of == of])
-    for kind, whom, shift, said in list_changed_shifts(council, coming):
-        if not snapshot.has_passed(said.time + _WEEK):
-            ask = ActionRequest(kind, [whom], said.time, shift.who, _format_shift(snapshot, shift), fresh=True)
-            yield PendingItem(format_operation_id(said.id), (ask,), until=said.time + _WEEK)
+    for member in sorted(snapshot.members):
+        yield from _list_member_items(snapshot, upcoming, member)
+    for list_id in {shift.of: None for shift in upcoming}:
+        yield _build_list_item(snapshot, list_id, [shift for shift in upcoming if shift.of == list_id])
+    for kind, recipient, shift, operation in list_changed_shifts(council, upcoming):
+        if not snapshot.has_passed(operation.time + _WEEK):
+            request = ActionRequest(
+                kind, [recipient], operation.time, shift.who, _format_shift(snapshot, shift), fresh=True
+            )
+            yield PendingItem(format_operation_id(operation.id), (request,), until=operation.time + _WEEK)
 
 
 def _build_list_item(snapshot: CouncilSnapshot, list_id: bytes, upcoming: list[Shift]) -> PendingItem:
@@ -59,54 +61,71 @@ def _build_list_item(snapshot: CouncilSnapshot, list_id: bytes, upcoming: list[S
 
     upcoming: the list's upcoming shifts.
     """
-    has = frozenset(shift.who for shift in upcoming if shift.who is not None and shift.offer is None) & snapshot.members
+    holders = (
+        frozenset(shift.who for shift in upcoming if shift.who is not None and shift.offer is None) & snapshot.members
+    )
     offered = [shift for shift in upcoming if shift.offer is not None]
-    able = (
+    takers = (
         snapshot.members
         if any(shift.offer is None and shift.who not in snapshot.members for shift in upcoming)
         else NO_MEMBERS
     )
-    if offered and not able:
-        own = frozenset(shift.who for shift in offered if shift.who is not None)  # they can still do it themselves
-        able = snapshot.members & (
-            own | {who for who in snapshot.members if list_possible_shifts(snapshot.council, Membership(who), offered)}
+    if offered and not takers:
+        # Members who offered a shift can still do it themselves.
+        offerers = frozenset(shift.who for shift in offered if shift.who is not None)
+        takers = snapshot.members & (
+            offerers
+            | {who for who in snapshot.members if list_possible_shifts(snapshot.council, Membership(who), offered)}
         )
-    can = {"rota.swap": has, "rota.take": able}
+    can = {"rota.swap": holders, "rota.take": takers}
     return PendingItem(format_operation_id(list_id), can=can, is_optional=True)
 
 
-def _list_member_items(snapshot: CouncilSnapshot, coming: list[Shift], who: bytes) -> Iterator[PendingItem]:
-    """Yield reminders for the member `who`: their own shifts today, and free or offered shifts that they could take.
+def _list_member_items(snapshot: CouncilSnapshot, upcoming: list[Shift], member: bytes) -> Iterator[PendingItem]:
+    """Yield reminders for a member: their own shifts today, and free or offered shifts that they could take.
 
-    coming: the upcoming shifts of all members.
+    upcoming: the upcoming shifts of all members.
     """
-    own = [shift for shift in coming if shift.day == snapshot.day and shift.who == who]
+    own = [shift for shift in upcoming if shift.day == snapshot.day and shift.who == member]
     if own:
         words = snapshot.names.language.format_list([shift.task for shift in own])
-        ask = ActionRequest("shift", [who], day_start(snapshot.day.isoformat(), snapshot.zone), words=words)
+        request = ActionRequest("shift", [member], day_start(snapshot.day.isoformat(), snapshot.zone), words=words)
         yield PendingItem(
-            format_operation_id(own[0].of), (ask,), until=snapshot.valid_until, can={"rota.swap": frozenset({who})}
+            format_operation_id(own[0].of),
+            (request,),
+            until=snapshot.valid_until,
+            can={"rota.swap": frozenset({member})},
         )
-    needed = list_requested_shifts(snapshot.council, Membership(who), snapshot.day)
-    for sort, some in (
+    needed = list_requested_shifts(snapshot.council, Membership(member), snapshot.day)
+    for kind, shifts in (
         ("swap", [shift for shift in needed if shift.offer]),
         ("free", [shift for shift in needed if not shift.offer]),
     ):
-        if some:
-            last = max(
-                (shift.offer for shift in some if shift.offer), key=lambda said: (said.time, said.id), default=None
+        if shifts:
+            last_offer = max(
+                (shift.offer for shift in shifts if shift.offer), key=lambda offer: (offer.time, offer.id), default=None
             )
-            one_asks = last is not None and len({shift.offer.author for shift in some if shift.offer}) == 1
-            words = snapshot.names.language.format_list([_format_shift(snapshot, shift) for shift in some[:_MAX_NAMED]])
-            ask = ActionRequest(
-                sort, [who], last.time if last else 0, last.author if last and one_asks else None, words
+            has_one_author = (
+                last_offer is not None and len({shift.offer.author for shift in shifts if shift.offer}) == 1
             )
-            says = _SEVERAL if last is not None and not one_asks else None
-            id = some[0].of if last is None else last.id
-            back = {} if last is None else {"rota.swap": snapshot.members & {last.author}}
-            until = day_start((some[0].day + timedelta(days=1)).isoformat(), snapshot.zone)
-            can = {"rota.take": frozenset({who})}
-            yield PendingItem(format_operation_id(id), (ask._replace(says=says),), until=until, can=can, undoable=back)
+            words = snapshot.names.language.format_list(
+                [_format_shift(snapshot, shift) for shift in shifts[:_MAX_NAMED]]
+            )
+            request = ActionRequest(
+                kind,
+                [member],
+                last_offer.time if last_offer else 0,
+                last_offer.author if last_offer and has_one_author else None,
+                words,
+            )
+            template = _SEVERAL_OFFERS_TEXT if last_offer is not None and not has_one_author else None
+            id = shifts[0].of if last_offer is None else last_offer.id
+            undoable = {} if last_offer is None else {"rota.swap": snapshot.members & {last_offer.author}}
+            until = day_start((shifts[0].day + timedelta(days=1)).isoformat(), snapshot.zone)
+            can = {"rota.take": frozenset({member})}
+            yield PendingItem(
+                format_operation_id(id), (request._replace(says=template),), until=until, can=can, undoable=undoable
+            )
 
 
 def _list_outdated_proposals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -114,16 +133,20 @@ def _list_outdated_proposals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]
 
     The request goes to the list's author, or to all members if the author has left too.
     """
-    for said, body in _list_current_proposals(snapshot):
-        gone = [Membership(who) for who, _ in body.people if who not in snapshot.members]
+    for operation, body in _list_current_proposals(snapshot):
+        former_members = [Membership(who) for who, _ in body.people if who not in snapshot.members]
         first, last = get_shift_list_period(body)
-        # If the tasks were removed since, a new list would be empty.
-        if gone and any(count_needed_shifts(snapshot.council, first, (last - first).days + 1).values()):
-            whom = snapshot.members & {said.author} or snapshot.members
-            words = snapshot.names.language.format_list([snapshot.names.person(member).name for member in gone])
+        # If the tasks have been removed in the meantime, a new list would be empty.
+        if former_members and any(count_needed_shifts(snapshot.council, first, (last - first).days + 1).values()):
+            recipients = snapshot.members & {operation.author} or snapshot.members
+            names = snapshot.names.language.format_list(
+                [snapshot.names.person(member).name for member in former_members]
+            )
             id = format_operation_id(snapshot.council.talk.proposal_of[body.on])
             yield PendingItem(
-                id, (ActionRequest("relist", whom, said.time, said.author, words),), can={"rota.list": snapshot.members}
+                id,
+                (ActionRequest("relist", recipients, operation.time, operation.author, names),),
+                can={"rota.list": snapshot.members},
             )
 
 
@@ -132,8 +155,10 @@ def _list_current_proposals(snapshot: CouncilSnapshot) -> list[tuple[RotaOperati
 
     If several have the same days, return only the latest.
     """
-    last = {get_shift_list_period(body): (said, body) for said, body in list_proposed_lists(snapshot.council)}
-    return [one for (_, end), one in last.items() if end >= snapshot.day]
+    latest = {
+        get_shift_list_period(body): (operation, body) for operation, body in list_proposed_lists(snapshot.council)
+    }
+    return [proposal for (_, end), proposal in latest.items() if end >= snapshot.day]
 
 
 def _format_shift(snapshot: CouncilSnapshot, shift: Shift) -> str:
@@ -143,20 +168,20 @@ def _format_shift(snapshot: CouncilSnapshot, shift: Shift) -> str:
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     for shift in list_shifts(snapshot.council) if snapshot.council.rota.said else ():
         if shift.day >= snapshot.day and shift.who is not None:
-            cannot = QuickAnswer(
+            decline = QuickAnswer(
                 gettext_noop("I can’t make it"), "rota.swap", {"list": shift.of, "shift": shift.number}, (shift.of,)
             )
-            mine, answers = gettext_noop("This is your shift: %(words)s"), () if shift.offer else (cannot,)
-            yield Responsibility(shift.who, mine, "rota", shift.task, shift.day.isoformat(), answers=answers)
+            template, answers = gettext_noop("This is your shift: %(words)s"), () if shift.offer else (decline,)
+            yield Responsibility(shift.who, template, "rota", shift.task, shift.day.isoformat(), answers=answers)
     for _, body in _list_current_proposals(snapshot):
         proposal = snapshot.council.talk.proposals[snapshot.council.talk.proposal_of[body.on]]
-        called, page = (
+        title, page = (
             proposal_title(snapshot.service, snapshot.council, proposal) or "",
             f"p/{format_operation_id(proposal.id)}",
         )
         for who, _ in body.people:
             yield Responsibility(
-                who, gettext_noop("You have shifts in a rota that we have not agreed on yet: %(words)s"), page, called
+                who, gettext_noop("You have shifts in a rota that we have not agreed on yet: %(words)s"), page, title
             )
 
 

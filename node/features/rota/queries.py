@@ -55,7 +55,7 @@ latest ones.
 _DRAFT_LIMITER: Final = trio.CapacityLimiter(1)
 _RECENT: Final = timedelta(days=14)
 _ASK_BEFORE: Final = timedelta(days=7)
-"""How long before a shift that no one has the other members are first asked to take it."""
+"""The number of days before an unassigned shift at which members are first asked to take it."""
 _LAST_DAY: Final = date.max - timedelta(weeks=MAX_WEEKS + 2)
 """The last day on which a list of shifts can start. Later ones could end after the last date that calendars support."""
 
@@ -70,7 +70,7 @@ def build_rota(
     zone: the time zone in which days begin, by default that of this computer.
     """
     day, member = today(service.clock(), zone), Membership(me)
-    own = council.rota.wishes().get(member, RotaPreferences())
+    preferences = council.rota.wishes().get(member, RotaPreferences())
     return RotaAnswer(
         tasks=[
             TaskAnswer(
@@ -81,7 +81,7 @@ def build_rota(
                 since=task.since,
                 sort=council.rota.sort_of(name),
                 was=council.rota.was(name).get(member),
-                can=own.can.get(name, "yes"),  # type: ignore[arg-type]  # what a body can say
+                can=preferences.can.get(name, "yes"),  # type: ignore[arg-type]  # An operation allows only these values.
             )
             for name, task in council.rota.tasks().items()
         ],
@@ -90,16 +90,16 @@ def build_rota(
             build_shift(council, names, shift, member)
             for shift in list_unrecorded_shifts(service, council, member, day)
         ],
-        quarters=own.quarters,
-        away=[(first.isoformat(), last.isoformat()) for first, last in own.away if last >= day],
+        quarters=preferences.quarters,
+        away=[(first.isoformat(), last.isoformat()) for first, last in preferences.away if last >= day],
         proposed=[
-            _build_proposed_list(service, council, names, said, body)
-            for said, body in [one for one in list_proposed_lists(council) if get_shift_list_period(one[1])[1] >= day][
-                -_MAX_PROPOSED:
-            ]
+            _build_proposed_list(service, council, names, operation, body)
+            for operation, body in [
+                pair for pair in list_proposed_lists(council) if get_shift_list_period(pair[1])[1] >= day
+            ][-_MAX_PROPOSED:]
         ],
         next=find_next_start(council, service.clock(), zone).isoformat(),
-        never=sorted(own.never),
+        never=sorted(preferences.never),
     )
 
 
@@ -116,7 +116,7 @@ def build_shift(council: Council, names: PeopleNames, shift: Shift, me: bytes) -
         task=shift.task,
         who=names.person(shift.who) if shift.who in council.head.members else None,
         offer=None if shift.offer is None else format_operation_id(shift.offer.id),
-        late=any(said.author == me for said in shift.late) and shift.who != me,
+        late=any(attempt.author == me for attempt in shift.late) and shift.who != me,
         instead=_is_taken_over(shift, me),
     )
 
@@ -133,15 +133,15 @@ def list_changed_shifts(
     The change is `taken` if someone took over the member's shift, with the operation that did so. It is `late` if the
     member tried to take the shift but someone else was first, with the member's own operation.
     """
-    found = list[tuple[Literal["taken", "late"], Membership, Shift, RotaOperation]]()
+    changes = list[tuple[Literal["taken", "late"], Membership, Shift, RotaOperation]]()
     for shift in upcoming:
         if shift.who not in council.head.members:
             continue
         if shift.taken is not None and _is_taken_over(shift, shift.taken[0].author):
-            found.append(("taken", shift.taken[0].author, shift, shift.taken[1]))
-        late = {said.author: said for said in shift.late if said.author != shift.who}
-        found += [("late", member, shift, said) for member, said in late.items()]
-    return found
+            changes.append(("taken", shift.taken[0].author, shift, shift.taken[1]))
+        late = {attempt.author: attempt for attempt in shift.late if attempt.author != shift.who}
+        changes += [("late", member, shift, attempt) for member, attempt in late.items()]
+    return changes
 
 
 def list_unrecorded_shifts(service: CouncilService, council: Council, me: bytes, day: date) -> list[Shift]:
@@ -150,22 +150,25 @@ def list_unrecorded_shifts(service: CouncilService, council: Council, me: bytes,
     Shifts that the member offered to others are left out, and so are days on which the member was away. An entry about
     hours that names no task covers all shifts of its day.
     """
-    own = council.rota.wishes().get(Membership(me), RotaPreferences())
-    did = [
+    preferences = council.rota.wishes().get(Membership(me), RotaPreferences())
+    worked = [
         shift
         for shift in list_shifts(council)
-        if day - _RECENT <= shift.day <= day and shift.who == me and shift.offer is None and not own.is_away(shift.day)
+        if day - _RECENT <= shift.day <= day
+        and shift.who == me
+        and shift.offer is None
+        and not preferences.is_away(shift.day)
     ]
-    written, tasks, days = (
+    recorded, tasks, days = (
         set[tuple[str, str]](),
-        {normalize_name(shift.task) for shift in did},
-        {shift.day.isoformat() for shift in did},
+        {normalize_name(shift.task) for shift in worked},
+        {shift.day.isoformat() for shift in worked},
     )
-    for entry in list_common_hours(council) if did else ():
+    for entry in list_common_hours(council) if worked else ():
         if entry.author == me and entry.body.day in days:
-            called = normalize_name((attachment_text(service, council, entry.id, entry.body.text) or "").strip())
-            written |= {(entry.body.day, task) for task in ([called] if called in tasks else tasks)}
-    return [shift for shift in did if (shift.day.isoformat(), normalize_name(shift.task)) not in written]
+            name = normalize_name((attachment_text(service, council, entry.id, entry.body.text) or "").strip())
+            recorded |= {(entry.body.day, task) for task in ([name] if name in tasks else tasks)}
+    return [shift for shift in worked if (shift.day.isoformat(), normalize_name(shift.task)) not in recorded]
 
 
 def find_next_start(council: Council, now: int, zone: tzinfo | None = None) -> date:
@@ -176,9 +179,9 @@ def find_next_start(council: Council, now: int, zone: tzinfo | None = None) -> d
     now: ms.
     zone: the time zone in which days begin, by default that of this computer.
     """
-    soon = today(now + _DAY_MS // 2, zone)
-    after = [one.last + timedelta(days=1) for one in list_active_shift_lists(council) if one.last < _LAST_DAY]
-    return min(_LAST_DAY, max([soon, *after]))
+    earliest = today(now + _DAY_MS // 2, zone)
+    starts = [active.last + timedelta(days=1) for active in list_active_shift_lists(council) if active.last < _LAST_DAY]
+    return min(_LAST_DAY, max([earliest, *starts]))
 
 
 def count_needed_shifts(council: Council, first: date, days: int) -> dict[str, int]:
@@ -196,8 +199,8 @@ def can_fit_one_list(council: Council, first: date, days: int) -> bool:
     first: the first day of the period.
     days: its length.
     """
-    found = count_needed_shifts(council, first, days)
-    return len(found) <= _MAX_TASKS and sum(found.values()) <= _MAX_SHIFTS
+    needed = count_needed_shifts(council, first, days)
+    return len(needed) <= _MAX_TASKS and sum(needed.values()) <= _MAX_SHIFTS
 
 
 async def draft_next_shifts(
@@ -230,21 +233,21 @@ async def draft_shift_list(council: Council, first: date, days: int, promised: P
     return await trio.to_thread.run_sync(prepare_rota_draft(council, first, days, promised), limiter=_DRAFT_LIMITER)
 
 
-def build_next_shifts(names: PeopleNames, found: RotaDraft, reader: Reader) -> NextShiftsAnswer:
+def build_next_shifts(names: PeopleNames, draft: RotaDraft, reader: Reader) -> NextShiftsAnswer:
     """Convert a draft of a list of shifts into an API type, with the text in which it would be proposed."""
-    first = found.first
-    last = first + timedelta(days=found.days - 1)
-    body = found.body(b"")
-    called = [names.person(member).name for member, _ in found.people]
-    told = [(day, found.tasks[task][0], None if who is None else called[who]) for day, task, who in found.shifts]
+    first = draft.first
+    last = first + timedelta(days=draft.days - 1)
+    body = draft.body(b"")
+    labels = [names.person(member).name for member, _ in draft.people]
+    rows = [(day, draft.tasks[task][0], None if who is None else labels[who]) for day, task, who in draft.shifts]
     return NextShiftsAnswer(
         day=body["day"],
-        days=found.days,
-        tasks=list(found.tasks),
-        people=[(format_operation_id(member), part) for member, part in found.people],
+        days=draft.days,
+        tasks=list(draft.tasks),
+        people=[(format_operation_id(member), part) for member, part in draft.people],
         shifts=body["shifts"],
         title=messages.build_list_title(first, last, reader),
-        text=messages.build_list_text(first, told, reader),
+        text=messages.build_list_text(first, rows, reader),
     )
 
 
@@ -253,46 +256,46 @@ def list_proposed_lists(council: Council) -> list[tuple[RotaOperation, ShiftList
 
     A list is left out if its proposal was decided or withdrawn, or has a newer version.
     """
-    found = {}
-    for said, body in council.rota.lists():
+    proposed = {}
+    for operation, body in council.rota.lists():
         proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
-        latest = {one.id for one in list_latest_versions(council, proposal)}
+        latest = {version.id for version in list_latest_versions(council, proposal)}
         if council.adopted(proposal.id) is None and not proposal.withdrawn and body.on in latest:
-            found[body.on] = said, body
-    return list(found.values())
+            proposed[body.on] = operation, body
+    return list(proposed.values())
 
 
 def _build_proposed_list(
-    service: CouncilService, council: Council, names: PeopleNames, said: RotaOperation, body: ShiftList
+    service: CouncilService, council: Council, names: PeopleNames, operation: RotaOperation, body: ShiftList
 ) -> ListAnswer:
     first, last = get_shift_list_period(body)
     return ListAnswer(
-        id=format_operation_id(said.id),
+        id=format_operation_id(operation.id),
         proposal=format_operation_id(council.talk.proposal_of[body.on]),
-        by=names.person(said.author),
+        by=names.person(operation.author),
         first=first.isoformat(),
         last=last.isoformat(),
-        faults=list(_list_faults(service, council, names, said, body)),
+        faults=list(_list_faults(service, council, names, operation, body)),
     )
 
 
 def _list_faults(
-    service: CouncilService, council: Council, names: PeopleNames, said: RotaOperation, body: ShiftList
+    service: CouncilService, council: Council, names: PeopleNames, operation: RotaOperation, body: ShiftList
 ) -> Iterator[FaultAnswer]:
     first, last = get_shift_list_period(body)
-    found = find_shift_list_issues(council, said, body, find_pledged_hours(service, council, first, last))
-    for kind, numbers in (("cannot", found.cannot), ("away", found.away), ("twice", found.twice)):
+    issues = find_shift_list_issues(council, operation, body, find_pledged_hours(service, council, first, last))
+    for kind, numbers in (("cannot", issues.cannot), ("away", issues.away), ("twice", issues.twice)):
         for number in numbers:
             day, task, who = body.shifts[number]
             yield FaultAnswer(
-                kind=kind,  # type: ignore[arg-type]  # one of these three
+                kind=kind,  # type: ignore[arg-type]  # All three kinds are valid.
                 who=names.person(Membership(body.people[who][0])),
                 day=(first + timedelta(days=day)).isoformat(),
                 task=body.tasks[task][0],
             )
-    for one in found.parts:
-        yield FaultAnswer(kind="part", who=names.person(one), day=None, task=None)
-    if found.uneven:
+    for member in issues.parts:
+        yield FaultAnswer(kind="part", who=names.person(member), day=None, task=None)
+    if issues.uneven:
         yield FaultAnswer(kind="uneven", who=None, day=None, task=None)
 
 
@@ -318,17 +321,19 @@ def list_requested_shifts(council: Council, me: Membership, day: date) -> list[S
 
     These are the shifts that others have offered, and unassigned ones within a week, if the member could do them.
     """
-    coming = (shift for shift in list_shifts(council) if shift.day >= day)
-    return list_possible_shifts(council, me, list_unfilled_shifts(council, coming, day + _ASK_BEFORE))
+    upcoming = (shift for shift in list_shifts(council) if shift.day >= day)
+    return list_possible_shifts(council, me, list_unfilled_shifts(council, upcoming, day + _ASK_BEFORE))
 
 
-def list_unfilled_shifts(council: Council, coming: Iterable[Shift], until: date) -> list[Shift]:
-    """Return those of the `coming` shifts that need someone.
+def list_unfilled_shifts(council: Council, upcoming: Iterable[Shift], until: date) -> list[Shift]:
+    """Return those of the `upcoming` shifts that need someone.
 
     These are the shifts whose members look for a replacement, and, up to the day `until`, those that no current member
     has.
     """
-    return [shift for shift in coming if shift.offer or (shift.who not in council.head.members and shift.day <= until)]
+    return [
+        shift for shift in upcoming if shift.offer or (shift.who not in council.head.members and shift.day <= until)
+    ]
 
 
 def list_possible_shifts(council: Council, me: Membership, needed: Sequence[Shift]) -> list[Shift]:
@@ -336,18 +341,18 @@ def list_possible_shifts(council: Council, me: Membership, needed: Sequence[Shif
 
     Shifts are left out if the member already has them, is away then, or has ruled out the task or the weekday.
     """
-    found = [shift for shift in needed if shift.who != me]
-    own = council.rota.wishes().get(me, RotaPreferences()) if found else RotaPreferences()
-    return [shift for shift in found if own.can.get(shift.task) != "no" and own.is_free(shift.day)]
+    candidates = [shift for shift in needed if shift.who != me]
+    preferences = council.rota.wishes().get(me, RotaPreferences()) if candidates else RotaPreferences()
+    return [shift for shift in candidates if preferences.can.get(shift.task) != "no" and preferences.is_free(shift.day)]
 
 
-def find_planned_title(service: CouncilService, council: Council, here: date) -> str | None:
+def find_planned_title(service: CouncilService, council: Council, current_day: date) -> str | None:
     """Return the title of the latest monthly work plan whose month is not over yet, or None if there is none.
 
-    here: today's date.
+    current_day: today's date.
     """
-    found = [ballot for ballot, _, (_, last) in list_hours_ballots(council) if last >= here]
-    return ballots.find_ballot_title(service, council, found[-1]) if found else None
+    current = [ballot for ballot, _, (_, last) in list_hours_ballots(council) if last >= current_day]
+    return ballots.find_ballot_title(service, council, current[-1]) if current else None
 
 
 def list_done_tasks(service: CouncilService, council: Council, me: bytes, day: date) -> list[DidAnswer]:
@@ -355,8 +360,8 @@ def list_done_tasks(service: CouncilService, council: Council, me: bytes, day: d
 
     Each comes with the usual duration of its task, in minutes.
     """
-    found = list_unrecorded_shifts(service, council, me, day)
-    known = get_usual_minutes(service, council) if found else {}
+    shifts = list_unrecorded_shifts(service, council, me, day)
+    minutes = get_usual_minutes(service, council) if shifts else {}
     return [
-        DidAnswer(shift.day.isoformat(), shift.task, known.get(shift.task, DEFAULT_TASK_MINUTES)) for shift in found
+        DidAnswer(shift.day.isoformat(), shift.task, minutes.get(shift.task, DEFAULT_TASK_MINUTES)) for shift in shifts
     ]

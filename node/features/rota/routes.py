@@ -17,8 +17,8 @@ from protocol.ids import parse_operation_id
 @get("/v1/councils/{council:str}/rota/{membership:str}", sync_to_thread=False)
 def rota(local: NodeDependency, council: FromPath[str], membership: FromPath[str]) -> RotaAnswer:
     """Return the tasks, the shifts from today on, and the proposed lists of shifts, as this member sees them."""
-    found = local.get_council(council)
-    return given.build_rota(local.service, found, PeopleNames(local.service, found), parse_operation_id(membership))
+    loaded = local.get_council(council)
+    return given.build_rota(local.service, loaded, PeopleNames(local.service, loaded), parse_operation_id(membership))
 
 
 @get("/v1/councils/{council:str}/next-rota")
@@ -26,9 +26,9 @@ async def next_shifts(
     local: NodeDependency, council: FromPath[str], day: FromQuery[date], weeks: FromQuery[int]
 ) -> NextShiftsAnswer:
     """Return the fairest rota from a day on, for up to 12 weeks, so that it can be proposed. This changes nothing."""
-    found = local.get_council(council)
+    loaded = local.get_council(council)
     reader = Reader(local.clock(), None, TERMINAL_LANGUAGE)
-    return await given.draft_next_shifts(found, PeopleNames(local.service, found), day, weeks, reader)
+    return await given.draft_next_shifts(loaded, PeopleNames(local.service, loaded), day, weeks, reader)
 
 
 ROUTES = [rota, next_shifts]

@@ -17,7 +17,7 @@ def list_events(
 ) -> Iterator[CalendarEvent]:
     """Yield a calendar event for each place that the member `me` holds on a sign-up list, from today on."""
     for offer in list_coming_offers(service, council, today(service.clock(), language.zone)):
-        for one in offer.list_signups(me):
-            if one.status == "place":
-                name = name_slot(offer, one.slot, language)
-                yield CalendarEvent(offer.source.id, f"place-{one.slot}", name, day=offer.day)
+        for signup in offer.list_signups(me):
+            if signup.status == "place":
+                name = name_slot(offer, signup.slot, language)
+                yield CalendarEvent(offer.source.id, f"place-{signup.slot}", name, day=offer.day)

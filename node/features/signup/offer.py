@@ -56,11 +56,11 @@ class Offer(NamedTuple):
     def list_signups(self, member: Membership | None = None) -> Iterator[Signup]:
         """Yield the sign-ups of one member, or of all members, slot by slot."""
         for number, slot in enumerate(self.slots):
-            found = [
-                *(Signup(number, one, "place") for one in slot.placed),
-                *(Signup(number, one, "wait", position) for position, one in enumerate(slot.waiting, 1)),
-                *(Signup(number, one, "late") for one in slot.late),
+            signups = [
+                *(Signup(number, entrant, "place") for entrant in slot.placed),
+                *(Signup(number, entrant, "wait", position) for position, entrant in enumerate(slot.waiting, 1)),
+                *(Signup(number, entrant, "late") for entrant in slot.late),
             ]
-            for one in found:
-                if member in (None, one.entrant.member):
-                    yield Signup(number, one.entrant, "cancelled") if self.state == "cancelled" else one
+            for signup in signups:
+                if member in (None, signup.entrant.member):
+                    yield Signup(number, signup.entrant, "cancelled") if self.state == "cancelled" else signup

@@ -28,9 +28,9 @@ def _get_today(visit: Visit) -> date:
     return today(reader.now, reader.language.zone)
 
 
-def _list_coming(visit: Visit) -> list[Offer]:
-    found = queries.list_coming_offers(visit.service, visit.council, _get_today(visit))
-    return [one for one in found if one.state != "cancelled"]
+def _list_upcoming_offers(visit: Visit) -> list[Offer]:
+    offers = queries.list_coming_offers(visit.service, visit.council, _get_today(visit))
+    return [offer for offer in offers if offer.state != "cancelled"]
 
 
 def _is_person(visit: Visit) -> bool:
@@ -52,8 +52,8 @@ def _build_helpers(visit: Visit) -> dict[str, Any]:
 def show_signup_lists(visit: VisitDependency) -> Response[str]:
     """Show the coming sign-up lists, and the latest past ones."""
     past = queries.list_past_offers(visit.service, visit.council, _get_today(visit), _MAX_PAST)
-    what = {"coming": _list_coming(visit), "past": past, "can_offer": _is_person(visit)}
-    return render_page(visit, "signup_lists.html", "us", **what, **_build_helpers(visit))
+    context = {"coming": _list_upcoming_offers(visit), "past": past, "can_offer": _is_person(visit)}
+    return render_page(visit, "signup_lists.html", "us", **context, **_build_helpers(visit))
 
 
 @get("/c/{council:str}/signup/new", sync_to_thread=False)
@@ -66,15 +66,15 @@ def show_signup_form(visit: VisitDependency) -> Response[str]:
 @get("/c/{council:str}/signup/{offer:str}", sync_to_thread=False)
 def show_signup_list(visit: VisitDependency, offer: FromPath[str]) -> Response[str]:
     """Show one sign-up list with its comments."""
-    it = queries.get_offer(visit.service, visit.council, parse_operation_id(offer))
-    source = it.source
+    details = queries.get_offer(visit.service, visit.council, parse_operation_id(offer))
+    source = details.source
     return render_page(
         visit,
         "signup.html",
         "us",
-        it=it,
+        it=details,
         text=attachment_text(visit.service, visit.council, source.id, source.offer.text),
-        is_past=it.day < _get_today(visit).isoformat(),
+        is_past=details.day < _get_today(visit).isoformat(),
         comments=comments.list_comments(visit.service, visit.council, visit.names, source.id),
         **_build_helpers(visit),
     )
@@ -82,12 +82,12 @@ def show_signup_list(visit: VisitDependency, offer: FromPath[str]) -> Response[s
 
 def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     """Return the home page's form for joining the sign-up list `id`, or None if the id belongs to something else."""
-    found = visit.council.signups.find(parse_operation_id(id))
-    if found is None:
+    source = visit.council.signups.find(parse_operation_id(id))
+    if source is None:
         return None
-    it = queries.build_offer(visit.service, visit.council, found)
-    until = queries.get_end(it, get_reader(visit).language.zone)
-    return AnswerForm("signup_answer.html", {"it": it, **_build_helpers(visit)}, it.title, until)
+    offer = queries.build_offer(visit.service, visit.council, source)
+    until = queries.get_end(offer, get_reader(visit).language.zone)
+    return AnswerForm("signup_answer.html", {"it": offer, **_build_helpers(visit)}, offer.title, until)
 
 
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
@@ -100,7 +100,7 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the row for sign-up lists on the overview page "Us", with the title of the next upcoming list."""
     name = get_reader(visit).language.gettext("Sign-up lists")
-    title = next((one.title or "" for one in _list_coming(visit)), "")
+    title = next((one.title or "" for one in _list_upcoming_offers(visit)), "")
     if _is_person(visit):
         yield SharedItem(8, "signup", name, title, is_used=bool(visit.council.signups.all()))
 
@@ -108,13 +108,13 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]:
     """Yield the sign-up events that the reader organises or has a place in, for `days` days starting at `first`."""
     language = get_reader(visit).language
-    for offer in _list_coming(visit):
+    for offer in _list_upcoming_offers(visit):
         day, page = date.fromisoformat(offer.day), f"signup/{offer.id}"
         if not 0 <= (day - first).days < days:
             continue
-        own = [one.slot for one in offer.list_signups(visit.me) if one.status == "place"]
-        if own:
-            parts = [DayPart(messages.name_slot(offer, slot, language), page) for slot in own]
+        own_slots = [signup.slot for signup in offer.list_signups(visit.me) if signup.status == "place"]
+        if own_slots:
+            parts = [DayPart(messages.name_slot(offer, slot, language), page) for slot in own_slots]
             yield DayEntry(day, "mine", language.gettext("Your place"), parts)
         elif offer.source.by == visit.me and offer.title:
             yield DayEntry(day, "mine", language.gettext("You organise"), [DayPart(offer.title, page)])
@@ -122,8 +122,8 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
 
 def find_page_path(council: Council, id: bytes) -> str | None:
     """Return the path of the sign-up list that an operation belongs to, or None if it belongs to none."""
-    found = council.signups.find(id)
-    return None if found is None else f"signup/{format_operation_id(found.id)}"
+    signup_list = council.signups.find(id)
+    return None if signup_list is None else f"signup/{format_operation_id(signup_list.id)}"
 
 
 ROUTES = [show_signup_form, show_signup_list, show_signup_lists]

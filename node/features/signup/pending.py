@@ -21,15 +21,15 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     people = frozenset(who for who, member in council.head.members.items() if member.seat is None)
     for offer in list_coming_offers(snapshot.service, council, snapshot.day):
-        by, entrants = offer.source.by, frozenset(one.entrant.member for one in offer.list_signups())
+        organiser, entrants = offer.source.by, frozenset(signup.entrant.member for signup in offer.list_signups())
         day = snapshot.names.language.format_weekday_date(offer.day, snapshot.now)
         requests = list(_list_changes(offer, day))
         if offer.state == "open" and offer.free:
-            asked = people - offer.source.answered - list_absent_members(council) - {by}
-            requests += [ActionRequest("signup", asked, offer.source.time, by, day)] if asked else []
+            asked = people - offer.source.answered - list_absent_members(council) - {organiser}
+            requests += [ActionRequest("signup", asked, offer.source.time, organiser, day)] if asked else []
         can = {"signup.answer": people if offer.state == "open" else entrants}
         if offer.state != "cancelled":
-            can["signup.change"] = frozenset({by})
+            can["signup.change"] = frozenset({organiser})
         until = get_end(offer, snapshot.zone)
         yield PendingItem(offer.id, tuple(requests), offer.title, until, can, is_optional=not requests)
 
@@ -41,11 +41,13 @@ def _list_changes(offer: Offer, day: str) -> Iterator[ActionRequest]:
 
     day: when the offer takes place, as text for the notice.
     """
-    by, has_left = offer.source.by, offer.state != offer.source.state
-    for one in offer.list_signups():
-        if one.is_news and not (one.status == "cancelled" and one.entrant.member == by):
-            says = _ORGANISER_LEFT if has_left else None
-            yield ActionRequest(f"signup-{one.status}", [one.entrant.member], one.entrant.time, by, day, says=says)
+    organiser, has_left = offer.source.by, offer.state != offer.source.state
+    for signup in offer.list_signups():
+        if signup.is_news and not (signup.status == "cancelled" and signup.entrant.member == organiser):
+            template = _ORGANISER_LEFT if has_left else None
+            yield ActionRequest(
+                f"signup-{signup.status}", [signup.entrant.member], signup.entrant.time, organiser, day, says=template
+            )
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
@@ -55,10 +57,10 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
         page, language = _PAGE.format(id=offer.id), snapshot.names.language
         if offer.state != "cancelled":
             yield Responsibility(offer.source.by, organises, page, offer.title or "", offer.day)
-        for one in offer.list_signups():
-            if one.status == "place":
+        for signup in offer.list_signups():
+            if signup.status == "place":
                 yield Responsibility(
-                    one.entrant.member, has_place, page, name_slot(offer, one.slot, language), offer.day
+                    signup.entrant.member, has_place, page, name_slot(offer, signup.slot, language), offer.day
                 )
 
 

@@ -23,35 +23,35 @@ def list_coming_offers(service: CouncilService, council: Council, first: date) -
     return [build_offer(service, council, one) for one in sorted(coming, key=lambda one: one.offer.day)]
 
 
-def list_past_offers(service: CouncilService, council: Council, day: date, most: int) -> list[Offer]:
-    """Return at most `most` sign-up lists from before `day` that were not cancelled, the latest first."""
+def list_past_offers(service: CouncilService, council: Council, day: date, limit: int) -> list[Offer]:
+    """Return at most `limit` sign-up lists from before `day` that were not cancelled, the latest first."""
     past = [one for one in council.signups.all() if one.offer.day < day.isoformat() and one.state != "cancelled"]
     past.sort(key=lambda one: one.offer.day, reverse=True)
-    return [build_offer(service, council, one) for one in past[:most]]
+    return [build_offer(service, council, one) for one in past[:limit]]
 
 
 def get_offer(service: CouncilService, council: Council, id: bytes) -> Offer:
     """Return the sign-up list with this id. Raises `Refused` if there is none."""
-    found = council.signups.find(id)
-    if found is None:
+    source = council.signups.find(id)
+    if source is None:
         raise Refused("unknown-operation", "That is not a sign-up list in this council.")
-    return build_offer(service, council, found)
+    return build_offer(service, council, source)
 
 
-def build_offer(service: CouncilService, council: Council, one: SignupList) -> Offer:
+def build_offer(service: CouncilService, council: Council, source: SignupList) -> Offer:
     """Return a sign-up list with its title and the names of its slots, and without people who have left.
 
     If there are several slots, those without a name get their number.
     """
-    members, count = council.head.members, len(one.places)
-    lines = (attachment_text(service, council, one.id, one.offer.names) or "").splitlines()
-    given = [" ".join(line.split()) for line in (lines + [""] * count)[:count]]
+    members, count = council.head.members, len(source.places)
+    lines = (attachment_text(service, council, source.id, source.offer.names) or "").splitlines()
+    slot_names = [" ".join(line.split()) for line in (lines + [""] * count)[:count]]
     return Offer(
-        format_operation_id(one.id),
-        one,
-        attachment_text(service, council, one.id, one.offer.title),
-        one.offer.day,
-        "cancelled" if one.is_cancelled(members) else one.state,
-        one.list_slots(members),
-        [name or (str(number) if count > 1 else "") for number, name in enumerate(given, 1)],
+        format_operation_id(source.id),
+        source,
+        attachment_text(service, council, source.id, source.offer.title),
+        source.offer.day,
+        "cancelled" if source.is_cancelled(members) else source.state,
+        source.list_slots(members),
+        [name or (str(number) if count > 1 else "") for number, name in enumerate(slot_names, 1)],
     )

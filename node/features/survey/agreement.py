@@ -31,8 +31,8 @@ def compare_councils(councils: Sequence[Sequence[StatementSums]]) -> Agreement:
     councils: for each council (at least one), how many members gave which answer to every statement.
     """
     shares = [
-        sorted(Fraction(yes, no + accept + yes) for no, accept, yes in said) for said in zip(*councils, strict=True)
+        sorted(Fraction(yes, no + accept + yes) for no, accept, yes in sums) for sums in zip(*councils, strict=True)
     ]
-    apart = [rows[-1] - rows[0] for rows in shares]
-    order = sorted(range(len(shares)), key=lambda place: ([-share for share in shares[place]], place))
-    return Agreement(order, apart.index(max(apart)), [rows[0] for rows in shares], apart)
+    spreads = [rows[-1] - rows[0] for rows in shares]
+    order = sorted(range(len(shares)), key=lambda index: ([-share for share in shares[index]], index))
+    return Agreement(order, spreads.index(max(spreads)), [rows[0] for rows in shares], spreads)

@@ -20,11 +20,11 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.light_client.survey_sums import SumProof, build_survey_question
 
 _DAY: Final = 86_400_000  # ms
-_OPEN_FOR: Final = (7 * _DAY, 14 * _DAY, 28 * _DAY)
-"""How long communes can answer, as the form offers it."""
+_DURATION_CHOICES: Final = (7 * _DAY, 14 * _DAY, 28 * _DAY)
+"""The form's choices for how long communes can answer a survey, in ms."""
 
 
-class _SurveyPart(NamedTuple):
+class _SurveyView(NamedTuple):
     """A survey as the page shows it.
 
     is_own: whether this council started the survey.
@@ -44,8 +44,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     It appears if this council consists of other councils, or if it or a parent council has had a survey.
     """
     councils = visit.service.councils
-    above = [councils[parent] for parent in visit.council.head.parents if parent in councils]
-    is_used = any(not one.back for council in (visit.council, *above) for one in council.surveys.all())
+    parents = [councils[parent] for parent in visit.council.head.parents if parent in councils]
+    is_used = any(not survey.back for council in (visit.council, *parents) for survey in council.surveys.all())
     if is_used or is_common_council(visit.council):
         name = get_reader(visit).language.gettext("What all communes think")
         yield SharedItem(8, "surveys", name, is_used=is_used)
@@ -65,14 +65,14 @@ def list_commune_questions(visit: Visit) -> Iterator[CommuneQuestion]:
     council, reader = visit.council, get_reader(visit)
     for survey in council.surveys.all():
         is_open = not survey.back and reader.now < survey.until
-        asked = queries.read_statements(visit.service, council, survey) if is_open else None
-        if asked is not None:
-            words = reader.language.gettext(
+        statements = queries.read_statements(visit.service, council, survey) if is_open else None
+        if statements is not None:
+            summary = reader.language.gettext(
                 "A survey. Communes that have sent their answers: %(number)s of %(communes)s.",
                 number=reader.language.number(len(survey.sums.keys() & council.head.seats.keys())),
                 communes=reader.language.number(len(council.head.seats)),
             )
-            yield CommuneQuestion(survey.until, asked.title, words, f"surveys#s{format_operation_id(survey.id)}")
+            yield CommuneQuestion(survey.until, statements.title, summary, f"surveys#s{format_operation_id(survey.id)}")
 
 
 @get("/c/{council:str}/surveys", sync_to_thread=False)
@@ -86,37 +86,45 @@ def show_surveys(visit: VisitDependency) -> Response[str]:
         visit,
         "surveys.html",
         "us",
-        surveys=[*_list_parent_parts(visit), *_list_own_parts(visit)],
+        surveys=[*_list_parent_surveys(visit), *_list_own_surveys(visit)],
         sums=partial(describe_sums, language=reader.language),
-        ends=[reader.now + span for span in _OPEN_FOR] if is_common_council(visit.council) else [],
+        ends=[reader.now + span for span in _DURATION_CHOICES] if is_common_council(visit.council) else [],
     )
 
 
-def _list_parent_parts(visit: Visit) -> Iterator[_SurveyPart]:
+def _list_parent_surveys(visit: Visit) -> Iterator[_SurveyView]:
     """Yield the surveys of the parent councils, which the reader's council can answer."""
     council, service = visit.council, visit.service
     may_open = not council.head.forming and visit.me in list_allowed_openers(council)
-    for parent in sorted(council.head.parents & service.councils.keys()):
-        above = service.councils[parent]
-        seat = next((seat for seat, link in above.head.seats.items() if link.council == council.id), None)
-        for it in queries.list_surveys(service, above):
-            survey = queries.get_survey(above, parse_operation_id(it.survey))
-            asked = queries.read_statements(service, above, survey)
-            vote = None if seat is None else queries.find_local_vote(service, above, survey, seat)
-            can_open = may_open and not it.over and asked is not None and vote is not None and vote.state == "unasked"
-            yield _SurveyPart(it, False, vote, build_survey_question(asked) if can_open and asked else None)
+    for parent_id in sorted(council.head.parents & service.councils.keys()):
+        parent = service.councils[parent_id]
+        seat = next((seat for seat, link in parent.head.seats.items() if link.council == council.id), None)
+        for details in queries.list_surveys(service, parent):
+            survey = queries.get_survey(parent, parse_operation_id(details.survey))
+            statements = queries.read_statements(service, parent, survey)
+            vote = None if seat is None else queries.find_local_vote(service, parent, survey, seat)
+            can_open = (
+                may_open
+                and not details.over
+                and statements is not None
+                and vote is not None
+                and vote.state == "unasked"
+            )
+            yield _SurveyView(
+                details, False, vote, build_survey_question(statements) if can_open and statements else None
+            )
 
 
-def _list_own_parts(visit: Visit) -> Iterator[_SurveyPart]:
+def _list_own_surveys(visit: Visit) -> Iterator[_SurveyView]:
     """Yield the surveys that this council sent to its member councils.
 
     If the reader is the delegate of a member council, each survey includes that council's progress.
     """
-    for it in queries.list_surveys(visit.service, visit.council):
-        survey = queries.get_survey(visit.council, parse_operation_id(it.survey))
+    for details in queries.list_surveys(visit.service, visit.council):
+        survey = queries.get_survey(visit.council, parse_operation_id(details.survey))
         is_delegate = visit.me in visit.council.head.seats
         vote = queries.find_local_vote(visit.service, visit.council, survey, visit.me) if is_delegate else None
-        yield _SurveyPart(it, True, vote)
+        yield _SurveyView(details, True, vote)
 
 
 class _Proof(Struct, frozen=True):
@@ -131,10 +139,10 @@ def get_proof(visit: VisitDependency, survey: FromPath[str]) -> _Proof:
 
     Only its delegate can fetch it.
     """
-    found = queries.get_survey(visit.council, parse_operation_id(survey))
+    loaded = queries.get_survey(visit.council, parse_operation_id(survey))
     proof: SumProof | None = None
     if visit.me in visit.council.head.seats:
-        proof = queries.find_local_proof(visit.service, visit.council, found, visit.me)
+        proof = queries.find_local_proof(visit.service, visit.council, loaded, visit.me)
     if proof is None:
         raise AccessDenied
     return _Proof([part.hex() for part in proof])

@@ -44,10 +44,10 @@ _read_sums = lru_cache(_CACHED_SUMS)(read_certified_sums)
 
 def get_survey(council: Council, id: bytes) -> Survey:
     """Return the survey with this id. Raises `Refused` if there is none."""
-    found = council.surveys.survey(id)
-    if found is None:
+    survey = council.surveys.survey(id)
+    if survey is None:
         raise Refused("unknown-operation", "That is no survey in this council.")
-    return found
+    return survey
 
 
 def list_surveys(service: CouncilService, council: Council) -> list[SurveyAnswer]:
@@ -57,8 +57,8 @@ def list_surveys(service: CouncilService, council: Council) -> list[SurveyAnswer
 
 def list_parent_surveys(service: CouncilService, council: Council) -> list[SurveyAnswer]:
     """Return the surveys of the parent councils, which this council can answer."""
-    above = sorted(council.head.parents & service.councils.keys())
-    return [one for parent in above for one in list_surveys(service, service.councils[parent])]
+    parents = sorted(council.head.parents & service.councils.keys())
+    return [survey for parent in parents for survey in list_surveys(service, service.councils[parent])]
 
 
 def read_statements(service: CouncilService, council: Council, survey: Survey) -> SurveyStatements | None:
@@ -75,22 +75,22 @@ def _list_sums(service: CouncilService, council: Council, survey: Survey) -> dic
 
     If a council has sent several results, the first valid one counts.
     """
-    asked, found = read_statements(service, council, survey), dict[bytes, CertifiedSums]()
-    for seat, link in council.head.seats.items() if asked is not None else ():
+    statements, by_seat = read_statements(service, council, survey), dict[bytes, CertifiedSums]()
+    for seat, link in council.head.seats.items() if statements is not None else ():
         for operation in survey.sums.get(seat, ()):
             proof = _load_proof(service, council, operation)
-            sums = None if proof is None or asked is None else _read_sums(asked, link.council, proof)
+            sums = None if proof is None or statements is None else _read_sums(statements, link.council, proof)
             if isinstance(sums, CertifiedSums):
-                found[seat] = sums
+                by_seat[seat] = sums
                 break
-    return found
+    return by_seat
 
 
 def _load_proof(service: CouncilService, council: Council, operation: bytes) -> SumProof | None:
-    envelope, said = service.find_envelope(council.id, operation), council.surveys.said[operation].body
-    assert isinstance(said, SurveySum)
-    parts = [] if envelope is None else [envelope.contents[getattr(said, name)] for name in SumProof._fields]
-    data = [one.data for one in parts if one is not None]
+    envelope, body = service.find_envelope(council.id, operation), council.surveys.said[operation].body
+    assert isinstance(body, SurveySum)
+    parts = [] if envelope is None else [envelope.contents[getattr(body, name)] for name in SumProof._fields]
+    data = [part.data for part in parts if part is not None]
     return SumProof(*data) if len(data) == len(SumProof._fields) else None
 
 
@@ -101,53 +101,53 @@ def build_survey(service: CouncilService, council: Council, survey: Survey) -> S
     """
     names, sums = PeopleNames(service, council), {} if survey.back else _list_sums(service, council, survey)
     title = attachment_text(service, council, survey.id, survey.asked.title)
-    back = survey.back or survey.asked.title in council.erased(survey.id)
-    found = compare_councils([one.sums for one in sums.values()]) if sums else None
-    called = {seat: names.person(seat).name for seat in council.head.seats}
+    is_withdrawn = survey.back or survey.asked.title in council.erased(survey.id)
+    agreement = compare_councils([result.sums for result in sums.values()]) if sums else None
+    seat_names = {seat: names.person(seat).name for seat in council.head.seats}
     return SurveyAnswer(
         survey=format_operation_id(survey.id),
         council=format_operation_id(council.id),
-        title=None if back else title,
-        text=None if back else attachment_text(service, council, survey.id, survey.asked.text),
+        title=None if is_withdrawn else title,
+        text=None if is_withdrawn else attachment_text(service, council, survey.id, survey.asked.text),
         by=names.person(survey.by),
         time=survey.time,
         until=survey.until,
-        back=back,
-        over=back or service.clock() >= survey.until,
+        back=is_withdrawn,
+        over=is_withdrawn or service.clock() >= survey.until,
         statements=[
             StatementAnswer(
-                words=words,
-                lowest=None if found is None else found.lowest[place].as_integer_ratio(),
-                apart=None if found is None else found.apart[place].as_integer_ratio(),
+                words=text,
+                lowest=None if agreement is None else agreement.lowest[index].as_integer_ratio(),
+                apart=None if agreement is None else agreement.apart[index].as_integer_ratio(),
             )
-            for place, words in enumerate(survey.asked.statements)
+            for index, text in enumerate(survey.asked.statements)
         ],
         councils=sorted(
             (
                 SurveyedCouncil(
                     seat=format_operation_id(seat),
-                    council=format_operation_id(one.council),
-                    name=called[seat],
-                    ballot=format_operation_id(one.ballot),
-                    people=one.people,
-                    voted=one.voted,
-                    signed=one.signed,
-                    sums=list(one.sums),
+                    council=format_operation_id(result.council),
+                    name=seat_names[seat],
+                    ballot=format_operation_id(result.ballot),
+                    people=result.people,
+                    voted=result.voted,
+                    signed=result.signed,
+                    sums=list(result.sums),
                 )
-                for seat, one in sums.items()
+                for seat, result in sums.items()
             ),
-            key=lambda one: (one.name.casefold(), one.seat),
+            key=lambda row: (row.name.casefold(), row.seat),
         ),
-        missing=sorted((called[seat] for seat in council.head.seats if seat not in sums), key=str.casefold),
-        order=list(range(len(survey.asked.statements))) if found is None else found.order,
-        differ=None if found is None or len(sums) < _MIN_COMPARED else found.differ,
+        missing=sorted((seat_names[seat] for seat in council.head.seats if seat not in sums), key=str.casefold),
+        order=list(range(len(survey.asked.statements))) if agreement is None else agreement.order,
+        differ=None if agreement is None or len(sums) < _MIN_COMPARED else agreement.differ,
     )
 
 
 def list_local_votes(service: CouncilService, council: Council, survey: Survey) -> list[LocalSurveyVote]:
     """Return the progress in answering a survey of each member council whose log is on this node."""
-    found = (find_local_vote(service, council, survey, seat) for seat in council.head.seats)
-    return [one for one in found if one is not None]
+    votes = (find_local_vote(service, council, survey, seat) for seat in council.head.seats)
+    return [vote for vote in votes if vote is not None]
 
 
 def find_local_vote(service: CouncilService, council: Council, survey: Survey, seat: bytes) -> LocalSurveyVote | None:
@@ -155,10 +155,13 @@ def find_local_vote(service: CouncilService, council: Council, survey: Survey, s
 
     seat: the id of its membership in the council that asks.
     """
-    asked, child = read_statements(service, council, survey), service.councils.get(council.head.seats[seat].council)
-    if child is None or asked is None:
+    statements, child = (
+        read_statements(service, council, survey),
+        service.councils.get(council.head.seats[seat].council),
+    )
+    if child is None or statements is None:
         return None
-    ballot = _find_ballot(child, asked)
+    ballot = _find_ballot(child, statements)
     if ballot is None:
         state: SurveyVoteState = "unasked"
     elif seat in _list_sums(service, council, survey):
@@ -166,7 +169,7 @@ def find_local_vote(service: CouncilService, council: Council, survey: Survey, s
     elif not ballot.certified:
         state = "open"
     else:
-        state = "few" if build_proof(service, child, ballot, asked) is None else "ready"
+        state = "few" if build_proof(service, child, ballot, statements) is None else "ready"
     return LocalSurveyVote(
         seat=format_operation_id(seat),
         council=format_operation_id(child.id),
@@ -181,23 +184,30 @@ def find_local_proof(service: CouncilService, council: Council, survey: Survey, 
 
     seat: the id of the member council's membership in `council`, which runs the survey.
     """
-    asked, child = read_statements(service, council, survey), service.councils.get(council.head.seats[seat].council)
-    ballot = None if child is None or asked is None else _find_ballot(child, asked)
-    return None if child is None or asked is None or ballot is None else build_proof(service, child, ballot, asked)
+    statements, child = (
+        read_statements(service, council, survey),
+        service.councils.get(council.head.seats[seat].council),
+    )
+    ballot = None if child is None or statements is None else _find_ballot(child, statements)
+    return (
+        None
+        if child is None or statements is None or ballot is None
+        else build_proof(service, child, ballot, statements)
+    )
 
 
-def _find_ballot(council: Council, asked: SurveyStatements) -> Ballot | None:
+def _find_ballot(council: Council, statements: SurveyStatements) -> Ballot | None:
     """Return the ballot in which a council's members answer a survey, or None.
 
     If there are several, it is the latest one that has a result, or otherwise the latest one.
     """
-    wanted = build_survey_question(asked)
-    found = [
+    question = build_survey_question(statements)
+    matches = [
         ballot
         for ballot in council.box.ballots.values()
-        if {name: getattr(ballot.body.question, name) for name in wanted} == wanted and not ballot.refused()
+        if {name: getattr(ballot.body.question, name) for name in question} == question and not ballot.refused()
     ]
-    return max(found, key=lambda ballot: (bool(ballot.certified), ballot.body.deadline, ballot.id), default=None)
+    return max(matches, key=lambda ballot: (bool(ballot.certified), ballot.body.deadline, ballot.id), default=None)
 
 
 def build_proof(
@@ -210,6 +220,6 @@ def build_proof(
     leg = build_first_leg(council, build_operation_loader(service, council), ballot)
     if not isinstance(leg, TraceLeg) or leg.ballot is None:
         return None
-    epochs = encode([list(one) for one in leg.epochs])
+    epochs = encode([list(epoch) for epoch in leg.epochs])
     proof = SumProof(leg.founding, epochs, leg.ballot.record, leg.ballot.signatures, leg.ballot.opening)
     return None if isinstance(_read_sums(statements, council.id, proof), Refusal) else proof

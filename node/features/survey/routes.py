@@ -19,22 +19,22 @@ def surveys(local: NodeDependency, council: FromPath[str], above: FromQuery[bool
 
     above: return those of the parent councils instead, which this council can answer.
     """
-    found = local.get_council(council)
-    return (queries.list_parent_surveys if above else queries.list_surveys)(local.service, found)
+    loaded = local.get_council(council)
+    return (queries.list_parent_surveys if above else queries.list_surveys)(local.service, loaded)
 
 
 @get(f"{_BASE}/{{survey:str}}", sync_to_thread=False)
 def survey(local: NodeDependency, council: FromPath[str], survey: FromPath[str]) -> SurveyAnswer:
     """Return one survey: how each council answered, and where all of them agree."""
-    found = local.get_council(council)
-    return queries.build_survey(local.service, found, queries.get_survey(found, parse_operation_id(survey)))
+    loaded = local.get_council(council)
+    return queries.build_survey(local.service, loaded, queries.get_survey(loaded, parse_operation_id(survey)))
 
 
 @get(f"{_BASE}/{{survey:str}}/votes", sync_to_thread=False)
 def survey_votes(local: NodeDependency, council: FromPath[str], survey: FromPath[str]) -> list[LocalSurveyVote]:
     """Return the progress in answering a survey of each member council whose log is on this node."""
-    found = local.get_council(council)
-    return queries.list_local_votes(local.service, found, queries.get_survey(found, parse_operation_id(survey)))
+    loaded = local.get_council(council)
+    return queries.list_local_votes(local.service, loaded, queries.get_survey(loaded, parse_operation_id(survey)))
 
 
 @get(f"{_BASE}/{{survey:str}}/votes/{{ballot:str}}", sync_to_thread=False, media_type="application/cbor")
@@ -46,11 +46,13 @@ def survey_proof(
     The response is a CBOR list of the attachments, in order, for the operation `survey.sum` that publishes these
     totals. The request is refused if they cannot be published, for example because fewer than five people voted.
     """
-    above, id = local.get_council(council), parse_operation_id(ballot)
-    asked = queries.read_statements(local.service, above, queries.get_survey(above, parse_operation_id(survey)))
-    home = next((one for one in local.service.councils.values() if id in one.box.ballots), None)
+    parent, id = local.get_council(council), parse_operation_id(ballot)
+    statements = queries.read_statements(local.service, parent, queries.get_survey(parent, parse_operation_id(survey)))
+    child = next((one for one in local.service.councils.values() if id in one.box.ballots), None)
     proof = (
-        None if home is None or asked is None else queries.build_proof(local.service, home, home.box.ballots[id], asked)
+        None
+        if child is None or statements is None
+        else queries.build_proof(local.service, child, child.box.ballots[id], statements)
     )
     if proof is None:
         raise Refused("survey-few", "This result cannot be published: it needs the votes of at least five people.")

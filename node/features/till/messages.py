@@ -20,7 +20,7 @@ def describe_keepers(answer: TillAnswer, reader: Reader) -> str:
     If there are none, it asks the members to choose one.
     """
     language = reader.language
-    names = [language.gettext("you") if one.membership == reader.me else one.name for one in answer.keepers]
+    names = [language.gettext("you") if person.membership == reader.me else person.name for person in answer.keepers]
     if not names:
         return language.gettext("We have no treasurer. Choose one, or nothing can be paid from the common fund.")
     if answer.chosen:
@@ -34,23 +34,27 @@ def describe_balance(answer: PurseAnswer, reader: Reader) -> list[str]:
     """Describe the common fund's balance: the total, the parts in cash and at the bank, and any unconfirmed amount."""
     language, unit = reader.language, answer.unit
     if answer.there < 0:
-        short = language.money(-answer.there, unit)
-        found = [language.gettext("%(amount)s more left the common fund than came in. Count the money.", amount=short)]
+        shortfall = language.money(-answer.there, unit)
+        sentences = [
+            language.gettext("%(amount)s more left the common fund than came in. Count the money.", amount=shortfall)
+        ]
     else:
-        whole = answer.there + sum(one.amount for one in answer.places)
-        found = [language.gettext("There is %(amount)s in the common fund.", amount=language.money(whole, unit))]
+        total = answer.there + sum(place.amount for place in answer.places)
+        sentences = [language.gettext("There is %(amount)s in the common fund.", amount=language.money(total, unit))]
         if answer.places:
-            found.append(language.gettext("In cash: %(amount)s.", amount=language.money(answer.there, unit)))
-    for one in answer.places:
-        amount = language.money(one.amount, unit)
-        if one.name == "bank":
-            found.append(language.gettext("At the bank: %(amount)s.", amount=amount))
+            sentences.append(language.gettext("In cash: %(amount)s.", amount=language.money(answer.there, unit)))
+    for place in answer.places:
+        amount = language.money(place.amount, unit)
+        if place.name == "bank":
+            sentences.append(language.gettext("At the bank: %(amount)s.", amount=amount))
         else:
-            found.append(language.gettext("%(place)s: %(amount)s.", place=one.name, amount=amount))
+            sentences.append(language.gettext("%(place)s: %(amount)s.", place=place.name, amount=amount))
     if answer.on_way:
-        way = language.money(abs(answer.on_way), answer.unit)
-        found.append(language.gettext("%(amount)s is on its way: not everyone has confirmed it yet.", amount=way))
-    return found
+        in_transit = language.money(abs(answer.on_way), answer.unit)
+        sentences.append(
+            language.gettext("%(amount)s is on its way: not everyone has confirmed it yet.", amount=in_transit)
+        )
+    return sentences
 
 
 def describe_pot(answer: PotAnswer, unit: str, reader: Reader) -> str:
@@ -59,19 +63,19 @@ def describe_pot(answer: PotAnswer, unit: str, reader: Reader) -> str:
     unit: the currency.
     """
     language, left = reader.language, answer.apart - answer.spent
-    what = {
+    values = {
         "name": answer.name,
         "apart": language.money(answer.apart, unit),
         "spent": language.money(answer.spent, unit),
         "left": language.money(abs(left), unit),
     }
     if not answer.apart and answer.spent > 0:
-        return language.gettext("Spent on %(name)s: %(spent)s.", **what)
+        return language.gettext("Spent on %(name)s: %(spent)s.", **values)
     if left < 0:
         return language.gettext(
-            "Set aside for %(name)s: %(apart)s. Spent: %(spent)s. That is %(left)s too much.", **what
+            "Set aside for %(name)s: %(apart)s. Spent: %(spent)s. That is %(left)s too much.", **values
         )
-    return language.gettext("Set aside for %(name)s: %(apart)s. Spent: %(spent)s. Left: %(left)s.", **what)
+    return language.gettext("Set aside for %(name)s: %(apart)s. Spent: %(spent)s. Left: %(left)s.", **values)
 
 
 def describe_held_money(answer: HeldAnswer, unit: str, reader: Reader) -> str:
@@ -90,14 +94,14 @@ def describe_held_money(answer: HeldAnswer, unit: str, reader: Reader) -> str:
 def describe_movement(answer: MoveAnswer, reader: Reader) -> str:
     """Describe who paid what to whom, or what else an entry about the common fund records."""
     if answer.held:
-        kept = {"amount": reader.language.money(abs(answer.amount), answer.unit), "name": answer.held}
+        held_values = {"amount": reader.language.money(abs(answer.amount), answer.unit), "name": answer.held}
         if answer.amount < 0:
-            return reader.language.gettext("Returned to %(name)s: %(amount)s.", **kept)
-        return reader.language.gettext("Held for %(name)s: %(amount)s.", **kept)
+            return reader.language.gettext("Returned to %(name)s: %(amount)s.", **held_values)
+        return reader.language.gettext("Held for %(name)s: %(amount)s.", **held_values)
     if answer.gave or answer.had:
         return f"{describe_payment(answer, reader.language)}."
-    language, mine = reader.language, answer.who is not None and answer.who.membership == reader.me
-    what = {
+    language, is_own = reader.language, answer.who is not None and answer.who.membership == reader.me
+    values = {
         "amount": language.money(abs(answer.amount), answer.unit),
         "name": "" if answer.who is None else answer.who.name,
         "pot": answer.pot,
@@ -105,44 +109,44 @@ def describe_movement(answer: MoveAnswer, reader: Reader) -> str:
     }
     match answer.sort:
         case "bought" if answer.pot:
-            if mine:
-                return language.gettext("You bought something for %(pot)s: %(amount)s.", **what)
-            return language.gettext("%(name)s bought something for %(pot)s: %(amount)s.", **what)
-        case "bought" if mine:
-            return language.gettext("You bought something for us: %(amount)s.", **what)
+            if is_own:
+                return language.gettext("You bought something for %(pot)s: %(amount)s.", **values)
+            return language.gettext("%(name)s bought something for %(pot)s: %(amount)s.", **values)
+        case "bought" if is_own:
+            return language.gettext("You bought something for us: %(amount)s.", **values)
         case "bought":
-            return language.gettext("%(name)s bought something for us: %(amount)s.", **what)
-        case "earned" if mine:
-            return language.gettext("For your work for us: %(amount)s.", **what)
+            return language.gettext("%(name)s bought something for us: %(amount)s.", **values)
+        case "earned" if is_own:
+            return language.gettext("For your work for us: %(amount)s.", **values)
         case "earned":
-            return language.gettext("For the work %(name)s did for us: %(amount)s.", **what)
-        case "back" if mine:
-            return language.gettext("The common fund paid you %(amount)s.", **what)
+            return language.gettext("For the work %(name)s did for us: %(amount)s.", **values)
+        case "back" if is_own:
+            return language.gettext("The common fund paid you %(amount)s.", **values)
         case "back":
-            return language.gettext("The common fund paid %(name)s %(amount)s.", **what)
-        case "lent" if mine:
-            return language.gettext("You lent the common fund %(amount)s.", **what)
+            return language.gettext("The common fund paid %(name)s %(amount)s.", **values)
+        case "lent" if is_own:
+            return language.gettext("You lent the common fund %(amount)s.", **values)
         case "lent":
-            return language.gettext("%(name)s lent the common fund %(amount)s.", **what)
+            return language.gettext("%(name)s lent the common fund %(amount)s.", **values)
         case "in" if answer.author.membership == reader.me:
-            return language.gettext("You paid %(amount)s into the common fund.", **what)
+            return language.gettext("You paid %(amount)s into the common fund.", **values)
         case "in":
-            return language.gettext("%(author)s paid %(amount)s into the common fund.", **what)
+            return language.gettext("%(author)s paid %(amount)s into the common fund.", **values)
         case "out" if answer.pot:
-            return language.gettext("Paid from the common fund for %(pot)s: %(amount)s.", **what)
+            return language.gettext("Paid from the common fund for %(pot)s: %(amount)s.", **values)
         case "out":
-            return language.gettext("Paid from the common fund: %(amount)s.", **what)
+            return language.gettext("Paid from the common fund: %(amount)s.", **values)
         case "apart" if answer.pot:
-            return language.gettext("Set aside for %(pot)s: %(amount)s.", **what)
+            return language.gettext("Set aside for %(pot)s: %(amount)s.", **values)
         case "counted" if answer.author.membership == reader.me and answer.amount < 0:
-            return language.gettext("You counted the money: %(amount)s less than recorded.", **what)
+            return language.gettext("You counted the money: %(amount)s less than recorded.", **values)
         case "counted" if answer.author.membership == reader.me:
-            return language.gettext("You counted the money: %(amount)s more than recorded.", **what)
+            return language.gettext("You counted the money: %(amount)s more than recorded.", **values)
         case "counted" if answer.amount < 0:
-            return language.gettext("%(author)s counted the money: %(amount)s less than recorded.", **what)
+            return language.gettext("%(author)s counted the money: %(amount)s less than recorded.", **values)
         case "counted":
-            return language.gettext("%(author)s counted the money: %(amount)s more than recorded.", **what)
-    return language.gettext("%(author)s recorded something else about our money: %(amount)s.", **what)
+            return language.gettext("%(author)s counted the money: %(amount)s more than recorded.", **values)
+    return language.gettext("%(author)s recorded something else about our money: %(amount)s.", **values)
 
 
 def describe_entry_state(answer: MoveAnswer, reader: Reader) -> str:
@@ -177,15 +181,15 @@ def describe_entry_state(answer: MoveAnswer, reader: Reader) -> str:
     return ""
 
 
-def describe_difference(more: int, unit: str, language: Language) -> str:
+def describe_difference(difference: int, unit: str, language: Language) -> str:
     """Describe by how much the money that someone has counted in the fund differs from the recorded balance.
 
-    more: how much more was counted, in the smallest coin of the currency `unit`.
+    difference: how much more was counted, in the smallest coin of the currency `unit`.
     """
-    amount = language.money(abs(more), unit)
-    if more > 0:
+    amount = language.money(abs(difference), unit)
+    if difference > 0:
         return language.gettext("That is %(amount)s more than recorded here. Is an entry missing?", amount=amount)
-    if more < 0:
+    if difference < 0:
         return language.gettext("That is %(amount)s less than recorded here. Is an entry missing?", amount=amount)
     return language.gettext("This matches what is recorded here.")
 

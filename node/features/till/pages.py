@@ -62,46 +62,44 @@ class AmountResult(msgspec.Struct, frozen=True):
 
 @get("/c/{council:str}/till", sync_to_thread=False)
 def show_common_fund(visit: VisitDependency) -> Response[str]:
-    """Show the page of the common fund: how much there is, what the reader is asked to confirm, and the latest
-    entries.
-    """
+    """Show the common fund's page: the balances, what the reader is asked to confirm, and the latest entries."""
     reader = get_reader(visit)
-    found = ours(visit.service, visit.council, visit.names, visit.me, _MAX_SHOWN)
+    fund = ours(visit.service, visit.council, visit.names, visit.me, _MAX_SHOWN)
 
-    def told(one: MoveAnswer) -> tuple[MoveAnswer, str, str]:
-        return one, messages.describe_movement(one, reader), messages.describe_entry_state(one, reader)
+    def build_row(move: MoveAnswer) -> tuple[MoveAnswer, str, str]:
+        return move, messages.describe_movement(move, reader), messages.describe_entry_state(move, reader)
 
     return render_page(
         visit,
         "till.html",
         "us",
-        it=found,
+        it=fund,
         keeps=visit.me in visit.council.book.keepers(),
-        keepers=messages.describe_keepers(found, reader),
+        keepers=messages.describe_keepers(fund, reader),
         stands=[
             (
-                messages.describe_balance(one, reader),
-                [(pot, messages.describe_pot(pot, one.unit, reader)) for pot in one.pots],
+                messages.describe_balance(purse, reader),
+                [(pot, messages.describe_pot(pot, purse.unit, reader)) for pot in purse.pots],
             )
-            for one in found.stands
+            for purse in fund.stands
         ],
         held=[
-            (one.name, messages.describe_held_money(one, stand.unit, reader))
-            for stand in found.stands
-            for one in stand.held
+            (held.name, messages.describe_held_money(held, purse.unit, reader))
+            for purse in fund.stands
+            for held in purse.held
         ],
-        pots=sorted({pot.name for one in found.stands for pot in one.pots}),
+        pots=sorted({pot.name for purse in fund.stands for pot in purse.pots}),
         decisions=[
-            (one.on, one.title)
-            for one in list_decisions(visit.service, visit.council, most=_MAX_DECISIONS)
-            if one.on is not None and one.title is not None and one.ended is None
+            (decision.on, decision.title)
+            for decision in list_decisions(visit.service, visit.council, most=_MAX_DECISIONS)
+            if decision.on is not None and decision.title is not None and decision.ended is None
         ],
-        asked=[told(one) for one in found.asked],
-        owed=[told(one) for one in found.owed],
-        moves=[told(one) for one in found.moves],
+        asked=[build_row(move) for move in fund.asked],
+        owed=[build_row(move) for move in fund.owed],
+        moves=[build_row(move) for move in fund.moves],
         shown=_SHOWN_AT_ONCE,
-        currencies=[] if found.unit else list_currencies(reader.language.code),
-        usual=found.unit or guess_currency(visit.browser.headers.get("accept-language", "")),
+        currencies=[] if fund.unit else list_currencies(reader.language.code),
+        usual=fund.unit or guess_currency(visit.browser.headers.get("accept-language", "")),
         today=(day := today(reader.now, reader.language.zone).isoformat()),
         receipted=has_receipts(visit.hall.local.config, visit.council, day[:4]),
         not_here=reader.language.gettext(messages.LOCATION_NOTICE),
@@ -115,20 +113,22 @@ def parse_typed_amount(visit: VisitDependency, data: JSONBody[AmountRequest]) ->
 
     If the amount is the result of counting the fund's cash, also return its difference from the recorded balance.
     """
-    language, found = get_reader(visit).language, parse_amount(data.amount, data.unit)
-    if isinstance(found, UnclearAmount):
-        return Response({"rule": "amount", "message": describe_amount_error(found, language)}, status_code=400)
-    if not found.amount and not data.counted:
+    language, parsed = get_reader(visit).language, parse_amount(data.amount, data.unit)
+    if isinstance(parsed, UnclearAmount):
+        return Response({"rule": "amount", "message": describe_amount_error(parsed, language)}, status_code=400)
+    if not parsed.amount and not data.counted:
         return Response({"rule": "amount", "message": language.gettext("Write how much it was.")}, status_code=400)
-    more = _compute_difference(visit, found) if data.counted else 0
+    difference = _compute_difference(visit, parsed) if data.counted else 0
     return Response(
-        AmountResult(found.amount, found.unit, more, messages.describe_difference(more, found.unit, language))
+        AmountResult(
+            parsed.amount, parsed.unit, difference, messages.describe_difference(difference, parsed.unit, language)
+        )
     )
 
 
-def _compute_difference(visit: VisitDependency, found: Money) -> int:
-    stands = ours(visit.service, visit.council, visit.names, visit.me, 0).stands
-    return found.amount - next((one.there for one in stands if one.unit == found.unit), 0)
+def _compute_difference(visit: VisitDependency, counted: Money) -> int:
+    purses = ours(visit.service, visit.council, visit.names, visit.me, 0).stands
+    return counted.amount - next((purse.there for purse in purses if purse.unit == counted.unit), 0)
 
 
 @post("/c/{council:str}/till/copied", status_code=200, sync_to_thread=False)
@@ -146,8 +146,8 @@ def download_receipts(visit: VisitDependency, year: FromPath[str]) -> Response[b
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
     data = pack_yearly_receipts(visit.hall.local.config, visit.council, year)
-    saved = {"content-disposition": f'attachment; filename="receipts-{int(year)}.zip"'}
-    return Response(data, media_type="application/zip", headers=saved)
+    headers = {"content-disposition": f'attachment; filename="receipts-{int(year)}.zip"'}
+    return Response(data, media_type="application/zip", headers=headers)
 
 
 ROUTES = [parse_typed_amount, store_receipt_copies, download_receipts, show_common_fund]

@@ -15,46 +15,44 @@ from protocol.ids import parse_operation_id
 
 def get_payment(service: CouncilService, council: Council, names: PeopleNames, entry: bytes) -> SampledAnswer:
     """Return the details of the payment that the accounting entry with the id `entry` records."""
-    written = council.book.entry(entry)
-    (found,) = build_export_items(
-        service, council, names, [] if written is None else [written], hours=False, whole=True
-    )
-    return build_payment(council, names, found)
+    signed = council.book.entry(entry)
+    (item,) = build_export_items(service, council, names, [] if signed is None else [signed], hours=False, whole=True)
+    return build_payment(council, names, item)
 
 
-def build_payment(council: Council, names: PeopleNames, one: NamedEntry) -> SampledAnswer:
+def build_payment(council: Council, names: PeopleNames, entry: NamedEntry) -> SampledAnswer:
     """Convert an accounting entry into the API's description of a payment: who gave how much to whom, and for what."""
-    id = parse_operation_id(one.id)
+    id = parse_operation_id(entry.id)
 
-    def called(sign: int) -> list[str]:
-        return [_name_account(line.account, names) for line in one.lines if line.amount * sign > 0]
+    def name_accounts(sign: int) -> list[str]:
+        return [_name_account(line.account, names) for line in entry.lines if line.amount * sign > 0]
 
     return SampledAnswer(
-        entry=one.id,
-        day=one.day,
-        unit=one.unit,
-        amount=sum(line.amount for line in one.lines if line.amount > 0),
-        what=one.what,
-        accounts=[line.account.name for line in one.lines],
+        entry=entry.id,
+        day=entry.day,
+        unit=entry.unit,
+        amount=sum(line.amount for line in entry.lines if line.amount > 0),
+        what=entry.what,
+        accounts=[line.account.name for line in entry.lines],
         receipts=len(council.book.receipts(id)),
-        gave=called(1),
-        had=called(-1),
-        due=is_due(one),
+        gave=name_accounts(1),
+        had=name_accounts(-1),
+        due=is_due(entry),
         remarks=len(council.talk.thread.get(id, ())),
     )
 
 
-def is_due(one: NamedEntry) -> bool:
+def is_due(entry: NamedEntry) -> bool:
     """Return whether an accounting entry only charges contributions to households, rather than recording a payment.
 
     Such an entry moves no money, so it has no receipt to check.
     """
-    return one.heading == CONTRIBUTIONS_HEADING and all(line.account.sort != PLACE_ACCOUNT for line in one.lines)
+    return entry.heading == CONTRIBUTIONS_HEADING and all(line.account.sort != PLACE_ACCOUNT for line in entry.lines)
 
 
 def _name_account(account: NamedAccount, names: PeopleNames) -> str:
-    if held := find_deposit_owner(account.sort, account.name):
-        return names.language.gettext("money held for %(name)s", name=held)
+    if owner := find_deposit_owner(account.sort, account.name):
+        return names.language.gettext("money held for %(name)s", name=owner)
     if account.name:
         return (
             get_place_names(names.language).get(account.name, account.name)

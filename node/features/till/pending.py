@@ -31,40 +31,55 @@ _ANNOUNCED: Final = gettext_noop(
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    keepers = snapshot.members & snapshot.council.book.keepers()
-    for one in list_unconfirmed_entries(snapshot):
-        entry = one.entry
+    treasurers = snapshot.members & snapshot.council.book.keepers()
+    for unconfirmed in list_unconfirmed_entries(snapshot):
+        entry = unconfirmed.entry
         if find_movement(entry.body) is None:
             continue
-        able = one.list_confirmers(snapshot, keepers) if one.needs_common_yes or one.has_departed else NO_MEMBERS
+        confirmers = (
+            unconfirmed.list_confirmers(snapshot, treasurers)
+            if unconfirmed.needs_common_yes or unconfirmed.has_departed
+            else NO_MEMBERS
+        )
         time, author = entry.time, entry.author
-        if (
-            one.has_departed and not one.asked
-        ):  # someone who has left cannot answer: the author can undo the entry, or a treasurer can confirm it
-            ask = ActionRequest("untold", snapshot.members & {author}, time, author, together=True)
-            asks = [
-                ask,
-                ask._replace(kind="till", members=able - {author}),
-                *one.build_denial_requests(snapshot, "untold"),
+        if unconfirmed.has_departed and not unconfirmed.asked:
+            # Someone who has left cannot answer. The author can undo the entry, or a treasurer can confirm it.
+            request = ActionRequest("untold", snapshot.members & {author}, time, author, together=True)
+            requests = [
+                request,
+                request._replace(kind="till", members=confirmers - {author}),
+                *unconfirmed.build_denial_requests(snapshot, "untold"),
             ]
-            yield one.build_item(snapshot, asks, able)
+            yield unconfirmed.build_item(snapshot, requests, confirmers)
             continue
-        alone = snapshot.members if one.needs_common_yes and not able and not one.denied_by else NO_MEMBERS
-        # The person whose own money it is confirms first, or is only informed.
-        informed = one.asked - able if one.silent else NO_MEMBERS
-        sorts = {"till": (one.asked | able) - informed, "keeper": alone - one.asked}
-        asks = [ActionRequest(sort, whom, time, author, together=True) for sort, whom in sorts.items()]
-        asks.append(one.announce(snapshot, asks[0]._replace(members=informed), _ANNOUNCED))
-        found = one.build_item(snapshot, [*asks, *one.build_denial_requests(snapshot, "untold")], able)
-        yield found._replace(can={**found.can, "motion.move": alone})
+        can_elect = (
+            snapshot.members
+            if unconfirmed.needs_common_yes and not confirmers and not unconfirmed.denied_by
+            else NO_MEMBERS
+        )
+        # If the entry counts without confirmation, the person whose money it concerns is only informed.
+        informed = unconfirmed.asked - confirmers if unconfirmed.silent else NO_MEMBERS
+        recipients = {"till": (unconfirmed.asked | confirmers) - informed, "keeper": can_elect - unconfirmed.asked}
+        requests = [ActionRequest(kind, members, time, author, together=True) for kind, members in recipients.items()]
+        requests.append(unconfirmed.announce(snapshot, requests[0]._replace(members=informed), _ANNOUNCED))
+        item = unconfirmed.build_item(
+            snapshot, [*requests, *unconfirmed.build_denial_requests(snapshot, "untold")], confirmers
+        )
+        yield item._replace(can={**item.can, "motion.move": can_elect})
 
 
 def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
     """Yield the council's debts to its members, such as for purchases for everyone that were not reimbursed yet."""
-    for one in list_unpaid_claims(snapshot.service, snapshot.council, snapshot.names):
-        if one.who is not None and one.who.membership is not None:
-            who = parse_operation_id(one.who.membership)
-            yield Debt(b"", who, one.unit, one.amount, partial(snapshot.names.language.money, one.amount, one.unit))
+    for claim in list_unpaid_claims(snapshot.service, snapshot.council, snapshot.names):
+        if claim.who is not None and claim.who.membership is not None:
+            creditor = parse_operation_id(claim.who.membership)
+            yield Debt(
+                b"",
+                creditor,
+                claim.unit,
+                claim.amount,
+                partial(snapshot.names.language.money, claim.amount, claim.unit),
+            )
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
@@ -73,10 +88,10 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
     `node/pending/motions.py` covers treasurers who were chosen.
     """
     book, head = snapshot.council.book, snapshot.council.head
-    chosen = any(is_treasurer_office(office) and holders for office, holders in head.offices.items())
-    if not chosen and (
+    has_treasurer = any(is_treasurer_office(office) and holders for office, holders in head.offices.items())
+    if not has_treasurer and (
         any(map(is_money, book.units()))
-        or any(is_money(one.entry.body.unit) for one in list_unconfirmed_entries(snapshot))
+        or any(is_money(item.entry.body.unit) for item in list_unconfirmed_entries(snapshot))
     ):
         for member in book.keepers():
             yield Responsibility(member, gettext_noop("You are our only treasurer."), f"tasks?task={TREASURER}")

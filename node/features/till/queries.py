@@ -36,20 +36,20 @@ from protocol.council.operations.accounts import Entry
 from protocol.ids import Membership, format_operation_id
 
 EntryState = Literal["counts", "waits", "no", "back"]
-_MAX_ASKED: Final = 20
+_MAX_TO_CONFIRM: Final = 20
 """The maximum number of entries about the common fund that a page asks someone to confirm at a time, since anyone can
 record any number.
 """
 
 
 def build_common_fund(
-    service: CouncilService, council: Council, names: PeopleNames, me: Membership, most: int | None = None
+    service: CouncilService, council: Council, names: PeopleNames, me: Membership, limit: int | None = None
 ) -> TillAnswer:
     """Return the common fund as the member `me` sees it: balances, entries to confirm, unpaid claims and payments.
 
-    most: how many of the latest entries to list; None for all.
+    limit: how many of the latest entries to list; None for all.
     """
-    book, reader, ours, waits = (
+    book, builder, summary, to_confirm = (
         council.book,
         _AnswerBuilder(service, council, names),
         _summarize_fund(council),
@@ -57,21 +57,21 @@ def build_common_fund(
     )
     return TillAnswer(
         unit=find_usual_currency(council, me, TILL),
-        keepers=[names.person(one) for one in sorted(book.keepers())],
+        keepers=[names.person(member) for member in sorted(book.keepers())],
         chosen=any(is_treasurer_office(office) for link in council.branch.links for office in link.offices),
-        stands=[reader.build_purse(unit) for unit in book.units() if is_money(unit)],
-        asked=[reader.build_entry(entry) for entry in waits[: -_MAX_ASKED - 1 : -1]],
-        waiting=len(waits),
-        owed=[reader.build_entry(entry) for entry in ours.unpaid_claims],
-        moves=[reader.build_entry(one.entry) for one in list_movements(council)[::-1][:most]],
-        without=ours.count_without_receipt,
+        stands=[builder.build_purse(unit) for unit in book.units() if is_money(unit)],
+        asked=[builder.build_entry(entry) for entry in to_confirm[: -_MAX_TO_CONFIRM - 1 : -1]],
+        waiting=len(to_confirm),
+        owed=[builder.build_entry(entry) for entry in summary.unpaid_claims],
+        moves=[builder.build_entry(movement.entry) for movement in list_movements(council)[::-1][:limit]],
+        without=summary.count_without_receipt,
     )
 
 
 def list_unpaid_claims(service: CouncilService, council: Council, names: PeopleNames) -> list[MoveAnswer]:
     """Return what members bought or did for everyone and have not been paid for."""
-    reader = _AnswerBuilder(service, council, names)
-    return [reader.build_entry(entry) for entry in _summarize_fund(council).unpaid_claims]
+    builder = _AnswerBuilder(service, council, names)
+    return [builder.build_entry(entry) for entry in _summarize_fund(council).unpaid_claims]
 
 
 def list_entries_to_confirm(council: Council, me: Membership) -> list[SignedEntry[Entry]]:
@@ -111,9 +111,11 @@ def list_movements(book: Book, entry: SignedEntry[Entry]) -> _Movement | None:
 
     The decorator turns this into a function that takes a council, and returns the list for all of its entries.
     """
-    moved = find_movement(entry.body)
+    movement = find_movement(entry.body)
     return (
-        None if moved is None else _Movement(entry, moved, _get_entry_state(book, entry), not book.receipts(entry.id))
+        None
+        if movement is None
+        else _Movement(entry, movement, _get_entry_state(book, entry), not book.receipts(entry.id))
     )
 
 
@@ -135,25 +137,29 @@ class _FundSummary(NamedTuple):
 
 
 @cached_sum(list_movements, list_corrected_entries)
-def _summarize_fund(found: list[_Movement], wrong: dict[bytes, bytes]) -> _FundSummary:
-    back = {one.entry.body.on: one for one in found if one.move.sort == "back"}
-    counted = [one for one in found if one.state == "counts"]
-    got = [one.entry for one in counted if one.move.sort in ("bought", "earned") and one.entry.id not in wrong]
-    back |= _match_bank_payments(got, back, found, wrong)
-    undone = list_cancelled_entries(wrong, {one.entry.id for one in counted})
+def _summarize_fund(movements: list[_Movement], corrected: dict[bytes, bytes]) -> _FundSummary:
+    refunds = {item.entry.body.on: item for item in movements if item.move.sort == "back"}
+    counted = [item for item in movements if item.state == "counts"]
+    purchases = [
+        item.entry for item in counted if item.move.sort in ("bought", "earned") and item.entry.id not in corrected
+    ]
+    refunds |= _match_bank_payments(purchases, refunds, movements, corrected)
+    undone = list_cancelled_entries(corrected, {item.entry.id for item in counted})
     by_unit = defaultdict[str, list[Entry]](list)
-    for one in counted:
-        if one.entry.id not in undone:
-            by_unit[one.entry.body.unit].append(one.entry.body)
+    for item in counted:
+        if item.entry.id not in undone:
+            by_unit[item.entry.body.unit].append(item.entry.body)
     return _FundSummary(
-        back,
-        [entry for entry in got if _get_refund_state(wrong, back.get(entry.id)) == "owed"],
-        {unit: list_pots(some) for unit, some in by_unit.items()},
-        sum(one.lacks_receipt for one in counted if one.move.sort in ("bought", "out")),
+        refunds,
+        [entry for entry in purchases if _get_refund_state(corrected, refunds.get(entry.id)) == "owed"],
+        {unit: list_pots(entries) for unit, entries in by_unit.items()},
+        sum(item.lacks_receipt for item in counted if item.move.sort in ("bought", "out")),
         {
-            Account.of(HOUSEHOLD_ACCOUNT, f"{DEPOSIT_PREFIX}{one.move.deposit_owner}".encode()): one.move.deposit_owner
-            for one in found
-            if one.move.deposit_owner
+            Account.of(
+                HOUSEHOLD_ACCOUNT, f"{DEPOSIT_PREFIX}{item.move.deposit_owner}".encode()
+            ): item.move.deposit_owner
+            for item in movements
+            if item.move.deposit_owner
         },
     )
 
@@ -175,25 +181,25 @@ def _match_bank_payments(
     corrected: the ids of the corrected entries.
     """
     owed = defaultdict[tuple[bytes | None, str], dict[bytes, int]](dict)
-    for bought in purchases:
-        if (moved := find_movement(bought.body)) is not None and _get_refund_state(
-            corrected, refunds.get(bought.id)
+    for purchase in purchases:
+        if (movement := find_movement(purchase.body)) is not None and _get_refund_state(
+            corrected, refunds.get(purchase.id)
         ) == "owed":
-            owed[moved.member, bought.body.unit][bought.id] = moved.amount
+            owed[movement.member, purchase.body.unit][purchase.id] = movement.amount
     paid = dict[bytes | None, _Movement]()
-    for one in movements if owed else ():
-        some, amount = owed.get((one.move.member, one.entry.body.unit), {}), one.move.amount
+    for item in movements if owed else ():
+        unpaid, amount = owed.get((item.move.member, item.entry.body.unit), {}), item.move.amount
         if (
-            one.move.sort == "back"
-            and one.entry.body.on is None
-            and some
-            and _get_refund_state(corrected, one) != "owed"
+            item.move.sort == "back"
+            and item.entry.body.on is None
+            and unpaid
+            and _get_refund_state(corrected, item) != "owed"
         ):
-            alone = next((id for id, size in some.items() if size == amount), None)
-            ids = [alone] if alone is not None else list(some) if sum(some.values()) == amount else []
-            paid |= dict.fromkeys(ids, one)
+            exact_match = next((id for id, price in unpaid.items() if price == amount), None)
+            ids = [exact_match] if exact_match is not None else list(unpaid) if sum(unpaid.values()) == amount else []
+            paid |= dict.fromkeys(ids, item)
             for id in ids:
-                del some[id]
+                del unpaid[id]
     return paid
 
 
@@ -208,11 +214,11 @@ def _get_refund_state(corrected: Container[bytes], refund: _Movement | None) -> 
     return "done" if refund.state == "counts" else "given"
 
 
-def _get_entry_state(book: Book, written: SignedEntry[Entry]) -> EntryState:
-    if book.counts(written.id):
+def _get_entry_state(book: Book, entry: SignedEntry[Entry]) -> EntryState:
+    if book.counts(entry.id):
         return "counts"
-    no = book.said(written.id, no=True)
-    return "waits" if not no else "back" if written.author in no else "no"
+    denied_by = book.said(entry.id, no=True)
+    return "waits" if not denied_by else "back" if entry.author in denied_by else "no"
 
 
 class _AnswerBuilder:
@@ -220,12 +226,12 @@ class _AnswerBuilder:
 
     def __init__(self, service: CouncilService, council: Council, names: PeopleNames) -> None:
         self._service, self._council, self._names, self._book = service, council, names, council.book
-        self._ours, self._wrong, self._back = (
+        self._summary, self._wrong, self._returned = (
             _summarize_fund(council),
             list_corrected_entries(council),
             list_returned_members(council),
         )
-        self._others = frozenset(self._wrong.values())
+        self._corrections = frozenset(self._wrong.values())
 
     def build_purse(self, unit: str) -> PurseAnswer:
         """Return how much shared money the council has in the currency `unit`, and where: cash box, bank or in transit.
@@ -239,16 +245,16 @@ class _AnswerBuilder:
             on_way=-sum(amount for account, amount in balances.items() if account.sort == TRANSIT_ACCOUNT),
             pots=[
                 PotAnswer(
-                    name=one.name,
-                    apart=one.set_aside,
-                    spent=one.spent,
-                    decisions=[self._decision(id) for id in one.decisions],
+                    name=pot.name,
+                    apart=pot.set_aside,
+                    spent=pot.spent,
+                    decisions=[self._build_decision(id) for id in pot.decisions],
                 )
-                for one in self._ours.pots.get(unit, ())
+                for pot in self._summary.pots.get(unit, ())
             ],
             held=[
                 HeldAnswer(name=name, amount=amount)
-                for account, name in sorted(self._ours.held.items())
+                for account, name in sorted(self._summary.held.items())
                 if (amount := balances.get(account, 0))
             ],
             places=[
@@ -258,54 +264,56 @@ class _AnswerBuilder:
             ],
         )
 
-    def _decision(self, id: bytes) -> DecisionNamed:
+    def _build_decision(self, id: bytes) -> DecisionNamed:
         ballot = self._council.box.ballots.get(id)
-        named = (
+        title = (
             format_version_title(self._service, self._council, id)
             if ballot is None
             else find_ballot_title(self._service, self._council, ballot)
         )
-        return DecisionNamed(id=format_operation_id(id), title=named)
+        return DecisionNamed(id=format_operation_id(id), title=title)
 
-    def build_entry(self, written: SignedEntry[Entry]) -> MoveAnswer:
+    def build_entry(self, entry: SignedEntry[Entry]) -> MoveAnswer:
         """Build the API's answer about one accounting entry of the common fund, such as a purchase for everyone.
 
         It says who recorded which amount and when, with the receipts, and whether it was confirmed and reimbursed.
         """
-        found = find_movement(written.body) or FundMovement("other", None, 0)
-        other = found.place or written.body.heading == CONTRIBUTIONS_HEADING
-        told = get_payment(self._service, self._council, self._names, written.id) if other else None
+        movement = find_movement(entry.body) or FundMovement("other", None, 0)
+        has_accounts = movement.place or entry.body.heading == CONTRIBUTIONS_HEADING
+        payment = get_payment(self._service, self._council, self._names, entry.id) if has_accounts else None
         return MoveAnswer(
-            entry=format_operation_id(written.id),
-            author=self._names.person(written.author),
-            time=written.time,
-            day=written.body.day,
-            unit=written.body.unit,
-            sort=found.sort,
-            amount=found.amount,
-            who=None if found.member is None else self._names.person(self._back.get(found.member, found.member)),
-            pot=found.pot,
-            gave=told.gave if told else [],
-            had=told.had if told else [],
-            due=told is not None and told.due,
-            held=found.deposit_owner,
-            text=attachment_text(self._service, self._council, written.id, written.body.text),
-            receipts=list_receipts(self._service, self._council, written.id),
-            state=_get_entry_state(self._book, written),
-            silence=find_silence(self._book, written.id),
-            undone=written.id in self._wrong or written.id in self._others,
-            given_back=self.get_refund_state(written),
+            entry=format_operation_id(entry.id),
+            author=self._names.person(entry.author),
+            time=entry.time,
+            day=entry.body.day,
+            unit=entry.body.unit,
+            sort=movement.sort,
+            amount=movement.amount,
+            who=None
+            if movement.member is None
+            else self._names.person(self._returned.get(movement.member, movement.member)),
+            pot=movement.pot,
+            gave=payment.gave if payment else [],
+            had=payment.had if payment else [],
+            due=payment is not None and payment.due,
+            held=movement.deposit_owner,
+            text=attachment_text(self._service, self._council, entry.id, entry.body.text),
+            receipts=list_receipts(self._service, self._council, entry.id),
+            state=_get_entry_state(self._book, entry),
+            silence=find_silence(self._book, entry.id),
+            undone=entry.id in self._wrong or entry.id in self._corrections,
+            given_back=self.get_refund_state(entry),
         )
 
-    def get_refund_state(self, written: SignedEntry[Entry]) -> Literal["owed", "given", "done"] | None:
-        """Return whether a member was reimbursed for the purchase or work in the accounting entry `written`.
+    def get_refund_state(self, entry: SignedEntry[Entry]) -> Literal["owed", "given", "done"] | None:
+        """Return whether a member was reimbursed for the purchase or work in an accounting entry.
 
         The result is `owed`, `given` (paid, but not confirmed yet) or `done`. It is None if the entry is about
         something else, does not count, or was corrected.
         """
-        found = find_movement(written.body)
-        if found is None or found.sort not in ("bought", "earned") or not self._book.counts(written.id):
+        movement = find_movement(entry.body)
+        if movement is None or movement.sort not in ("bought", "earned") or not self._book.counts(entry.id):
             return None
-        if written.id in self._wrong:
+        if entry.id in self._wrong:
             return None
-        return _get_refund_state(self._wrong, self._ours.refunds.get(written.id))
+        return _get_refund_state(self._wrong, self._summary.refunds.get(entry.id))

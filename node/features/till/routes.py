@@ -22,9 +22,9 @@ def till(
 
     most: the maximum number of entries.
     """
-    found, me = local.get_council(council), Membership(parse_operation_id(membership))
+    loaded, me = local.get_council(council), Membership(parse_operation_id(membership))
     return ours.build_common_fund(
-        local.service, found, PeopleNames(local.service, found), me, None if most is None else max(0, most)
+        local.service, loaded, PeopleNames(local.service, loaded), me, None if most is None else max(0, most)
     )
 
 

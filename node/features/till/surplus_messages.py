@@ -29,8 +29,8 @@ def build_title(amount: int, unit: str, days: tuple[date, date], reader: Reader)
     """
     language = reader.language
     first, last = (language.format_calendar_day(day.isoformat(), reader.now) for day in days)
-    sum_ = language.money(amount, unit)
-    return language.gettext("%(amount)s for our work from %(first)s to %(last)s", amount=sum_, first=first, last=last)
+    total = language.money(amount, unit)
+    return language.gettext("%(amount)s for our work from %(first)s to %(last)s", amount=total, first=first, last=last)
 
 
 def add_proposal_text(
@@ -56,7 +56,10 @@ def add_proposal_text(
         *(f"- {task}: {mark}" for task, mark in ratings.marks.items()),
         "",
         language.gettext("What each of us gets, by hours times rating:"),
-        *(format_share(name, one.amount, answer.unit, format_duration(one.minutes, language)) for name, one in parts),
+        *(
+            format_share(name, part.amount, answer.unit, format_duration(part.minutes, language))
+            for name, part in parts
+        ),
         format_total(answer.amount, answer.unit),
         "",
         language.gettext(TAX_NOTICE),
@@ -72,9 +75,9 @@ def describe_unrated_tasks(done: Sequence[DoneAnswer], language: Language) -> st
     if not done:
         return ""
     nameless = language.gettext("without a description")
-    some = [f"{one.task or nameless} ({format_duration(one.minutes, language)})" for one in done]
+    labels = [f"{work.task or nameless} ({format_duration(work.minutes, language)})" for work in done]
     return language.gettext(
-        "This has no rating in that vote and does not count: %(what)s.", what=language.format_list(some)
+        "This has no rating in that vote and does not count: %(what)s.", what=language.format_list(labels)
     )
 
 
@@ -87,24 +90,24 @@ def describe_former_members(answer: ShareAnswer, language: Language) -> str:
     )
 
 
-def describe_payment(one: PaidAnswer, of: AgreedAnswer, language: Language) -> str:
+def describe_payment(share: PaidAnswer, agreed: AgreedAnswer, language: Language) -> str:
     """Describe what someone gets from a surplus that was shared out, and whether they have received it.
 
-    one: their share.
-    of: the adopted text that shares out the surplus.
+    share: their share.
+    agreed: the adopted text that shares out the surplus.
     """
-    what = {"name": one.who.name, "amount": language.money(one.amount, of.unit)}
-    match one.state:
+    values = {"name": share.who.name, "amount": language.money(share.amount, agreed.unit)}
+    match share.state:
         case "open":
-            return language.gettext("%(name)s: %(amount)s", **what)
+            return language.gettext("%(name)s: %(amount)s", **values)
         case "waits":
-            return language.gettext("%(name)s: %(amount)s. Another treasurer has to confirm this.", **what)
+            return language.gettext("%(name)s: %(amount)s. Another treasurer has to confirm this.", **values)
         case "owed":
-            return language.gettext("%(name)s: %(amount)s. Not paid yet.", **what)
+            return language.gettext("%(name)s: %(amount)s. Not paid yet.", **values)
         case "given":
-            return language.gettext("%(name)s: %(amount)s. Paid. Waiting for them to confirm.", **what)
+            return language.gettext("%(name)s: %(amount)s. Paid. Waiting for them to confirm.", **values)
         case "done":
-            return language.gettext("%(name)s: %(amount)s. Received.", **what)
+            return language.gettext("%(name)s: %(amount)s. Received.", **values)
 
 
 REFUSED: Final = {

@@ -42,37 +42,39 @@ def show_surplus(
     since, until: the first and the last day whose hours count.
     """
     reader, council = get_reader(visit), visit.council
-    found, day = views.build_effort(visit.service, council, visit.names), today(reader.now, reader.language.zone)
-    days = since or min(day, date.fromisoformat(found.since)), until or day
-    ends, ends_usually = suggest_deadlines(reader.now, council.charter.durations.notice, reader.language.zone)
-    keepers = council.book.keepers()
-    keeps = visit.me in keepers
+    effort, day = views.build_effort(visit.service, council, visit.names), today(reader.now, reader.language.zone)
+    days = since or min(day, date.fromisoformat(effort.since)), until or day
+    deadlines, default_deadline = suggest_deadlines(reader.now, council.charter.durations.notice, reader.language.zone)
+    treasurers = council.book.keepers()
+    is_treasurer = visit.me in treasurers
     return render_page(
         visit,
         "surplus.html",
         "us",
-        it=found,
+        it=effort,
         how=reader.language.gettext(words.EXPLANATION),
         is_not=reader.language.gettext(words.TAX_NOTICE),
-        votes=[(one, _format_marks(one)) for one in found.votes],
-        others=reader.language.format_list([visit.names.person(one).name for one in sorted(keepers - {visit.me})]),
-        agreed=[_build_agreed_view(visit, one, keeps=keeps) for one in found.agreed],
-        tasks=[(one.task, format_duration(one.minutes, reader.language)) for one in found.done[:_MAX_TASKS]],
-        draft=_build_draft(visit, vote, amount, unit, days, found) if vote else None,
+        votes=[(ratings, _format_marks(ratings)) for ratings in effort.votes],
+        others=reader.language.format_list(
+            [visit.names.person(member).name for member in sorted(treasurers - {visit.me})]
+        ),
+        agreed=[_build_agreed_view(visit, agreed, is_treasurer=is_treasurer) for agreed in effort.agreed],
+        tasks=[(work.task, format_duration(work.minutes, reader.language)) for work in effort.done[:_MAX_TASKS]],
+        draft=_build_draft(visit, vote, amount, unit, days, effort) if vote else None,
         asked={"vote": vote, "amount": amount, "since": days[0].isoformat(), "until": days[1].isoformat()},
         unit=unit or find_usual_currency(council),
         currencies=[] if find_usual_currency(council) else list_currencies(reader.language.code),
         usual=guess_currency(visit.browser.headers.get("accept-language", "")),
         may_ask=can_open_ballot(visit) and not council.head.forming,
         soon=not council.charter.durations.notice,
-        ends=ends,
-        ends_usually=ends_usually,
+        ends=deadlines,
+        ends_usually=default_deadline,
         today=day.isoformat(),
     )
 
 
-def _format_marks(one: HeavyAnswer) -> str:
-    return ", ".join(f"{task} {mark}" for task, mark in one.marks.items())
+def _format_marks(ratings: HeavyAnswer) -> str:
+    return ", ".join(f"{task} {mark}" for task, mark in ratings.marks.items())
 
 
 def _build_draft(
@@ -92,29 +94,29 @@ def _build_draft(
     if isinstance(money, UnclearAmount):
         return {"fault": describe_amount_error(money, reader.language)}
     try:
-        drawn = views.draft_share(
+        draft = views.draft_share(
             visit.service, visit.council, visit.names, reader, vote, money.amount, money.unit, days
         )
     except Refused as refused:
         return {"fault": refusal(refused.rule, reader.language)}
     return {
         "fault": None,
-        "it": drawn,
+        "it": draft,
         "notes": [
-            one
-            for one in (
-                words.describe_unrated_tasks(drawn.without, reader.language),
-                words.describe_former_members(drawn, reader.language),
+            note
+            for note in (
+                words.describe_unrated_tasks(draft.without, reader.language),
+                words.describe_former_members(draft, reader.language),
             )
-            if one
+            if note
         ],
     }
 
 
-def _build_agreed_view(visit: Visit, agreed: AgreedAnswer, *, keeps: bool) -> dict[str, Any]:
+def _build_agreed_view(visit: Visit, agreed: AgreedAnswer, *, is_treasurer: bool) -> dict[str, Any]:
     """Return the template variables for an adopted proposal to share out a surplus, and for its payments.
 
-    keeps: whether the reader is a treasurer. If so, `to_pay` in the result lists the payments that they can make.
+    is_treasurer: whether the reader is a treasurer. If so, `to_pay` in the result lists the payments they can make.
     """
     me, language = format_operation_id(visit.me), get_reader(visit).language
     return {
@@ -123,7 +125,7 @@ def _build_agreed_view(visit: Visit, agreed: AgreedAnswer, *, keeps: bool) -> di
         "to_pay": [
             part
             for part in agreed.parts
-            if keeps and (part.state == "open" or (part.state == "owed" and part.who.membership != me))
+            if is_treasurer and (part.state == "open" or (part.state == "owed" and part.who.membership != me))
         ],
     }
 

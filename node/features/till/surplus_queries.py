@@ -54,56 +54,58 @@ _MAX_LATEST: Final = 10
 
 def build_effort(service: CouncilService, council: Council, names: PeopleNames) -> EffortAnswer:
     """Return the data for sharing out a surplus: minutes worked per task, ratings of the tasks, and earlier payouts."""
-    minutes, called = Counter[str](), dict[str, str]()
-    for _, task, long, _ in _list_done_tasks(service, council):
-        minutes[normalize_name(task)] += long
-        called.setdefault(normalize_name(task), task)
+    minutes, task_names = Counter[str](), dict[str, str]()
+    for _, task, duration, _ in _list_done_tasks(service, council):
+        minutes[normalize_name(task)] += duration
+        task_names.setdefault(normalize_name(task), task)
     agreed = list(_list_agreed_shares(service, council, names))
-    shared = [date.fromisoformat(one.until) for one in agreed if one.until is not None]
+    end_days = [date.fromisoformat(share.until) for share in agreed if share.until is not None]
     since = (
-        date.fromordinal(min(max(shared).toordinal() + 1, date.max.toordinal()))
-        if shared
+        date.fromordinal(min(max(end_days).toordinal() + 1, date.max.toordinal()))
+        if end_days
         else today(service.clock()).replace(month=1, day=1)
     )
     return EffortAnswer(
-        done=[DoneAnswer(task=called[task], minutes=long) for task, long in minutes.most_common() if task],
+        done=[DoneAnswer(task=task_names[task], minutes=duration) for task, duration in minutes.most_common() if task],
         votes=[
-            found
-            for one in _list_votes(council)
-            if (found := _find_task_ratings(service, council, one)) is not None
-            and any(normalize_name(task) in called for task in found.marks)
+            ratings
+            for ballot in _list_rating_ballots(council)
+            if (ratings := _find_task_ratings(service, council, ballot)) is not None
+            and any(normalize_name(task) in task_names for task in ratings.marks)
         ][:_MAX_LATEST],
         since=since.isoformat(),
         agreed=agreed[:_MAX_LATEST],
     )
 
 
-def _list_votes(council: Council) -> list[Ballot]:
+def _list_rating_ballots(council: Council) -> list[Ballot]:
     return [
-        one for one in reversed(council.box.ballots.values()) if one.body.question.rule == VOTE_RULE and one.certified
+        ballot
+        for ballot in reversed(council.box.ballots.values())
+        if ballot.body.question.rule == VOTE_RULE and ballot.certified
     ]
 
 
 def _find_task_ratings(service: CouncilService, council: Council, ballot: Ballot) -> HeavyAnswer | None:
     """Return each task's median rating from a ballot on how hard the tasks are, or None if it has no such result."""
-    came = build_ballot_result(service, council, ballot)
-    if came is None or came.outcome != "decided" or came.result is None or ballot.withdrawn():
+    tally = build_ballot_result(service, council, ballot)
+    if tally is None or tally.outcome != "decided" or tally.result is None or ballot.withdrawn():
         return None
-    medians = (came.result.get("rounds") or [{}])[0].get("medians")
+    medians = (tally.result.get("rounds") or [{}])[0].get("medians")
     if medians is None:
         return None
-    options = [str(one) for one in ballot.body.question.options or ()]
-    marks = {task: int(mark or 0) for task, mark in zip(options, medians, strict=True)}
+    options = [str(option) for option in ballot.body.question.options or ()]
+    ratings = {task: int(median or 0) for task, median in zip(options, medians, strict=True)}
     return HeavyAnswer(
-        ballot=format_operation_id(ballot.id), title=find_ballot_title(service, council, ballot), marks=marks
+        ballot=format_operation_id(ballot.id), title=find_ballot_title(service, council, ballot), marks=ratings
     )
 
 
 def _list_done_tasks(service: CouncilService, council: Council) -> Iterator[tuple[Membership, str, int, str]]:
     """Yield `(member, task, minutes, day)` for each valid time bank entry about work for the whole council."""
-    wrong = list_corrected_entries(council)
+    corrected = list_corrected_entries(council)
     for entry, member, minutes in _list_communal_work(council):
-        if entry.id in wrong:
+        if entry.id in corrected:
             continue
         yield (
             member,
@@ -115,16 +117,16 @@ def _list_done_tasks(service: CouncilService, council: Council) -> Iterator[tupl
 
 @cached_by_entry
 def _list_communal_work(book: Book, entry: SignedEntry[Entry]) -> tuple[SignedEntry[Entry], Membership, int] | None:
-    done = _find_communal_work(entry.body)
-    return (entry, *done) if done is not None and book.counts(entry.id) else None
+    work = _find_communal_work(entry.body)
+    return (entry, *work) if work is not None and book.counts(entry.id) else None
 
 
 def _find_communal_work(body: Entry) -> tuple[Membership, int] | None:
     """Return (member, minutes) if an accounting entry records work for the whole council, otherwise None."""
     if body.unit != MINUTES or body.on is not None:
         return None
-    (down, _, _), (up, who, minutes) = sorted(body.lines, key=lambda line: line[2])
-    return (Membership(who), minutes) if (up, down) == (MEMBER_ACCOUNT, COMMON_ACCOUNT) else None
+    (debit_kind, _, _), (credit_kind, member, minutes) = sorted(body.lines, key=lambda line: line[2])
+    return (Membership(member), minutes) if (credit_kind, debit_kind) == (MEMBER_ACCOUNT, COMMON_ACCOUNT) else None
 
 
 def draft_share(
@@ -143,28 +145,30 @@ def draft_share(
     amount: in the smallest coin of the currency `unit`.
     days: the first and the last day whose hours count.
     """
-    found = council.box.ballots.get(parse_operation_id(ballot))
-    marks = (
-        None if found is None or found.body.question.rule != VOTE_RULE else _find_task_ratings(service, council, found)
+    vote = council.box.ballots.get(parse_operation_id(ballot))
+    ratings = (
+        None if vote is None or vote.body.question.rule != VOTE_RULE else _find_task_ratings(service, council, vote)
     )
-    if marks is None:
+    if ratings is None:
         raise Refused("effort-vote", "That is not a vote on how hard each task is, or it has not ended.")
     if amount < 1:
         raise Refused("money-amount", "Enter the amount to share out. It has to be above zero.")
-    known = {normalize_name(task): task for task in marks.marks}
+    rated_tasks = {normalize_name(task): task for task in ratings.marks}
     hours = defaultdict[Membership, Counter[str]](Counter)
-    without, left = Counter[str](), set[str]()
+    unrated, former_members = Counter[str](), set[str]()
     first, last = days[0].isoformat(), days[1].isoformat()
     for member, task, minutes, day in _list_done_tasks(service, council):
         if not first <= day <= last:
             continue
         if member not in council.head.members:
-            left.add(names.person(member).name)
-        elif normalize_name(task) in known:
-            hours[member][known[normalize_name(task)]] += minutes
+            former_members.add(names.person(member).name)
+        elif normalize_name(task) in rated_tasks:
+            hours[member][rated_tasks[normalize_name(task)]] += minutes
         else:
-            without[task] += minutes
-    parts = split_by_effort(amount, {format_operation_id(member): done for member, done in hours.items()}, marks.marks)
+            unrated[task] += minutes
+    parts = split_by_effort(
+        amount, {format_operation_id(member): done for member, done in hours.items()}, ratings.marks
+    )
     if not any(parts.values()):
         raise Refused(
             "effort-hours",
@@ -179,17 +183,17 @@ def draft_share(
                 who=names.person(member), minutes=sum(done.values()), amount=parts[format_operation_id(member)]
             )
             for member, done in sorted(
-                hours.items(), key=lambda one: (-parts[format_operation_id(one[0])], labels[one[0]])
+                hours.items(), key=lambda item: (-parts[format_operation_id(item[0])], labels[item[0]])
             )
             if parts[format_operation_id(member)]
         ],
-        without=[DoneAnswer(task=task, minutes=minutes) for task, minutes in without.most_common()],
-        left=sorted(left),
+        without=[DoneAnswer(task=task, minutes=minutes) for task, minutes in unrated.most_common()],
+        left=sorted(former_members),
         title=words.build_title(amount, unit, days, reader),
         text="",
     )
-    called = [labels[Membership(parse_operation_id(one.who.membership or ""))] for one in answer.parts]
-    return words.add_proposal_text(answer, marks, called, days, reader)
+    part_labels = [labels[Membership(parse_operation_id(part.who.membership or ""))] for part in answer.parts]
+    return words.add_proposal_text(answer, ratings, part_labels, days, reader)
 
 
 def _label_members(council: Council, names: PeopleNames, epoch: int) -> dict[str, Membership]:
@@ -198,20 +202,20 @@ def _label_members(council: Council, names: PeopleNames, epoch: int) -> dict[str
     Labels are the names that the members chose, so they are the same for every reader. If a name is missing or
     ambiguous, the end of the membership id is added.
     """
-    own = {member: names.own_name(member) or "" for member in council.branch.links[epoch].members}
-    several = Counter(normalize_name(name) for name in own.values())
+    own_names = {member: names.own_name(member) or "" for member in council.branch.links[epoch].members}
+    name_counts = Counter(normalize_name(name) for name in own_names.values())
     return {
         name
-        if name and several[normalize_name(name)] == 1
+        if name and name_counts[normalize_name(name)] == 1
         else f"{name} {format_operation_id(member)[-6:]}".strip(): member
-        for member, name in own.items()
+        for member, name in own_names.items()
     }
 
 
 _TEXTS_WITHOUT_VOTE: "WeakKeyDictionary[Council, set[bytes]]" = WeakKeyDictionary()
 """The ids of adopted texts that share out no surplus, since they refer to no vote, by council.
 
-These are nearly all, and a text never changes.
+They are cached because nearly all texts are of this kind, and a text never changes.
 """
 
 
@@ -220,34 +224,34 @@ def _list_agreed_shares(service: CouncilService, council: Council, names: People
 
     The shares are parsed from the adopted text.
     """
-    dag, have, others = council.dag, _group_payments(council), _TEXTS_WITHOUT_VOTE.setdefault(council, set())
-    for proposal, adopted in sorted(council.head.adopted.items(), key=lambda one: (-one[1].epoch, one[0])):
-        if adopted.version in others:
+    dag, payments, unrelated = council.dag, _group_payments(council), _TEXTS_WITHOUT_VOTE.setdefault(council, set())
+    for proposal, adopted in sorted(council.head.adopted.items(), key=lambda item: (-item[1].epoch, item[0])):
+        if adopted.version in unrelated:
             continue
         version = council.talk.proposals[proposal].versions[adopted.version]
-        written = attachment_text(service, council, version.id, version.body.text)
-        named = [] if written is None else _OPERATION_ID.findall(written)
-        if written is not None and not named:
-            others.add(version.id)
-        if written is None or not any(_is_vote(council, id) for id in named):
+        text = attachment_text(service, council, version.id, version.body.text)
+        cited_ids = [] if text is None else _OPERATION_ID.findall(text)
+        if text is not None and not cited_ids:
+            unrelated.add(version.id)
+        if text is None or not any(_is_rating_ballot(council, id) for id in cited_ids):
             continue
         labels = _label_members(council, names, dag.epoch[dag.rows[version.id]])
-        found = parse_shares(written, labels)
-        if found is not None:
+        shares = parse_shares(text, labels)
+        if shares is not None:
             yield AgreedAnswer(
                 version=format_operation_id(version.id),
                 proposal=format_operation_id(proposal),
                 title=proposal_title(service, council, council.talk.proposals[proposal], version),
-                unit=found.unit,
-                until=None if (last := find_last_day(written)) is None else last.isoformat(),
+                unit=shares.unit,
+                until=None if (last := find_last_day(text)) is None else last.isoformat(),
                 parts=[
-                    _build_payment(council, names, labels[name], amount, have.get((proposal, labels[name]), []))
-                    for name, amount in found.parts.items()
+                    _build_payment(council, names, labels[name], amount, payments.get((proposal, labels[name]), []))
+                    for name, amount in shares.parts.items()
                 ],
             )
 
 
-def _is_vote(council: Council, id: str) -> bool:
+def _is_rating_ballot(council: Council, id: str) -> bool:
     try:
         ballot = council.box.ballots.get(parse_operation_id(id))
     except Malformed:
@@ -262,26 +266,26 @@ def _group_payments(council: Council) -> dict[tuple[bytes, bytes], list[SignedEn
     The first entry records the share, and the second, if any, its payment. The key is the proposal and not its version,
     so that a later version of the same text does not pay anyone twice.
     """
-    found = defaultdict[tuple[bytes, bytes], list[SignedEntry[Entry]]](list)
-    of = dict[bytes, tuple[bytes, bytes]]()
-    for entry, moved, state, _ in list_movements(council):
-        if moved.member is None or entry.body.on is None or state in ("no", "back"):
+    payments = defaultdict[tuple[bytes, bytes], list[SignedEntry[Entry]]](list)
+    key_by_entry = dict[bytes, tuple[bytes, bytes]]()
+    for entry, movement, state, _ in list_movements(council):
+        if movement.member is None or entry.body.on is None or state in ("no", "back"):
             continue
-        if moved.sort == "earned":
-            of[entry.id] = key = (council.talk.proposal_of.get(entry.body.on, entry.body.on), moved.member)
-            found[key].append(entry)
-        elif moved.sort == "back" and entry.body.on in of:
-            found[of[entry.body.on]].append(entry)
-    return found
+        if movement.sort == "earned":
+            key_by_entry[entry.id] = key = (council.talk.proposal_of.get(entry.body.on, entry.body.on), movement.member)
+            payments[key].append(entry)
+        elif movement.sort == "back" and entry.body.on in key_by_entry:
+            payments[key_by_entry[entry.body.on]].append(entry)
+    return payments
 
 
 def _build_payment(
-    council: Council, names: PeopleNames, member: Membership, amount: int, have: list[SignedEntry[Entry]]
+    council: Council, names: PeopleNames, member: Membership, amount: int, entries: list[SignedEntry[Entry]]
 ) -> PaidAnswer:
     state: Literal["open", "waits", "owed", "given", "done"] = "open"
-    if have:
-        state = "waits" if not council.book.counts(have[0].id) else "owed"
-    if len(have) > 1:
-        state = "done" if council.book.counts(have[1].id) else "given"
-    entry = format_operation_id(have[0].id) if have else None
+    if entries:
+        state = "waits" if not council.book.counts(entries[0].id) else "owed"
+    if len(entries) > 1:
+        state = "done" if council.book.counts(entries[1].id) else "given"
+    entry = format_operation_id(entries[0].id) if entries else None
     return PaidAnswer(who=names.person(member), amount=amount, entry=entry, state=state)

@@ -15,8 +15,8 @@ from node.features.till.surplus_schemas import EffortAnswer, ShareAnswer
 @get("/v1/councils/{council:str}/effort", sync_to_thread=False)
 def effort(local: NodeDependency, council: FromPath[str]) -> EffortAnswer:
     """Return the votes on how hard each task is, and the state of the adopted texts that share out a surplus."""
-    found = local.get_council(council)
-    return views.build_effort(local.service, found, PeopleNames(local.service, found))
+    loaded = local.get_council(council)
+    return views.build_effort(local.service, loaded, PeopleNames(local.service, loaded))
 
 
 @get("/v1/councils/{council:str}/effort/{ballot:str}", sync_to_thread=False)
@@ -35,9 +35,9 @@ def share(
     amount: the surplus, in the smallest coin of the currency `unit`.
     since, until: the first and the last day whose hours count.
     """
-    found = local.get_council(council)
-    names, reader = PeopleNames(local.service, found), Reader(local.clock())
-    return views.draft_share(local.service, found, names, reader, ballot, amount, unit, (since, until))
+    loaded = local.get_council(council)
+    names, reader = PeopleNames(local.service, loaded), Reader(local.clock())
+    return views.draft_share(local.service, loaded, names, reader, ballot, amount, unit, (since, until))
 
 
 ROUTES = [effort, share]

@@ -14,31 +14,31 @@ from node.home.config import Config
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
-_MEANINGS_FILE: Final = "banks.json"
+_LAYOUTS_FILE: Final = "banks.json"
 _PAYERS_FILE: Final = "payers.json"
-_MAX_MEANINGS: Final = 200
+_MAX_LAYOUTS: Final = 200
 """The maximum number of banks' file formats to remember, for all councils together.
 
-The oldest ones are asked about again.
+Beyond that, the oldest ones are forgotten, and users are asked about them again.
 """
 _MAX_PAYERS: Final = 2000
 
 
-def load_file_meaning(config: Config, council: Council, known_by: str) -> str | None:
+def load_file_meaning(config: Config, council: Council, signature: str) -> str | None:
     """Return the layout that a user chose earlier for a bank's ambiguous statement files, or None if there is none.
 
-    known_by: identifies the files of that bank by their column headings.
+    signature: identifies the files of that bank by their column headings.
     """
-    return _read(config, _MEANINGS_FILE).get(_build_key(council, known_by))
+    return _read(config, _LAYOUTS_FILE).get(_build_key(council, signature))
 
 
-def save_file_meaning(config: Config, council: Council, known_by: str, meant: str) -> None:
+def save_file_meaning(config: Config, council: Council, signature: str, layout: str) -> None:
     """Store the layout that a user chose for an ambiguous bank statement, to reuse it for that bank's next file.
 
-    known_by: identifies the files of that bank by their column headings.
-    meant: the chosen layout (`Reading.layout_text`).
+    signature: identifies the files of that bank by their column headings.
+    layout: the chosen layout (`Reading.layout_text`).
     """
-    _write(config, _MEANINGS_FILE, {_build_key(council, known_by): meant}, _MAX_MEANINGS)
+    _write(config, _LAYOUTS_FILE, {_build_key(council, signature): layout}, _MAX_LAYOUTS)
 
 
 def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mapping[str, str]:
@@ -47,8 +47,8 @@ def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mappi
     This covers only payers whose names are kept out of the council's accounts, and so are stored on this computer
     alone. Other names are left out of the result.
     """
-    found = _read(config, _PAYERS_FILE)
-    return {name: found[key] for name in names if (key := _build_key(council, name)) in found}
+    saved = _read(config, _PAYERS_FILE)
+    return {name: saved[key] for name in names if (key := _build_key(council, name)) in saved}
 
 
 def save_payers(config: Config, council: Council, accounts: Mapping[str, str]) -> None:
@@ -67,15 +67,15 @@ def save_payers(config: Config, council: Council, accounts: Mapping[str, str]) -
         )
 
 
-def _build_key(council: Council, known_by: str) -> str:
-    return f"{format_operation_id(council.id)} {sha256(known_by.encode()).hexdigest()[:32]}"
+def _build_key(council: Council, identifier: str) -> str:
+    return f"{format_operation_id(council.id)} {sha256(identifier.encode()).hexdigest()[:32]}"
 
 
-def _write(config: Config, file: str, said: Mapping[str, str], most: int) -> None:
-    found = _read(config, file)
-    if any(found.get(key) != one for key, one in said.items()):
-        kept = {**{key: one for key, one in found.items() if key not in said}, **said}
-        private_files.write(config.home / file, json.dumps(dict([*kept.items()][-most:])).encode())
+def _write(config: Config, file: str, updates: Mapping[str, str], limit: int) -> None:
+    saved = _read(config, file)
+    if any(saved.get(key) != value for key, value in updates.items()):
+        merged = {**{key: value for key, value in saved.items() if key not in updates}, **updates}
+        private_files.write(config.home / file, json.dumps(dict([*merged.items()][-limit:])).encode())
 
 
 def _read(config: Config, file: str) -> dict[str, str]:
@@ -86,7 +86,7 @@ def _read(config: Config, file: str) -> dict[str, str]:
     file: `banks.json` for the layout of each bank's statements, or `payers.json` for the account of each payer.
     """
     try:
-        found = json.loads(private_files.read(config.home / file))
+        saved = json.loads(private_files.read(config.home / file))
     except (FileNotFoundError, ValueError):
         return {}
-    return {str(key): str(said) for key, said in found.items()} if isinstance(found, dict) else {}
+    return {str(key): str(value) for key, value in saved.items()} if isinstance(saved, dict) else {}

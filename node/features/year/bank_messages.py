@@ -11,13 +11,13 @@ from node.i18n.languages import Language
 from node.spreadsheets.word_matching import normalize_words
 
 
-def format_account(sort: str, name: str, language: Language) -> str:
+def format_account(kind: str, name: str, language: Language) -> str:
     """Return the display name of an account. The common account, which has no name, is shown as "all of us".
 
-    sort: the type of the account.
+    kind: the type of the account.
     name: its name in the accounting entries.
     """
-    return name or (language.gettext("all of us") if sort == "ours" else "")
+    return name or (language.gettext("all of us") if kind == "ours" else "")
 
 
 def describe_line(line: BankLineAnswer, account: str, day: str, language: Language) -> str:
@@ -30,64 +30,64 @@ def describe_line(line: BankLineAnswer, account: str, day: str, language: Langua
     return f"{day}  {language.money(line.amount, line.unit)}  {names['who']}: {names['whose']}"
 
 
-def describe_payment(one: BankLineAnswer, day: str, language: Language) -> str:
+def describe_payment(line: BankLineAnswer, day: str, language: Language) -> str:
     """Describe a payment parsed from a bank statement, so that someone can check it: `On 3 May, €20.00 came from Ana.`
 
     day: the date, already formatted.
     """
-    told = {"day": day, "amount": language.money(abs(one.amount), one.unit), "who": one.who[:40] or "?"}
-    if one.amount > 0:
-        return language.gettext("On %(day)s, %(amount)s came from %(who)s.") % told
-    return language.gettext("On %(day)s, %(amount)s went to %(who)s.") % told
+    values = {"day": day, "amount": language.money(abs(line.amount), line.unit), "who": line.who[:40] or "?"}
+    if line.amount > 0:
+        return language.gettext("On %(day)s, %(amount)s came from %(who)s.") % values
+    return language.gettext("On %(day)s, %(amount)s went to %(who)s.") % values
 
 
 def group_by_payer(lines: Iterable[BankLineAnswer]) -> list[list[BankLineAnswer]]:
     """Group payments by payer, ignoring differences in how the bank writes the name."""
-    found = defaultdict[str, list[BankLineAnswer]](list)
-    for one in lines:
-        found[normalize_words(one.who)].append(one)
-    return list(found.values())
+    groups = defaultdict[str, list[BankLineAnswer]](list)
+    for line in lines:
+        groups[normalize_words(line.who)].append(line)
+    return list(groups.values())
 
 
-def describe_new_payer(alike: Sequence[BankLineAnswer], day: str, language: Language) -> str:
+def describe_new_payer(payments: Sequence[BankLineAnswer], day: str, language: Language) -> str:
     """Describe the first payment of a new payer, and how many more there are.
 
-    alike: all payments of this payer.
-    day: the day of the first one, as people read it.
+    payments: all payments of this payer.
+    day: the date of the first payment, already formatted.
     """
-    first, more = alike[0], len(alike) - 1
-    named = language.isolate_values({"who": f"{first.who} {first.text}".strip()[:80]})["who"]
-    words = f"{day}  {language.money(first.amount, first.unit)}  {named}"
+    first, more = payments[0], len(payments) - 1
+    payer = language.isolate_values({"who": f"{first.who} {first.text}".strip()[:80]})["who"]
+    summary = f"{day}  {language.money(first.amount, first.unit)}  {payer}"
     if not more:
-        return words
+        return summary
     others = language.ngettext("%(number)s more line", "%(number)s more lines", more, number=language.number(more))
-    return f"{words} ({others})"
+    return f"{summary} ({others})"
 
 
-def describe_statement(answer: BankAnswer, language: Language, on: Callable[[str], str]) -> list[str]:
+def describe_statement(answer: BankAnswer, language: Language, format_day: Callable[[str], str]) -> list[str]:
     """Describe a bank statement compared with the accounts.
 
     This says what is recorded already or still pending, whether names may be garbled, and the bank's balance.
 
-    on: formats a day.
+    format_day: formats a day.
     """
-    known, found = answer.known + sum(one.entry is not None for one in answer.lines), []
+    known, sentences = answer.known + sum(line.entry is not None for line in answer.lines), []
     if answer.unsure and answer.lines:
-        found.append(
+        sentences.append(
             language.gettext(
                 "Are the names right? This file does not declare its text encoding. If they are wrong, use CAMT.053, or save the file as .xlsx in a spreadsheet first."
             )
         )
     if answer.missing and answer.lines:
-        differ = language.gettext(
+        template = language.gettext(
             "The bank’s balance differs from these payments by %(amount)s: a payment or a fee is missing from this file."
         )
-        found.append(differ % {"amount": language.money(abs(answer.missing), answer.lines[0].unit)})
-    found += describe_balances(answer, language, on)
+        sentences.append(template % {"amount": language.money(abs(answer.missing), answer.lines[0].unit)})
+    sentences += describe_balances(answer, language, format_day)
     if answer.said:
-        found.append(language.gettext("This file does not say how to read it, so your last answer was used again."))
+        sentences.append(language.gettext("This file does not say how to read it, so your last answer was used again."))
     if known:
-        found.append(
+        sentences.append(
             language.ngettext(
                 "%(number)s line is already in the accounts.",
                 "%(number)s lines are already in the accounts.",
@@ -96,7 +96,7 @@ def describe_statement(answer: BankAnswer, language: Language, on: Callable[[str
             )
         )
     if answer.pending:
-        found.append(
+        sentences.append(
             language.ngettext(
                 "%(number)s line is still pending: the next file will have it.",
                 "%(number)s lines are still pending: the next file will have them.",
@@ -104,48 +104,48 @@ def describe_statement(answer: BankAnswer, language: Language, on: Callable[[str
                 number=language.number(answer.pending),
             )
         )
-    return found
+    return sentences
 
 
-def describe_balances(answer: BankAnswer, language: Language, on: Callable[[str], str]) -> list[str]:
+def describe_balances(answer: BankAnswer, language: Language, format_day: Callable[[str], str]) -> list[str]:
     """Return sentences that compare the balance on a bank statement with the balance in the council's own accounts.
 
     If the two differ, the sentences give the difference, and the recorded payments that the bank does not show. If the
     accounts still lack the statement's opening balance, they state only that. Empty if a balance is unknown.
 
-    on: formats a day.
+    format_day: formats a day.
     """
     if answer.balance is None or answer.book is None or answer.day is None or answer.unit is None:
         return []
-    unit, day = answer.unit, on(answer.day)
-    there = {"day": day, "bank": language.money(answer.balance, unit), "book": language.money(answer.book, unit)}
+    unit, day = answer.unit, format_day(answer.day)
+    values = {"day": day, "bank": language.money(answer.balance, unit), "book": language.money(answer.book, unit)}
     if answer.before is not None:
-        before = language.money(answer.before, unit)
-        return [language.gettext("Before these payments there was %(amount)s at the bank.", amount=before)]
+        opening = language.money(answer.before, unit)
+        return [language.gettext("Before these payments there was %(amount)s at the bank.", amount=opening)]
     if answer.balance == answer.book and answer.lines:
         return [
             language.gettext(
-                "Once all of this is recorded, our accounts will show %(bank)s, like the bank on %(day)s.", **there
+                "Once all of this is recorded, our accounts will show %(bank)s, like the bank on %(day)s.", **values
             )
         ]
     if answer.balance == answer.book:
-        return [language.gettext("On %(day)s, both the bank and our accounts show %(bank)s.", **there)]
+        return [language.gettext("On %(day)s, both the bank and our accounts show %(bank)s.", **values)]
     missing = language.money(abs(answer.balance - answer.book), unit)
-    found = [
+    sentences = [
         language.gettext(
             "On %(day)s, the bank shows %(bank)s and our accounts show %(book)s: %(missing)s is missing from our accounts.",
             missing=missing,
-            **there,
+            **values,
         )
         if answer.balance > answer.book
         else language.gettext(
             "On %(day)s, the bank shows %(bank)s and our accounts show %(book)s: that is %(missing)s too much.",
             missing=missing,
-            **there,
+            **values,
         )
     ]
-    for one in answer.lone:
-        what = language.isolate_values({"text": " ".join(one.text.split())[:60]})["text"]
-        row = language.join_parts(filter(None, (on(one.day), language.money(one.amount, unit), what)))
-        found.append(language.gettext("In our accounts, but not at the bank: %(entry)s", entry=row))
-    return found
+    for entry in answer.lone:
+        text = language.isolate_values({"text": " ".join(entry.text.split())[:60]})["text"]
+        row = language.join_parts(filter(None, (format_day(entry.day), language.money(entry.amount, unit), text)))
+        sentences.append(language.gettext("In our accounts, but not at the bank: %(entry)s", entry=row))
+    return sentences

@@ -101,7 +101,7 @@ def show_bank_import(visit: VisitDependency) -> Response[str]:
     """Show a treasurer the page for importing a bank statement."""
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
-    banks = [one for one in list_account_names(visit.council, PLACE_ACCOUNT) if one.encode() != TILL]
+    banks = [name for name in list_account_names(visit.council, PLACE_ACCOUNT) if name.encode() != TILL]
     return render_page(
         visit,
         "bank.html",
@@ -123,58 +123,68 @@ async def read_file(visit: VisitDependency, body: RawBody) -> Response[Any]:
         raise AccessDenied
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            found = await compare_bank_file(visit.service, visit.council, visit.names, body, visit.hall.local.config)
-        except Malformed as fault:
-            return Response(
-                {"rule": fault.rule, "message": describe_file_error(fault, get_reader(visit).language)}, status_code=400
+            comparison = await compare_bank_file(
+                visit.service, visit.council, visit.names, body, visit.hall.local.config
             )
-    return Response(_build_statement(visit, found))
+        except Malformed as error:
+            return Response(
+                {"rule": error.rule, "message": describe_file_error(error, get_reader(visit).language)}, status_code=400
+            )
+    return Response(_build_statement(visit, comparison))
 
 
-def _build_statement(visit: Visit, found: BankAnswer) -> Statement:
+def _build_statement(visit: Visit, comparison: BankAnswer) -> Statement:
     reader = get_reader(visit)
     language = reader.language
-    known = [one for one in found.lines if one.entry is not None or one.sort is not None]
-    new = words.group_by_payer(one for one in found.lines if one.entry is None and one.sort is None)
+    known = [line for line in comparison.lines if line.entry is not None or line.sort is not None]
+    new_payers = words.group_by_payer(line for line in comparison.lines if line.entry is None and line.sort is None)
 
-    def on(one: BankLineAnswer) -> str:
-        return language.format_calendar_day(one.day, reader.now)
+    def format_day(line: BankLineAnswer) -> str:
+        return language.format_calendar_day(line.day, reader.now)
 
     return Statement(
         lines=known,
         shown=[
-            words.describe_line(one, one.name or words.format_account(one.sort, "", language), on(one), language)
-            for one in known
-            if one.sort
+            words.describe_line(
+                line, line.name or words.format_account(line.sort, "", language), format_day(line), language
+            )
+            for line in known
+            if line.sort
         ],
-        asked=[NewPayer(words.describe_new_payer(alike, on(alike[0]), language), alike) for alike in new],
-        told=words.describe_statement(found, language, lambda day: language.format_calendar_day(day, reader.now)),
+        asked=[
+            NewPayer(words.describe_new_payer(payments, format_day(payments[0]), language), payments)
+            for payments in new_payers
+        ],
+        told=words.describe_statement(comparison, language, lambda day: language.format_calendar_day(day, reader.now)),
         day=today(reader.now, language.zone).isoformat(),
-        twice=[_build_duplicate(visit, entry) for entries in found.twice for entry in entries[1:]],
+        twice=[_build_duplicate(visit, entry) for entries in comparison.twice for entry in entries[1:]],
         homes=[
-            one
-            for one in list_account_names(visit.council, HOUSEHOLD_ACCOUNT)
-            if not find_deposit_owner(HOUSEHOLD_ACCOUNT, one)
+            name
+            for name in list_account_names(visit.council, HOUSEHOLD_ACCOUNT)
+            if not find_deposit_owner(HOUSEHOLD_ACCOUNT, name)
         ],
         held=list_account_names(visit.council, "held"),
         ours=list_account_names(visit.council, COMMON_ACCOUNT),
-        first=found.first or "",
-        before="" if found.before is None else format_amount(found.before, found.unit or ""),
-        nameless=found.nameless,
-        said=found.said,
-        unit=found.unit or "",
+        first=comparison.first or "",
+        before="" if comparison.before is None else format_amount(comparison.before, comparison.unit or ""),
+        nameless=comparison.nameless,
+        said=comparison.said,
+        unit=comparison.unit or "",
         choices=[
-            Choice(way.meant, " ".join(words.describe_payment(one, on(one), language) for one in way.first))
-            for way in found.choices
+            Choice(
+                choice.meant,
+                " ".join(words.describe_payment(line, format_day(line), language) for line in choice.first),
+            )
+            for choice in comparison.choices
         ],
     )
 
 
 def _build_duplicate(visit: Visit, id: str) -> DuplicateEntry:
-    written = visit.council.book.entry(parse_operation_id(id))
-    assert written is not None  # the bank's lines refer to it
-    lines = [(sort, name.hex(), amount) for sort, name, amount in reverse_lines(written.body.lines)]
-    return DuplicateEntry(id, written.body.unit, lines)
+    entry = visit.council.book.entry(parse_operation_id(id))
+    assert entry is not None  # The id comes from comparing the statement with this book.
+    lines = [(kind, name.hex(), amount) for kind, name, amount in reverse_lines(entry.body.lines)]
+    return DuplicateEntry(id, entry.body.unit, lines)
 
 
 ROUTES = [show_bank_import, read_file]

@@ -38,7 +38,7 @@ _SAMPLE_PAYMENTS: Final = 3
 _RECENT_PAYMENTS: Final = 3
 """The number of a payer's latest payments that are used to guess the account of the next one.
 
-Most of them need to have the same account. So `rent` is not treated as a payer, even if a bank gives no other name.
+Most of them must have the same account, so that `rent` is not treated as a payer even if a bank gives no other name.
 """
 
 
@@ -59,55 +59,59 @@ def compare_statement(
         This is only copied to the result's `said`.
     anonymous_payers: payers whose names are kept out of the accounts -> the account for their payments.
     """
-    known = council.book.marks()
+    imported = council.book.marks()
     book = _Book(service, council, names, Account.of(PLACE_ACCOUNT, place.encode()))
-    statement = _resolve_choices(statement, known)
+    statement = _resolve_choices(statement, imported)
     choices = [
         BankChoiceAnswer(
-            one.layout_text, [book.answer(MatchedPayment(first, b"")) for first in one.payments[:_SAMPLE_PAYMENTS]]
+            reading.layout_text,
+            [book.answer(MatchedPayment(first, b"")) for first in reading.payments[:_SAMPLE_PAYMENTS]],
         )
-        for one in statement.choices
+        for reading in statement.choices
     ]
     lines = [] if choices else list(mark_payments(statement.payments))
-    written = {mark: book.list_uncorrected_entries(known.get(mark, ())) for _, mark in lines}
-    fresh = [(payment, mark) for payment, mark in lines if not written[mark]]  # a corrected line is new again
-    taken = {parse_operation_id(entry) for entries in written.values() for entry in entries}
-    sums = {lines[place][1]: batch.amount for batch in statement.batches if lines for place in batch.parts}
-    found = match_payments(
-        fresh,
-        {**anonymous_payers, **book.guess_payers(known)},
+    recorded = {mark: book.list_uncorrected_entries(imported.get(mark, ())) for _, mark in lines}
+    # A payment whose entry was corrected counts as new again.
+    new_lines = [(payment, mark) for payment, mark in lines if not recorded[mark]]
+    matched_ids = {parse_operation_id(entry) for entries in recorded.values() for entry in entries}
+    batch_totals = {lines[place][1]: batch.amount for batch in statement.batches if lines for place in batch.parts}
+    matches = match_payments(
+        new_lines,
+        {**anonymous_payers, **book.guess_payers(imported)},
         book.map_names(),
-        book.list_known_movements(known, taken),
-        sums,
+        book.list_known_movements(imported, matched_ids),
+        batch_totals,
         book.get_expected_amounts(),
     )
-    beside = None if choices else _compare_balance(book, statement.balance, found)
+    comparison = None if choices else _compare_balance(book, statement.balance, matches)
     first = min((payment.day for payment, _ in lines), default=None)
-    differs = beside is not None and book.has_opening_balance() and beside.book != beside.balance.amount
+    differs = comparison is not None and book.has_opening_balance() and comparison.book != comparison.balance.amount
     return BankAnswer(
         unit=next((payment.unit for payment, _ in lines), None),
-        lines=[book.answer(one) for one in found],
+        lines=[book.answer(match) for match in matches],
         choices=choices,
-        balance=None if beside is None else beside.balance.amount,
-        day=None if beside is None else beside.balance.day,
-        book=None if beside is None else beside.book,
-        before=None if beside is None or book.has_opening_balance() else beside.balance.amount - beside.book,
+        balance=None if comparison is None else comparison.balance.amount,
+        day=None if comparison is None else comparison.balance.day,
+        book=None if comparison is None else comparison.book,
+        before=None
+        if comparison is None or book.has_opening_balance()
+        else comparison.balance.amount - comparison.book,
         first=None if book.has_opening_balance() else first,
-        lone=book.list_unmatched_entries(first, beside.balance, known)
-        if differs and beside is not None and first is not None
+        lone=book.list_unmatched_entries(first, comparison.balance, imported)
+        if differs and comparison is not None and first is not None
         else [],
         said=is_remembered,
         missing=statement.missing,
-        known=len(lines) - len(fresh),
+        known=len(lines) - len(new_lines),
         pending=statement.pending,
         unsure=statement.has_uncertain_encoding,
         nameless=sorted(list_anonymous_accounts(council)),
-        twice=[entries for _, mark in lines if len(entries := written[mark]) > 1],
+        twice=[entries for _, mark in lines if len(entries := recorded[mark]) > 1],
     )
 
 
-def _is_held(sort: str, name: bytes) -> bool:
-    return sort == HOUSEHOLD_ACCOUNT and bool(find_deposit_owner(sort, name.decode()))
+def _is_deposit_account(kind: str, name: bytes) -> bool:
+    return kind == HOUSEHOLD_ACCOUNT and bool(find_deposit_owner(kind, name.decode()))
 
 
 class _BalanceComparison(NamedTuple):
@@ -121,12 +125,14 @@ class _BalanceComparison(NamedTuple):
 
 
 def _compare_balance(
-    book: "_Book", balance: Balance | None, found: Sequence[MatchedPayment]
+    book: "_Book", balance: Balance | None, matches: Sequence[MatchedPayment]
 ) -> _BalanceComparison | None:
     if balance is None:
         return None
-    new = sum(one.payment.amount for one in found if one.entry is None and one.payment.day <= balance.day)
-    return _BalanceComparison(balance, book.get_balance(balance.unit, balance.day) + new)
+    unrecorded = sum(
+        match.payment.amount for match in matches if match.entry is None and match.payment.day <= balance.day
+    )
+    return _BalanceComparison(balance, book.get_balance(balance.unit, balance.day) + unrecorded)
 
 
 def _resolve_choices(statement: Statement, imported: Collection[bytes]) -> Statement:
@@ -136,56 +142,56 @@ def _resolve_choices(statement: Statement, imported: Collection[bytes]) -> State
 
     imported: the hashes of the payments that were imported before.
     """
-    there = [sum(mark in imported for _, mark in mark_payments(one.payments)) for one in statement.choices]
-    if not there or not max(there) or there.count(max(there)) > 1:
+    overlaps = [sum(mark in imported for _, mark in mark_payments(reading.payments)) for reading in statement.choices]
+    if not overlaps or not max(overlaps) or overlaps.count(max(overlaps)) > 1:
         return statement
-    right = statement.choices[there.index(max(there))]
+    best = statement.choices[overlaps.index(max(overlaps))]
     return statement._replace(
-        payments=right.payments, pending=right.pending, balance=right.balance, missing=right.missing, choices=()
+        payments=best.payments, pending=best.pending, balance=best.balance, missing=best.missing, choices=()
     )
 
 
-def list_account_names(council: Council, sort: str) -> list[str]:
+def list_account_names(council: Council, kind: str) -> list[str]:
     """Return the names of all accounts of one type, without duplicates and in their most recent spelling.
 
-    sort: the type, such as `home` (households), `ours` (money set aside), `held` (people whose money is held) or
+    kind: the type, such as `home` (households), `ours` (money set aside), `held` (people whose money is held) or
         `PLACE_ACCOUNT` (cash and bank accounts).
     """
-    if sort == "held":
+    if kind == "held":
         return [
             name
-            for one in list_account_names(council, HOUSEHOLD_ACCOUNT)
-            if (name := find_deposit_owner(HOUSEHOLD_ACCOUNT, one))
+            for account in list_account_names(council, HOUSEHOLD_ACCOUNT)
+            if (name := find_deposit_owner(HOUSEHOLD_ACCOUNT, account))
         ]
-    return _group_account_names(council).get(sort, [])
+    return _group_account_names(council).get(kind, [])
 
 
 @cached_by_entry
 def _select_named_accounts(_: Book, entry: SignedEntry[Entry]) -> tuple[tuple[str, bytes], ...] | None:
     return (
         tuple(
-            (sort, name)
-            for sort, name, _ in entry.body.lines
-            if name and sort in (HOUSEHOLD_ACCOUNT, COMMON_ACCOUNT, PLACE_ACCOUNT)
+            (kind, name)
+            for kind, name, _ in entry.body.lines
+            if name and kind in (HOUSEHOLD_ACCOUNT, COMMON_ACCOUNT, PLACE_ACCOUNT)
         )
         or None
     )
 
 
 @cached_sum(_select_named_accounts)
-def _group_account_names(every: list[tuple[tuple[str, bytes], ...]]) -> dict[str, list[str]]:
-    found = dict[str, dict[bytes, str]]()
-    for some in every:
-        for sort, name in some:
-            found.setdefault(sort, {})[Account.of(sort, name).name] = name.decode()
-    return {sort: sorted(names.values(), key=normalize_words) for sort, names in found.items()}
+def _group_account_names(accounts_by_entry: list[tuple[tuple[str, bytes], ...]]) -> dict[str, list[str]]:
+    by_kind = dict[str, dict[bytes, str]]()
+    for accounts in accounts_by_entry:
+        for kind, name in accounts:
+            by_kind.setdefault(kind, {})[Account.of(kind, name).name] = name.decode()
+    return {kind: sorted(names.values(), key=normalize_words) for kind, names in by_kind.items()}
 
 
 class _Book:
     def __init__(self, service: CouncilService, council: Council, names: PeopleNames, place: Account) -> None:
         self._service, self._council, self._names, self._place = service, council, names, place
-        wrong = list_corrected_entries(council)
-        self._wrong = frozenset((*wrong, *wrong.values()))
+        corrected = list_corrected_entries(council)
+        self._cancelled = frozenset((*corrected, *corrected.values()))
 
     def guess_payers(self, imported: dict[bytes, set[bytes]]) -> dict[str, CounterAccount]:
         """Map each payer to the account to which most of their recent payments were booked.
@@ -195,19 +201,19 @@ class _Book:
         imported: the hash of each imported payment -> the ids of its entries.
         """
         ids = set().union(*imported.values())
-        found = defaultdict[str, list[CounterAccount]](list)
+        by_payer = defaultdict[str, list[CounterAccount]](list)
         for entry in self._council.book.entries():
-            if entry.id in ids and entry.id not in self._wrong:
-                words = attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
-                sides = [(sort, name) for sort, name, _ in entry.body.lines if sort != PLACE_ACCOUNT]
+            if entry.id in ids and entry.id not in self._cancelled:
+                text = attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
+                sides = [(kind, name) for kind, name, _ in entry.body.lines if kind != PLACE_ACCOUNT]
                 # A deposit is paid only once, so the payer's next payment is for something else.
-                if words and len(sides) == 1 and not _is_held(*sides[0]):
-                    found[normalize_words(words.partition("\n")[0])].append(
+                if text and len(sides) == 1 and not _is_deposit_account(*sides[0]):
+                    by_payer[normalize_words(text.partition("\n")[0])].append(
                         CounterAccount(*sides[0], entry.body.heading)
                     )
-        lately = {who: some[-_RECENT_PAYMENTS:] for who, some in found.items()}
-        mostly = {who: Counter(some).most_common(1)[0] for who, some in lately.items()}
-        return {who: side for who, (side, times) in mostly.items() if times * 2 > len(lately[who])}
+        recent = {payer: accounts[-_RECENT_PAYMENTS:] for payer, accounts in by_payer.items()}
+        most_common = {payer: Counter(accounts).most_common(1)[0] for payer, accounts in recent.items()}
+        return {payer: side for payer, (side, count) in most_common.items() if count * 2 > len(recent[payer])}
 
     def map_names(self) -> dict[str, CounterAccount]:
         """Map normalized names to the accounts of members, households and reserves, for matching payers by name.
@@ -215,27 +221,34 @@ class _Book:
         If a household and a member have the same name, the household wins.
         """
         people = {
-            one: normalize_words(self._names.person(one).name)
-            for one, state in self._council.head.members.items()
+            member: normalize_words(self._names.person(member).name)
+            for member, state in self._council.head.members.items()
             if state.seat is None
         }
         names = list(people.values())
-        return {name: CounterAccount(MEMBER_ACCOUNT, one) for one, name in people.items() if names.count(name) == 1} | {
-            normalize_words(name.decode()): CounterAccount(sort, name)
+        return {
+            name: CounterAccount(MEMBER_ACCOUNT, member) for member, name in people.items() if names.count(name) == 1
+        } | {
+            normalize_words(name.decode()): CounterAccount(line_kind, name)
             for kind in (COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT)
             for entry in self._council.book.entries()
-            for sort, name, _ in entry.body.lines
-            if sort == kind and name and not find_deposit_owner(sort, name.decode())
+            for line_kind, name, _ in entry.body.lines
+            if line_kind == kind and name and not find_deposit_owner(line_kind, name.decode())
         }
 
     def get_expected_amounts(self) -> dict[str, int]:
         """Map each household's normalized name to the amount that it was last asked to contribute."""
-        return {normalize_words(one.name): one.amount for one in get_last_contributions(self._council).homes}
+        return {
+            normalize_words(household.name): household.amount
+            for household in get_last_contributions(self._council).homes
+        }
 
     def has_opening_balance(self) -> bool:
         """Return whether the accounts contain the balance that this bank account had at the beginning."""
         return any(
-            entry.body.heading == COUNT_HEADING and entry.id not in self._wrong and self._get_amount_moved(entry.body)
+            entry.body.heading == COUNT_HEADING
+            and entry.id not in self._cancelled
+            and self._get_amount_moved(entry.body)
             for entry in self._council.book.entries()
         )
 
@@ -247,7 +260,7 @@ class _Book:
         return sum(
             self._get_amount_moved(entry.body)
             for entry in self._council.book.entries()
-            if entry.id not in self._wrong
+            if entry.id not in self._cancelled
             and (entry.body.unit, entry.body.day <= day) == (unit, True)
             and is_entry_active(self._council.book, entry)
         )
@@ -261,7 +274,7 @@ class _Book:
         balance: the bank's closing balance, whose date ends the period.
         imported: the hash of each imported payment -> the ids of its entries.
         """
-        filed = set().union(*imported.values())
+        imported_ids = set().union(*imported.values())
         return [
             LoneAnswer(
                 entry=format_operation_id(entry.id),
@@ -270,8 +283,8 @@ class _Book:
                 text=attachment_text(self._service, self._council, entry.id, entry.body.text) or "",
             )
             for entry in self._council.book.entries()
-            if entry.id not in filed
-            and entry.id not in self._wrong
+            if entry.id not in imported_ids
+            and entry.id not in self._cancelled
             and entry.body.heading != COUNT_HEADING
             and entry.body.unit == balance.unit
             and first <= entry.body.day <= balance.day
@@ -282,8 +295,8 @@ class _Book:
         """Return an accounting entry's effect on this bank account, in the smallest coin; negative for a withdrawal."""
         return -sum(
             amount
-            for sort, name, amount in body.lines
-            if sort == PLACE_ACCOUNT and Account.of(sort, name) == self._place
+            for kind, name, amount in body.lines
+            if kind == PLACE_ACCOUNT and Account.of(kind, name) == self._place
         )
 
     def list_known_movements(self, imported: dict[bytes, set[bytes]], matched: Collection[bytes]) -> list[BankEntry]:
@@ -292,22 +305,22 @@ class _Book:
         imported: the hash of each imported payment -> the ids of its entries.
         matched: the ids of the entries that match a line of the current statement, which are left out too.
         """
-        filed = set().union(*imported.values())
+        imported_ids = set().union(*imported.values())
         return [
             BankEntry(
                 format_operation_id(entry.id),
                 entry.body.day,
                 entry.body.unit,
                 -amount,
-                self._get_payer(entry) if entry.id in filed else "",
+                self._get_payer(entry) if entry.id in imported_ids else "",
             )
             for entry in self._council.book.entries()
             if entry.id not in matched
-            and entry.id not in self._wrong
+            and entry.id not in self._cancelled
             and entry.body.heading != "count"
             and is_entry_active(self._council.book, entry)
-            for sort, name, amount in entry.body.lines
-            if sort == PLACE_ACCOUNT and Account.of(sort, name) == self._place
+            for kind, name, amount in entry.body.lines
+            if kind == PLACE_ACCOUNT and Account.of(kind, name) == self._place
         ]
 
     def _get_payer(self, entry: SignedEntry[Entry]) -> str:
@@ -315,10 +328,10 @@ class _Book:
 
     def list_uncorrected_entries(self, entries: Collection[bytes]) -> list[str]:
         """Return those of these accounting entries that no one has corrected, as the text forms of their ids."""
-        return sorted(format_operation_id(one) for one in entries if one not in self._wrong)
+        return sorted(format_operation_id(one) for one in entries if one not in self._cancelled)
 
     def answer(self, one: MatchedPayment) -> BankLineAnswer:
-        side = None if one.side is None else self._side(one.side)
+        side = None if one.side is None else self._build_side(one.side)
         return BankLineAnswer(
             **one.payment._asdict(),
             mark=one.mark.hex(),
@@ -328,10 +341,10 @@ class _Book:
             account=None if side is None else side.account,
             name=None if side is None else side.name,
             heading=None if one.side is None else one.side.heading,
-            guess=None if one.guess is None else self._side(one.guess),
+            guess=None if one.guess is None else self._build_side(one.guess),
         )
 
-    def _side(self, side: CounterAccount) -> BankSideAnswer:
+    def _build_side(self, side: CounterAccount) -> BankSideAnswer:
         if side.sort == MEMBER_ACCOUNT:
             member = Membership(side.name)
             return BankSideAnswer(side.sort, format_operation_id(member), self._names.person(member).name)

@@ -25,43 +25,44 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
     contribution, or reverse the same entry. Only entries that are included in the balances and were not undone are
     considered.
     """
-    book, wrong = council.book, list_corrected_entries(council)
+    book, corrected = council.book, list_corrected_entries(council)
 
-    def stands(entry: SignedEntry[Entry]) -> bool:
-        return entry.id not in wrong and book.counts(entry.id)
+    def is_in_force(entry: SignedEntry[Entry]) -> bool:
+        return entry.id not in corrected and book.counts(entry.id)
 
-    found = dict[bytes, SignedEntry[Entry]]()
+    duplicates = dict[bytes, SignedEntry[Entry]]()
     for entries in book.marks().values():
         if len(entries) > 1:
-            alike = sorted(
-                (entry for entry in map(book.entry, entries) if entry is not None and stands(entry)),
+            copies = sorted(
+                (entry for entry in map(book.entry, entries) if entry is not None and is_in_force(entry)),
                 key=get_log_position,
             )
-            found |= {entry.id: entry for entry in alike[1:]}
-    asked = defaultdict[tuple[str, str], list[SignedEntry[Entry]]](list)
-    banked = defaultdict[tuple[object, ...], list[SignedEntry[Entry]]](list)
-    for entry in filter(stands, _select_repeatable_entry(council)):
+            duplicates |= {entry.id: entry for entry in copies[1:]}
+    requests = defaultdict[tuple[str, str], list[SignedEntry[Entry]]](list)
+    imports = defaultdict[tuple[object, ...], list[SignedEntry[Entry]]](list)
+    for entry in filter(is_in_force, _select_repeatable_entry(council)):
         if entry.body.mark is not None:
-            banked[entry.body.day, entry.body.unit, *entry.body.lines].append(entry)
+            imports[entry.body.day, entry.body.unit, *entry.body.lines].append(entry)
         elif _is_contribution_request(entry):
-            asked[entry.body.day[_MONTH], entry.body.unit].append(entry)
-        elif wrong.get(entry.body.on or b"", entry.id) != entry.id:  # another one has undone it already
-            found[entry.id] = entry
-    for some in asked.values():
-        for entry in some:
+            requests[entry.body.day[_MONTH], entry.body.unit].append(entry)
+        elif corrected.get(entry.body.on or b"", entry.id) != entry.id:  # Another reversal came first.
+            duplicates[entry.id] = entry
+    for group in requests.values():
+        for entry in group:
             if any(
                 _has_all_requests(other, entry)
-                for other in some
-                if other.id not in found and _is_written_apart(council, entry, other)
+                for other in group
+                if other.id not in duplicates and _are_concurrent(council, entry, other)
             ):
-                found[entry.id] = entry
-    for some in banked.values():  # the bank's table and its statement give different marks
-        for number, entry in enumerate(some):
-            if entry.id not in found and any(
-                _is_written_apart(council, entry, other) for other in some[:number] if other.id not in found
+                duplicates[entry.id] = entry
+    # The same payment gets different hashes (marks) from a bank's table and from its statement.
+    for group in imports.values():
+        for index, entry in enumerate(group):
+            if entry.id not in duplicates and any(
+                _are_concurrent(council, entry, other) for other in group[:index] if other.id not in duplicates
             ):
-                found[entry.id] = entry
-    return sorted(found.values(), key=get_log_position)
+                duplicates[entry.id] = entry
+    return sorted(duplicates.values(), key=get_log_position)
 
 
 @cached_by_entry
@@ -71,11 +72,11 @@ def _select_repeatable_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEnt
     These kinds are requests for contributions, reversals, and lines of bank statements.
     """
     other = book.entry(entry.body.on or b"")
-    back = other is not None and sorted(entry.body.lines) == reverse_lines(other.body.lines)
-    return entry if back or _is_contribution_request(entry) or entry.body.mark is not None else None
+    is_reversal = other is not None and sorted(entry.body.lines) == reverse_lines(other.body.lines)
+    return entry if is_reversal or _is_contribution_request(entry) or entry.body.mark is not None else None
 
 
-def _is_written_apart(council: Council, entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
+def _are_concurrent(council: Council, entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
     """Return whether two accounting entries have different authors, and neither author had received the other entry."""
     dag = council.dag
     return entry.author != other.author and not (
@@ -84,7 +85,7 @@ def _is_written_apart(council: Council, entry: SignedEntry[Entry], other: Signed
 
 
 def _is_contribution_request(entry: SignedEntry[Entry]) -> bool:
-    return entry.body.heading == CONTRIBUTIONS_HEADING and {sort for sort, *_ in entry.body.lines} == {
+    return entry.body.heading == CONTRIBUTIONS_HEADING and {kind for kind, *_ in entry.body.lines} == {
         HOUSEHOLD_ACCOUNT,
         COMMON_ACCOUNT,
     }
@@ -95,11 +96,11 @@ def _has_all_requests(whole: SignedEntry[Entry], part: SignedEntry[Entry]) -> bo
 
     If the two requests are identical, only the earlier one in the log counts as including the other.
     """
-    mine, other = _list_homes(whole), _list_homes(part)
-    return other <= mine and (other < mine or get_log_position(whole) < get_log_position(part))
+    in_whole, in_part = _list_household_amounts(whole), _list_household_amounts(part)
+    return in_part <= in_whole and (in_part < in_whole or get_log_position(whole) < get_log_position(part))
 
 
-def _list_homes(entry: SignedEntry[Entry]) -> frozenset[tuple[Account, int]]:
+def _list_household_amounts(entry: SignedEntry[Entry]) -> frozenset[tuple[Account, int]]:
     return frozenset(
-        (Account.of(sort, name), amount) for sort, name, amount in entry.body.lines if sort == HOUSEHOLD_ACCOUNT
+        (Account.of(kind, name), amount) for kind, name, amount in entry.body.lines if kind == HOUSEHOLD_ACCOUNT
     )

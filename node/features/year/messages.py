@@ -35,8 +35,8 @@ def format_report(answer: YearAnswer, language: Language) -> str:
     def money(amount: int) -> str:
         return language.money(amount, answer.unit)
 
-    def total(some: Sequence[SumAnswer]) -> str:
-        return money(sum(one.amount for one in some))
+    def total(sums: Sequence[SumAnswer]) -> str:
+        return money(sum(row.amount for row in sums))
 
     headings = {
         CONTRIBUTIONS_HEADING: language.gettext("contributions"),
@@ -45,23 +45,25 @@ def format_report(answer: YearAnswer, language: Language) -> str:
         DEPOSIT_HEADING: language.gettext("held for others, such as deposits"),
     }
 
-    def each(some: Sequence[SumAnswer], without: str, called: Mapping[str, str] = MappingProxyType({})) -> list[str]:
-        less = language.gettext("overspent")
+    def format_rows(
+        sums: Sequence[SumAnswer], default_label: str, labels: Mapping[str, str] = MappingProxyType({})
+    ) -> list[str]:
+        overspent = language.gettext("overspent")
         return [
-            f"- {called.get(one.name, one.name) or without}: {money(abs(one.amount))}{'' if one.amount >= 0 else f' ({less})'}"
-            for one in some
+            f"- {labels.get(row.name, row.name) or default_label}: {money(abs(row.amount))}{'' if row.amount >= 0 else f' ({overspent})'}"
+            for row in sums
         ]
 
     lines = [
         language.gettext("There was %(amount)s in the common fund and at the bank.", amount=money(answer.start)),
         language.gettext("%(amount)s came in.", amount=total(answer.came)),
-        *each(answer.came, language.gettext("everything else"), headings),
+        *format_rows(answer.came, language.gettext("everything else"), headings),
         language.gettext("%(amount)s went out.", amount=total(answer.went)),
-        *each(answer.went, language.gettext("everything else"), headings),
+        *format_rows(answer.went, language.gettext("everything else"), headings),
         language.gettext("There was %(amount)s at the end.", amount=money(answer.end))
         if answer.until
         else language.gettext("There is %(amount)s now.", amount=money(answer.end)),
-        *each(answer.places, "", get_place_names(language)),
+        *format_rows(answer.places, "", get_place_names(language)),
     ]
     if answer.held:
         lines.append(
@@ -83,10 +85,11 @@ def format_report(answer: YearAnswer, language: Language) -> str:
     if answer.twice:
         lines.append(language.gettext(DUPLICATES_WARNING))
     if answer.ours:
-        spend = language.gettext("What we can spend it on:")
-        if answer.owing:  # contributions count as ours when households are asked for them, even if none has been paid
-            spend = language.gettext("What we can spend it on, once everything still due has come in:")
-        lines += [spend, *each(answer.ours, language.gettext("all of us"))]
+        heading = language.gettext("What we can spend it on:")
+        # Contributions count as the council's money as soon as they are requested, even if none has been paid.
+        if answer.owing:
+            heading = language.gettext("What we can spend it on, once everything still due has come in:")
+        lines += [heading, *format_rows(answer.ours, language.gettext("all of us"))]
     if answer.owed_to:
         lines.append(
             language.ngettext(

@@ -1,5 +1,4 @@
-"""The page of the yearly accounts: what came in and went out, where the money is, and which periods the council has
-closed.
+"""The page of the yearly accounts: income, spending, where the money is, and which periods the council has closed.
 
 Treasurers also see what they have to do next.
 """
@@ -41,33 +40,38 @@ class _Report(NamedTuple):
 
 @get("/c/{council:str}/year", sync_to_thread=False)
 def show_year(visit: VisitDependency) -> Response[str]:
-    """Show the yearly accounts: income, spending, and where the money is. Treasurers can also ask households for
-    contributions and propose to close the year.
+    """Show the yearly accounts: income, spending, and where the money is.
+
+    Treasurers can also ask households for contributions and propose to close the year.
     """
     reader, book = get_reader(visit), visit.council.book
-    language, here = reader.language, today(reader.now, reader.language.zone)
-    told, day = _build_reports(visit, None, None), here.isoformat()
-    asked, unit = get_next_contributions(visit.council, visit.names), find_usual_currency(visit.council)
-    before = find_request_to_repeat(visit.council, here) if asked.homes else None
+    language, current_day = reader.language, today(reader.now, reader.language.zone)
+    reports, day = _build_reports(visit, None, None), current_day.isoformat()
+    due, unit = get_next_contributions(visit.council, visit.names), find_usual_currency(visit.council)
+    to_repeat = find_request_to_repeat(visit.council, current_day) if due.homes else None
 
-    def amount(some: int) -> str:
-        return language.money(some, unit) if unit else language.number(some)
+    def amount(value: int) -> str:
+        return language.money(value, unit) if unit else language.number(value)
 
     return render_page(
         visit,
         "year.html",
         "us",
-        told=told,
-        text="\n\n".join(format_proposal_text("\n".join(one.lines)) for one in told),
+        told=reports,
+        text="\n\n".join(format_proposal_text("\n".join(report.lines)) for report in reports),
         it=build_closing(visit.service, visit.council),
         keeps=visit.me in book.keepers(),
-        due=asked,
-        before=None if before is None else format_operation_id(before.id),
-        asked=[(one.name, language.money(one.amount, asked.unit or "")) for one in asked.homes if before is None],
-        towards=asked.towards,
+        due=due,
+        before=None if to_repeat is None else format_operation_id(to_repeat.id),
+        asked=[
+            (household.name, language.money(household.amount, due.unit or ""))
+            for household in due.homes
+            if to_repeat is None
+        ],
+        towards=due.towards,
         promised=[
-            (one, amount(sum(amount for _, amount in one.homes)))
-            for one in (
+            (pledge, amount(sum(amount for _, amount in pledge.homes)))
+            for pledge in (
                 list_pledges(visit.service, visit.council, visit.names, unit) if visit.me in book.keepers() else []
             )
         ],
@@ -75,7 +79,7 @@ def show_year(visit: VisitDependency) -> Response[str]:
         unit=unit,
         currencies=[] if unit else list_currencies(language.code),
         usual=unit or guess_currency(visit.browser.headers.get("accept-language", "")),
-        total=_format_total(asked, language.money) if asked.unit else "",
+        total=_format_total(due, language.money) if due.unit else "",
         today=day,
         title=language.gettext("Our accounts up to %(day)s", day=language.format_calendar_day(day, reader.now)),
     )
@@ -83,20 +87,20 @@ def show_year(visit: VisitDependency) -> Response[str]:
 
 def _build_reports(visit: Visit, since: str | None, until: str | None) -> list[_Report]:
     language, units = get_reader(visit).language, filter(is_money, visit.council.book.units())
-    found = [get_period_sums(visit.service, visit.council, visit.names, unit, since, until) for unit in units]
-    return [_Report(one.unit, format_report(one, language).split("\n")) for one in found]
+    periods = [get_period_sums(visit.service, visit.council, visit.names, unit, since, until) for unit in units]
+    return [_Report(period.unit, format_report(period, language).split("\n")) for period in periods]
 
 
 @get("/c/{council:str}/year/sheet", sync_to_thread=False)
 def show_month_sheet(visit: VisitDependency, month: FromQuery[str] = "") -> Response[str]:
     """Show the accounts of one month on one sheet of paper, for the wall or a folder."""
     reader = get_reader(visit)
-    language, here = reader.language, today(reader.now, reader.language.zone)
-    written = list_months(visit.council)
-    over = get_month_bounds(None, here)[0][:7]
-    # A council that started this month sees this month. If nothing was recorded last month, the month before is shown.
-    latest = next((one for one in written if one <= over), min(written, default=None))
-    first, last = get_month_bounds(month if month in written else latest, here)
+    language, current_day = reader.language, today(reader.now, reader.language.zone)
+    recorded_months = list_months(visit.council)
+    last_month = get_month_bounds(None, current_day)[0][:7]
+    # Default to the latest past month with entries. A council that started this month sees this month.
+    latest = next((value for value in recorded_months if value <= last_month), min(recorded_months, default=None))
+    first, last = get_month_bounds(month if month in recorded_months else latest, current_day)
     return render_page(
         visit,
         "month_sheet.html",
@@ -105,7 +109,8 @@ def show_month_sheet(visit: VisitDependency, month: FromQuery[str] = "") -> Resp
         month=language.format_month_of_day(first),
         chosen=first[:7],
         months=[
-            (one, language.format_month_of_day(f"{one}-01")) for one in sorted({*written, first[:7]}, reverse=True)
+            (value, language.format_month_of_day(f"{value}-01"))
+            for value in sorted({*recorded_months, first[:7]}, reverse=True)
         ],
         keepers=describe_keepers(
             build_common_fund(visit.service, visit.council, visit.names, visit.me, 0),
@@ -114,8 +119,8 @@ def show_month_sheet(visit: VisitDependency, month: FromQuery[str] = "") -> Resp
     )
 
 
-def _format_total(asked: DueAnswer, money: Any) -> str:
-    return str(money(sum(one.amount for one in asked.homes), asked.unit))
+def _format_total(due: DueAnswer, format_money: Any) -> str:
+    return str(format_money(sum(household.amount for household in due.homes), due.unit))
 
 
 @post("/c/{council:str}/year/undo/{entry:str}", status_code=200, sync_to_thread=False)

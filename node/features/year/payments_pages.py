@@ -25,18 +25,18 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
     entry = visit.council.book.entry(id)
     if entry is None or not is_money(entry.body.unit):
         return None
-    found = get_payment(visit.service, visit.council, visit.names, id)
+    payment = get_payment(visit.service, visit.council, visit.names, id)
     return render_page(
         visit,
         "payment.html",
         "us",
-        it=found,
-        words=_describe_payment(visit, found),
+        it=payment,
+        words=_describe_payment(visit, payment),
         author=visit.names.person(entry.author),
         receipts=list_receipts(visit.service, visit.council, id),
         counts=visit.council.book.counts(id),
         said=list_comments(visit.service, visit.council, visit.names, id),
-        on=get_reader(visit).language.format_calendar_day(found.day, get_reader(visit).now),
+        on=get_reader(visit).language.format_calendar_day(payment.day, get_reader(visit).now),
     )
 
 
@@ -55,20 +55,20 @@ def show_sample(
     count: the approximate size of the sample.
     """
     reader, book = get_reader(visit), visit.council.book
-    units = [one for one in book.units() if is_money(one)]
-    years = sorted({one[:4] for one in list_months(visit.council)}, reverse=True)
-    which = year if year in years else today(reader.now, reader.language.zone).isoformat()[:4]
-    money = unit if unit in units else next(iter(units), "")
-    found = (
+    units = [code for code in book.units() if is_money(code)]
+    years = sorted({month[:4] for month in list_months(visit.council)}, reverse=True)
+    chosen_year = year if year in years else today(reader.now, reader.language.zone).isoformat()[:4]
+    currency = unit if unit in units else next(iter(units), "")
+    sample = (
         draw_sample(
             visit.service,
             visit.council,
             visit.names,
-            money,
-            f"{which}-01-01",
+            currency,
+            f"{chosen_year}-01-01",
             min(max(1, count), _SAMPLE_SIZES[-1]),
             lot,
-            f"{which}-12-31",
+            f"{chosen_year}-12-31",
         )
         if lot.strip()
         else []
@@ -78,20 +78,20 @@ def show_sample(
         "audit_sample.html",
         "us",
         lot=lot,
-        year=which,
+        year=chosen_year,
         years=years,
-        unit=money,
+        unit=currency,
         units=units,
         count=count,
         counts=_SAMPLE_SIZES,
-        found=[(one, _describe_payment(visit, one)) for one in found],
-        left=sum(not one.remarks for one in found),
+        found=[(payment, _describe_payment(visit, payment)) for payment in sample],
+        left=sum(not payment.remarks for payment in sample),
         on=lambda day: reader.language.format_calendar_day(day, reader.now),
     )
 
 
-def _describe_payment(visit: Visit, one: SampledAnswer) -> str:
-    return describe_payment(one, get_reader(visit).language)
+def _describe_payment(visit: Visit, payment: SampledAnswer) -> str:
+    return describe_payment(payment, get_reader(visit).language)
 
 
 ROUTES = [show_sample]

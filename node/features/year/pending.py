@@ -34,13 +34,13 @@ It begins when the ballot ends. Later, only the page offers it.
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    keepers = snapshot.members & snapshot.council.book.keepers()
-    if not keepers:
+    treasurers = snapshot.members & snapshot.council.book.keepers()
+    if not treasurers:
         return
     for entry in list_duplicates(snapshot.council):
-        ask = ActionRequest("twice", keepers, entry.time, entry.author, together=True)
-        yield PendingItem(format_operation_id(entry.id), (ask,), can={"book.entry": keepers})
-    yield from _list_contribution_items(snapshot, keepers)
+        request = ActionRequest("twice", treasurers, entry.time, entry.author, together=True)
+        yield PendingItem(format_operation_id(entry.id), (request,), can={"book.entry": treasurers})
+    yield from _list_contribution_items(snapshot, treasurers)
 
 
 def _list_contribution_items(snapshot: CouncilSnapshot, treasurers: MemberSet) -> Iterator[PendingItem]:
@@ -50,22 +50,22 @@ def _list_contribution_items(snapshot: CouncilSnapshot, treasurers: MemberSet) -
     """
     unit = find_usual_currency(snapshot.council)
     can = {"book.entry": treasurers}
-    for round in list_pledges(snapshot.service, snapshot.council, snapshot.names, unit):
-        over = snapshot.council.box.ballots[parse_operation_id(round.ballot)].current.deadline
+    for pledge in list_pledges(snapshot.service, snapshot.council, snapshot.names, unit):
+        deadline = snapshot.council.box.ballots[parse_operation_id(pledge.ballot)].current.deadline
         # Without any money in the accounts, the round may have been about hours. The page still offers it.
-        asks = (
-            (ActionRequest("promised", treasurers, over),)
-            if unit and not snapshot.has_passed(over + _ASK_DURATION_MS)
+        requests = (
+            (ActionRequest("promised", treasurers, deadline),)
+            if unit and not snapshot.has_passed(deadline + _ASK_DURATION_MS)
             else ()
         )
-        yield PendingItem(round.ballot, asks, round.title, can=can, is_optional=not asks)
+        yield PendingItem(pledge.ballot, requests, pledge.title, can=can, is_optional=not requests)
     last = find_request_to_repeat(snapshot.council, snapshot.day)
     if last is not None and get_next_contributions(snapshot.council, snapshot.names).homes:
         first = snapshot.day.replace(day=1)
-        # Treasurers who left out a whole month have stopped asking for contributions.
-        lately = last.body.day >= (first - timedelta(days=1)).replace(day=1).isoformat()
-        asks = (ActionRequest("due", treasurers, day_start(first.isoformat(), snapshot.zone)),) if lately else ()
-        yield PendingItem(format_operation_id(last.id), asks, can=can, is_optional=not asks)
+        # If a whole month was skipped, assume that the treasurers have stopped asking for contributions.
+        is_recent = last.body.day >= (first - timedelta(days=1)).replace(day=1).isoformat()
+        requests = (ActionRequest("due", treasurers, day_start(first.isoformat(), snapshot.zone)),) if is_recent else ()
+        yield PendingItem(format_operation_id(last.id), requests, can=can, is_optional=not requests)
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:

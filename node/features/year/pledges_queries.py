@@ -54,36 +54,38 @@ def list_pledges(service: CouncilService, council: Council, names: PeopleNames, 
     A pledge round is a ballot in which members say what they can give. It is billed by a request for contributions.
 
     unit: the currency; None if the accounts have no money yet. Amounts are then in whole units of whichever currency
-    will be used.
+        will be used.
     """
     since = service.clock() - _OFFERED_FOR
-    lately = [one for one in council.box.ballots.values() if one.body.deadline >= since]
-    rounds = [one for one in lately if (asked := find_pledge_question(one)) is not None and asked.days is None]
-    done = {entry.body.on for entry in (list_contribution_requests(council) if rounds else ())}
-    found = list[tuple[int, Pledge]]()
+    recent = [vote for vote in council.box.ballots.values() if vote.body.deadline >= since]
+    rounds = [vote for vote in recent if (question := find_pledge_question(vote)) is not None and question.days is None]
+    billed = {entry.body.on for entry in (list_contribution_requests(council) if rounds else ())}
+    pledges = list[tuple[int, Pledge]]()
     for ballot in rounds:
-        if ballot.id in done or ballot.withdrawn():
+        if ballot.id in billed or ballot.withdrawn():
             continue
         title = find_ballot_title(service, council, ballot) or ""
-        for place, given in enumerate(list_pledge_totals(ballot)):
-            if given.enough is None:
+        for index, totals in enumerate(list_pledge_totals(ballot)):
+            if totals.enough is None:
                 continue
-            called = " ".join(filter(None, (title, given.name)))
-            whole = 10 ** (0 if unit is None else get_decimal_places(unit) or 0)
-            homes = (
-                {called[:_MAX_NAME].strip(): given.counted_sum}
+            label = " ".join(filter(None, (title, totals.name)))
+            scale = 10 ** (0 if unit is None else get_decimal_places(unit) or 0)
+            households = (
+                {label[:_MAX_NAME].strip(): totals.counted_sum}
                 if ballot.secret
-                else _sum_pledges_by_home(council, names, ballot, place, given.enough)
+                else _sum_pledges_by_household(council, names, ballot, index, totals.enough)
             )
-            if homes:
-                parts = [(name, amount * whole) for name, amount in sorted(homes.items()) if amount]
-                found.append(
-                    (ballot.body.deadline, Pledge(format_operation_id(ballot.id), called, bool(ballot.secret), parts))
+            if households:
+                parts = [(name, amount * scale) for name, amount in sorted(households.items()) if amount]
+                pledges.append(
+                    (ballot.body.deadline, Pledge(format_operation_id(ballot.id), label, bool(ballot.secret), parts))
                 )
-    return [one for _, one in sorted(found, key=lambda one: -one[0])]
+    return [pledge for _, pledge in sorted(pledges, key=lambda pair: -pair[0])]
 
 
-def _sum_pledges_by_home(council: Council, names: PeopleNames, ballot: Ballot, need: int, level: int) -> dict[str, int]:
+def _sum_pledges_by_household(
+    council: Council, names: PeopleNames, ballot: Ballot, need: int, level: int
+) -> dict[str, int]:
     """Map the name of each household to the sum that its current members pledged in a ballot.
 
     Each member counts as a household with that member's name, so members with the same name are added up.
@@ -91,15 +93,15 @@ def _sum_pledges_by_home(council: Council, names: PeopleNames, ballot: Ballot, n
     need: which of the things that the ballot asks for, such as money or hours, as an index.
     level: 0, 1 or 2. Everyone pledges three rising amounts, and this selects the one that applies.
     """
-    asked = find_pledge_question(ballot)
-    assert asked is not None  # only called after the question was found
-    found = dict[str, int]()
+    question = find_pledge_question(ballot)
+    assert question is not None  # The caller has already found the question.
+    sums = dict[str, int]()
     for cast in (find_counted_votes(ballot) or {}).values():
         choice = ballot.opened.get(cast.id, cast.choice)
         if cast.voter in council.head.members and isinstance(choice, list):
-            name = _get_home_name(names, Membership(cast.voter))
-            found[name] = found.get(name, 0) + asked.to_amounts(choice)[need][level]
-    return found
+            name = _get_household_name(names, Membership(cast.voter))
+            sums[name] = sums.get(name, 0) + question.to_amounts(choice)[need][level]
+    return sums
 
 
 def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
@@ -107,11 +109,15 @@ def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
 
     A household is left out if it pledged its amount in a ballot, and all of its members have left the council.
     """
-    found, here = get_last_contributions(council), council.head.members.keys()
-    gone = {_get_home_name(names, member) for member in _list_pledgers(council) - here}
-    if gone:
-        gone -= {_get_home_name(names, member) for member in here}
-    return replace(found, homes=[one for one in found.homes if one.name not in gone]) if gone else found
+    last, members = get_last_contributions(council), council.head.members.keys()
+    departed = {_get_household_name(names, member) for member in _list_pledgers(council) - members}
+    if departed:
+        departed -= {_get_household_name(names, member) for member in members}
+    return (
+        replace(last, homes=[household for household in last.homes if household.name not in departed])
+        if departed
+        else last
+    )
 
 
 def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Membership, int]]:
@@ -119,21 +125,29 @@ def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Me
 
     The amount is what the household was last asked to pay. Secret ballots are ignored.
     """
-    said = _list_pledgers(council) & council.head.members.keys()
-    homes = {one.name: one.amount for one in get_last_contributions(council).homes} if said else {}
-    yield from ((member, homes[name]) for member in sorted(said) if (name := _get_home_name(names, member)) in homes)
+    pledgers = _list_pledgers(council) & council.head.members.keys()
+    amounts = (
+        {household.name: household.amount for household in get_last_contributions(council).homes} if pledgers else {}
+    )
+    yield from (
+        (member, amounts[name])
+        for member in sorted(pledgers)
+        if (name := _get_household_name(names, member)) in amounts
+    )
 
 
 def _list_pledgers(council: Council) -> frozenset[Membership]:
     """Return the members who promised an amount in a non-secret ballot that led to requests for payment."""
-    box = council.box.ballots
+    ballots = council.box.ballots
     rounds = [
-        box[on] for entry in list_contribution_requests(council) if (on := entry.body.on) in box and not box[on].secret
+        ballots[on]
+        for entry in list_contribution_requests(council)
+        if (on := entry.body.on) in ballots and not ballots[on].secret
     ]
     return frozenset(Membership(cast.voter) for ballot in rounds for cast in ballot.casts.values())
 
 
-def _get_home_name(names: PeopleNames, member: Membership) -> str:
+def _get_household_name(names: PeopleNames, member: Membership) -> str:
     """Return the name of a member's household."""
     return names.person(member).name[:_MAX_NAME]
 
@@ -148,8 +162,8 @@ def list_anonymous_accounts(council: Council) -> frozenset[str]:
         name.decode()
         for entry in council.book.entries()
         if entry.body.heading == CONTRIBUTIONS_HEADING and entry.body.on in secret
-        for sort, name, _ in entry.body.lines
-        if sort == HOUSEHOLD_ACCOUNT
+        for kind, name, _ in entry.body.lines
+        if kind == HOUSEHOLD_ACCOUNT
     )
 
 
@@ -164,11 +178,18 @@ def list_anonymous_payers(
     lines: each payment in the statement, with its hash.
     accounts: the names of the anonymous accounts, for which no payer is recorded.
     """
-    known, found = council.book.marks(), dict[str, CounterAccount]()
+    imported, payers = council.book.marks(), dict[str, CounterAccount]()
     for payment, mark in lines:
-        for id in known.get(mark, ()):
+        for id in imported.get(mark, ()):
             entry = council.book.entry(id)
-            homes = [] if entry is None else [name for sort, name, _ in entry.body.lines if sort == HOUSEHOLD_ACCOUNT]
-            if entry is not None and entry.body.text is None and len(homes) == 1 and homes[0].decode() in accounts:
-                found[normalize_words(payment.who)] = CounterAccount(HOUSEHOLD_ACCOUNT, homes[0])
-    return found
+            households = (
+                [] if entry is None else [name for kind, name, _ in entry.body.lines if kind == HOUSEHOLD_ACCOUNT]
+            )
+            if (
+                entry is not None
+                and entry.body.text is None
+                and len(households) == 1
+                and households[0].decode() in accounts
+            ):
+                payers[normalize_words(payment.who)] = CounterAccount(HOUSEHOLD_ACCOUNT, households[0])
+    return payers

@@ -55,25 +55,25 @@ def get_period_sums(
     unit: the currency, None if there is only one.
     since, until: the first and the last day.
     """
-    units = [one for one in council.book.units() if is_money(one)]
+    units = [code for code in council.book.units() if is_money(code)]
     unit = unit or (units[0] if len(units) == 1 else None)
     if unit is None:
-        some = (
+        message = (
             f"There are {', '.join(units)}: say which of them is meant, such as --unit {units[0]}."
             if units
             else "There is no money in the accounts yet."
         )
-        raise Refused("year-unit", some)
-    known, period = _get_known_periods(council), (unit, since, until)
-    if period not in known:
-        if len(known) == _MAX_PERIODS:
-            known.clear()
-        known[period] = _compute_sums(service, council, names, *period)
-    return known[period]
+        raise Refused("year-unit", message)
+    cache, period = _get_period_cache(council), (unit, since, until)
+    if period not in cache:
+        if len(cache) == _MAX_PERIODS:
+            cache.clear()
+        cache[period] = _compute_sums(service, council, names, *period)
+    return cache[period]
 
 
 @cached_by_book
-def _get_known_periods(_: Council) -> dict[tuple[str, str | None, str | None], YearAnswer]:
+def _get_period_cache(_: Council) -> dict[tuple[str, str | None, str | None], YearAnswer]:
     """Return the cache of period totals, keyed by (currency, first day, last day).
 
     The totals contain no people's names, so all readers can share them.
@@ -86,34 +86,37 @@ def _compute_sums(
 ) -> YearAnswer:
     book = council.book
     # Debts between members are private. The report only covers common money.
-    written = [one for one in build_anonymous_item(council) if until is None or one.day <= until]
-    if since is None:  # money that arrived before the last closing, and was confirmed after it, was in that report
+    entries = [item for item in build_anonymous_item(council) if until is None or item.day <= until]
+    if since is None:
+        # Money that arrived before the last closing was in that report, even if it was confirmed later.
         periods = book.periods()
-        told = {format_operation_id(id) for period in periods for id in period.entries}
-        told |= {format_operation_id(id) for id in periods[-1].there} if periods else set()
-        fresh = [one for one in written if one.id not in told]
+        reported = {format_operation_id(id) for period in periods for id in period.entries}
+        reported |= {format_operation_id(id) for id in periods[-1].there} if periods else set()
+        in_period = [item for item in entries if item.id not in reported]
     else:
-        fresh = [one for one in written if one.day >= since]
-    begun = _find_opening_balance_entries(written)
-    moved = sum_cash_flow([one for one in fresh if one.id not in begun], {one.id: one for one in written}, unit)
+        in_period = [item for item in entries if item.day >= since]
+    opening_ids = _find_opening_balance_entries(entries)
+    flow = sum_cash_flow(
+        [item for item in in_period if item.id not in opening_ids], {item.id: item for item in entries}, unit
+    )
     balances = Counter[NamedAccount]()
-    for one in written:
-        if one.unit == unit:
-            for account, amount in one.lines:
+    for item in entries:
+        if item.unit == unit:
+            for account, amount in item.lines:
                 balances[account] += amount
 
-    _merge_unfunded_accounts(balances, [one for one in written if one.unit == unit], list_corrected_entries(council))
+    _merge_unfunded_accounts(balances, [item for item in entries if item.unit == unit], list_corrected_entries(council))
 
-    def sums(sort: str, sign: int) -> list[SumAnswer]:
-        found = [
-            (account.name, sign * amount) for account, amount in balances.items() if account.sort == sort and amount
+    def sums(kind: str, sign: int) -> list[SumAnswer]:
+        rows = [
+            (account.name, sign * amount) for account, amount in balances.items() if account.sort == kind and amount
         ]
-        return [SumAnswer(name=name, amount=amount) for name, amount in sorted(found)]
+        return [SumAnswer(name=name, amount=amount) for name, amount in sorted(rows)]
 
     places = sums(PLACE_ACCOUNT, -1)
-    end = sum(one.amount for one in places)
+    end = sum(item.amount for item in places)
     held = {account: amount for account, amount in balances.items() if find_deposit_owner(account.sort, account.name)}
-    people = [
+    personal_balances = [
         amount
         for account, amount in balances.items()
         if account.sort in (HOUSEHOLD_ACCOUNT, MEMBER_ACCOUNT) and account not in held
@@ -122,23 +125,23 @@ def _compute_sums(
         unit=unit,
         since=since,
         until=until,
-        start=end - sum(moved.incoming.values()) + sum(moved.outgoing.values()),
-        came=[SumAnswer(name=name, amount=amount) for name, amount in moved.incoming.items()],
-        went=[SumAnswer(name=name, amount=amount) for name, amount in moved.outgoing.items()],
+        start=end - sum(flow.incoming.values()) + sum(flow.outgoing.values()),
+        came=[SumAnswer(name=name, amount=amount) for name, amount in flow.incoming.items()],
+        went=[SumAnswer(name=name, amount=amount) for name, amount in flow.outgoing.items()],
         end=end,
         way=sum(amount for account, amount in balances.items() if account.sort == TRANSIT_ACCOUNT),
         places=places,
         ours=sums(COMMON_ACCOUNT, 1),
-        owed=sum(amount for amount in people if amount > 0),
-        owed_to=sum(amount > 0 for amount in people),
-        owing=-sum(amount for amount in people if amount < 0),
-        owing_by=sum(amount < 0 for amount in people),
+        owed=sum(amount for amount in personal_balances if amount > 0),
+        owed_to=sum(amount > 0 for amount in personal_balances),
+        owing=-sum(amount for amount in personal_balances if amount < 0),
+        owing_by=sum(amount < 0 for amount in personal_balances),
         held=sum(held.values()),
         twice=len(
-            {one.id for one in fresh if one.unit == unit}
+            {item.id for item in in_period if item.unit == unit}
             & {format_operation_id(entry.id) for entry in list_duplicates(council)}
         ),
-        unconfirmed=sum(one.unconfirmed for one in fresh if one.unit == unit),
+        unconfirmed=sum(item.unconfirmed for item in in_period if item.unit == unit),
     )
 
 
@@ -167,31 +170,39 @@ def _merge_unfunded_accounts(
     entries: the accounting entries of the period.
     corrected: the id of each corrected entry -> the id of its reversal.
     """
-    ids = {one.id for one in entries}
-    undone = {format_operation_id(one) for one, other in corrected.items() if format_operation_id(other) in ids}
-    apart = {
+    ids = {entry.id for entry in entries}
+    undone = {
+        format_operation_id(original)
+        for original, reversal in corrected.items()
+        if format_operation_id(reversal) in ids
+    }
+    funded = {
         line.account
-        for one in entries
-        if one.corrected_id not in ids and one.id not in undone
-        for line in one.lines
+        for entry in entries
+        if entry.corrected_id not in ids and entry.id not in undone
+        for line in entry.lines
         if line.amount > 0
     }
-    for account in [one for one in balances if one.sort == COMMON_ACCOUNT and one.name and one not in apart]:
+    for account in [
+        candidate
+        for candidate in balances
+        if candidate.sort == COMMON_ACCOUNT and candidate.name and candidate not in funded
+    ]:
         balances[NamedAccount(COMMON_ACCOUNT, b"", "")] += balances.pop(account)
 
 
-def _find_opening_balance_entries(written: Sequence[NamedEntry]) -> set[str]:
+def _find_opening_balance_entries(entries: Sequence[NamedEntry]) -> set[str]:
     """Return the ids of the accounting entries that record the opening balance of a bank account or cash box.
 
     Such an entry records counted money for a place that has no earlier entry. That money is not income.
     """
-    seen, found = set[tuple[str, NamedAccount]](), set[str]()
-    for one in written:
-        places = {(one.unit, line.account) for line in one.lines if line.account.sort == PLACE_ACCOUNT}
-        if places - seen and one.heading == COUNT_HEADING:
-            found.add(one.id)
+    seen, ids = set[tuple[str, NamedAccount]](), set[str]()
+    for entry in entries:
+        places = {(entry.unit, line.account) for line in entry.lines if line.account.sort == PLACE_ACCOUNT}
+        if places - seen and entry.heading == COUNT_HEADING:
+            ids.add(entry.id)
         seen |= places
-    return found
+    return ids
 
 
 def build_closing(service: CouncilService, council: Council) -> ClosingAnswer:
@@ -200,18 +211,18 @@ def build_closing(service: CouncilService, council: Council) -> ClosingAnswer:
     That includes a digest of the balances. The answer also lists the periods closed before, and duplicate entries.
     """
     book = council.book
-    now, periods = book.closing(), book.periods()
+    current, periods = book.closing(), book.periods()
     return ClosingAnswer(
-        balances=compute_balances_digest(now.balances).hex(),
+        balances=compute_balances_digest(current.balances).hex(),
         after=format_operation_id(close) if periods and (close := periods[-1].close) is not None else None,
-        entries=len(now.entries),
+        entries=len(current.entries),
         closed=[
             PeriodAnswer(
-                version=format_operation_id(one.version),
-                title=_find_title(service, council, one.version),
-                entries=len(one.entries),
+                version=format_operation_id(period.version),
+                title=_find_title(service, council, period.version),
+                entries=len(period.entries),
             )
-            for one in periods
+            for period in periods
         ],
         twice=[format_operation_id(entry.id) for entry in list_duplicates(council)],
     )
@@ -227,15 +238,15 @@ def build_reversal(council: Council, id: bytes) -> UndoAnswer:
 
     Raises `Refused` if `id` is not an entry about money.
     """
-    found, wrong = council.book.entry(id), list_corrected_entries(council)
-    if found is None or not is_money(found.body.unit):
+    entry, corrected = council.book.entry(id), list_corrected_entries(council)
+    if entry is None or not is_money(entry.body.unit):
         raise Refused("year-undo", "That is not an entry of money. To undo hours that you gave: moot hours undo ENTRY")
-    undoes = next((one for one, other in wrong.items() if other == id), None)
+    undoes = next((original for original, reversal in corrected.items() if reversal == id), None)
     return UndoAnswer(
         entry=format_operation_id(id),
-        unit=found.body.unit,
-        lines=[(sort, name.hex(), amount) for sort, name, amount in reverse_lines(found.body.lines)],
-        undone=None if id not in wrong else format_operation_id(wrong[id]),
+        unit=entry.body.unit,
+        lines=[(kind, name.hex(), amount) for kind, name, amount in reverse_lines(entry.body.lines)],
+        undone=None if id not in corrected else format_operation_id(corrected[id]),
         undoes=None if undoes is None else format_operation_id(undoes),
     )
 
@@ -270,8 +281,12 @@ def find_request_to_repeat(council: Council, day: date) -> SignedEntry[Entry] | 
 
     None if there is no such entry, or if it is from the month of `day` or later.
     """
-    found = list_contribution_requests(council)
-    return found[-1] if get_last_contributions(council).homes and found[-1].body.day[:7] < day.isoformat()[:7] else None
+    requests = list_contribution_requests(council)
+    return (
+        requests[-1]
+        if get_last_contributions(council).homes and requests[-1].body.day[:7] < day.isoformat()[:7]
+        else None
+    )
 
 
 @cached_sum(list_contribution_requests)
@@ -283,23 +298,23 @@ def get_last_contributions(requests: list[SignedEntry[Entry]]) -> DueAnswer:
     """
     if not requests:
         return DueAnswer(unit=None, day=None, towards="", homes=[])
-    asked = [entry.body for entry in requests]
-    last = asked[-1]
-    same = [
-        one
-        for one in asked
-        if (one.day[:7], one.unit, _get_purpose(one)) == (last.day[:7], last.unit, _get_purpose(last))
+    bodies = [entry.body for entry in requests]
+    last = bodies[-1]
+    same_month = [
+        body
+        for body in bodies
+        if (body.day[:7], body.unit, _get_purpose(body)) == (last.day[:7], last.unit, _get_purpose(last))
     ]
-    homes = dict[str, int]()
-    for one in same:
-        some = {name.decode(): -amount for sort, name, amount in one.lines if sort == HOUSEHOLD_ACCOUNT}
-        # An entry for several households replaces the list. An entry for one, or for a round, is added to it.
-        homes = some if len(some) > 1 and one.on is None else homes | some
+    households = dict[str, int]()
+    for body in same_month:
+        amounts = {name.decode(): -amount for kind, name, amount in body.lines if kind == HOUSEHOLD_ACCOUNT}
+        # An entry for several households replaces the list. One for a single household or a pledge round extends it.
+        households = amounts if len(amounts) > 1 and body.on is None else households | amounts
     return DueAnswer(
         unit=last.unit,
         day=last.day,
         towards=_get_purpose(last),
-        homes=[SumAnswer(name=name, amount=amount) for name, amount in sorted(homes.items())],
+        homes=[SumAnswer(name=name, amount=amount) for name, amount in sorted(households.items())],
     )
 
 
@@ -308,15 +323,15 @@ def _get_purpose(body: Entry) -> str:
 
     Empty if the money is for no particular purpose.
     """
-    return next(name.decode() for sort, name, _ in body.lines if sort == COMMON_ACCOUNT)
+    return next(name.decode() for kind, name, _ in body.lines if kind == COMMON_ACCOUNT)
 
 
 def _is_contribution_request(body: Entry) -> bool:
-    """Return whether an accounting entry asks households for a contribution, instead of recording that one has paid
-    it.
-    """
-    up = [sort for sort, _, amount in body.lines if amount > 0]
-    return up == [COMMON_ACCOUNT] and all(sort in (HOUSEHOLD_ACCOUNT, COMMON_ACCOUNT) for sort, _, _ in body.lines)
+    """Return whether an accounting entry asks households for a contribution, rather than recording its payment."""
+    credited = [kind for kind, _, amount in body.lines if amount > 0]
+    return credited == [COMMON_ACCOUNT] and all(
+        kind in (HOUSEHOLD_ACCOUNT, COMMON_ACCOUNT) for kind, _, _ in body.lines
+    )
 
 
 def draw_sample(
@@ -326,19 +341,19 @@ def draw_sample(
     unit: str,
     since: str | None,
     count: int,
-    lot: str,
+    seed: str,
     until: str | None = None,
 ) -> list[SampledAnswer]:
     """Draw about `count` entries about money at random, for people who check the accounts.
 
     unit: the currency.
     since, until: the first and the last day, None for no limit.
-    lot: any text that no one knew when the period ended. The same text draws the same entries.
+    seed: any text that no one knew when the period ended. The same text draws the same entries.
     """
     within = [entry for entry in council.book.entries() if (since or "") <= entry.body.day <= (until or entry.body.day)]
-    found = [
-        one
-        for one in build_export_items(service, council, names, within, hours=False)
-        if one.unit == unit and not is_due(one)
+    payments = [
+        item
+        for item in build_export_items(service, council, names, within, hours=False)
+        if item.unit == unit and not is_due(item)
     ]
-    return [build_payment(council, names, one) for one in draw_audit_sample(found, count, lot.encode())]
+    return [build_payment(council, names, item) for item in draw_audit_sample(payments, count, seed.encode())]

@@ -50,9 +50,9 @@ async def banked(
     If the file is ambiguous, the response has `choices`. Repeat the request with the field `meant` of the right choice
     as a fourth value. The node remembers it for that bank's next file. An empty fourth value brings the choices back.
     """
-    found = local.get_council(council)
+    loaded = local.get_council(council)
     return await compare_bank_file(
-        local.service, found, PeopleNames(local.service, found), get_cbor_body(request, body), local.config
+        local.service, loaded, PeopleNames(local.service, loaded), get_cbor_body(request, body), local.config
     )
 
 
@@ -66,26 +66,28 @@ async def compare_bank_file(
     config: this node's data folder, where it remembers how to read each bank's files.
     """
     match decode(body, MAX_BANK_FILE_SIZE):
-        case [bytes(data), str() | None as unit, str(place), *meant] if place.strip() and len(meant) < 2:
-            now = today(service.clock()) + timedelta(days=1)  # a bank further east may be a day ahead
+        case [bytes(data), str() | None as unit, str(place), *rest] if place.strip() and len(rest) < 2:
+            latest_day = today(service.clock()) + timedelta(days=1)  # A bank further east may be a day ahead.
             unit = unit or find_usual_currency(council, place=place.strip().encode())
-            way = str(meant[0]) if meant else None
-            statement = await trio.to_thread.run_sync(read_bank_file, data, unit, way, now)
-            if config is not None and way and not statement.choices:
-                save_file_meaning(config, council, statement.layout_key, way)
-            last = load_file_meaning(config, council, statement.layout_key) if config and way is None else None
-            if statement.choices and last is not None:
-                statement = await trio.to_thread.run_sync(read_bank_file, data, unit, last, now)
+            layout = str(rest[0]) if rest else None
+            statement = await trio.to_thread.run_sync(read_bank_file, data, unit, layout, latest_day)
+            if config is not None and layout and not statement.choices:
+                save_file_meaning(config, council, statement.layout_key, layout)
+            saved_layout = (
+                load_file_meaning(config, council, statement.layout_key) if config and layout is None else None
+            )
+            if statement.choices and saved_layout is not None:
+                statement = await trio.to_thread.run_sync(read_bank_file, data, unit, saved_layout, latest_day)
             else:
-                last = None
-            said = last is not None and not statement.choices
+                saved_layout = None
+            is_remembered = saved_layout is not None and not statement.choices
             return compare_statement(
                 service,
                 council,
                 names,
                 statement,
                 place.strip(),
-                is_remembered=said,
+                is_remembered=is_remembered,
                 anonymous_payers=_load_anonymous_payers(council, config, statement),
             )
         case _:
@@ -106,10 +108,12 @@ def _load_anonymous_payers(
     accounts = list_anonymous_accounts(council)
     if config is None or not accounts:
         return {}
-    found = list_anonymous_payers(council, mark_payments(statement.payments), accounts)
-    save_payers(config, council, {who: side.name.decode() for who, side in found.items()})
-    some = load_payers(config, council, {normalize_words(one.who) for one in statement.payments})
-    return {who: CounterAccount(HOUSEHOLD_ACCOUNT, name.encode()) for who, name in some.items() if name in accounts}
+    recognised = list_anonymous_payers(council, mark_payments(statement.payments), accounts)
+    save_payers(config, council, {payer: side.name.decode() for payer, side in recognised.items()})
+    saved = load_payers(config, council, {normalize_words(payment.who) for payment in statement.payments})
+    return {
+        payer: CounterAccount(HOUSEHOLD_ACCOUNT, name.encode()) for payer, name in saved.items() if name in accounts
+    }
 
 
 @get("/v1/councils/{council:str}/year", sync_to_thread=False)
@@ -127,8 +131,8 @@ def sums(
     unit: the currency, which can be left out if there is only one.
     since, until: the first and the last day, such as `2027-12-31`.
     """
-    found = local.get_council(council)
-    return get_period_sums(local.service, found, PeopleNames(local.service, found), unit, since, until)
+    loaded = local.get_council(council)
+    return get_period_sums(local.service, loaded, PeopleNames(local.service, loaded), unit, since, until)
 
 
 @get("/v1/councils/{council:str}/year/closing", sync_to_thread=False)
@@ -140,8 +144,8 @@ def closed(local: NodeDependency, council: FromPath[str]) -> ClosingAnswer:
 @get("/v1/councils/{council:str}/year/due", sync_to_thread=False)
 def asked(local: NodeDependency, council: FromPath[str]) -> DueAnswer:
     """Return the monthly contributions that households were last asked to pay, as a template for the next request."""
-    found = local.get_council(council)
-    return get_next_contributions(found, PeopleNames(local.service, found))
+    loaded = local.get_council(council)
+    return get_next_contributions(loaded, PeopleNames(local.service, loaded))
 
 
 @get("/v1/councils/{council:str}/year/sample", sync_to_thread=False)
@@ -161,8 +165,8 @@ def drawn(
     count: the approximate size of the sample.
     since, until: the first and the last day.
     """
-    found = local.get_council(council)
-    return draw_sample(local.service, found, PeopleNames(local.service, found), unit, since, count, lot, until)
+    loaded = local.get_council(council)
+    return draw_sample(local.service, loaded, PeopleNames(local.service, loaded), unit, since, count, lot, until)
 
 
 @get("/v1/councils/{council:str}/year/undo/{entry:str}", sync_to_thread=False)
