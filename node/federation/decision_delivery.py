@@ -1,9 +1,9 @@
-"""Bring decisions of parent councils down, so that each council's log shows the results of the questions it answered.
+"""Deliver parent councils' decisions, so that each council's log shows the results of the questions it answered.
 
-Members of a council can read the log of its parent, but not of councils further up. So a council's teller writes a
-trace (the proof of the decision) of each ballot in the parent that counted the council's vote into the council's own
-log, and the tellers of its member councils do the same from there. No one has to ask for it, and it is available
-offline.
+Members of a council can read the log of its parent, but not of councils further up. A council's teller therefore
+writes a trace (the proof of the decision) of each ballot in the parent that counted the council's vote into the
+council's own log, and the tellers of its member councils do the same from there. No one has to ask for the trace, and
+it is available offline.
 """
 
 import logging
@@ -45,19 +45,19 @@ class DecisionCarrier(TellerErrands[_Trace]):
     A trace proves how a parent council, or one above it, made a decision.
     """
 
-    triggers = frozenset({EpochEntered, "teller.certify", "trace.bring"})  # an epoch can make this node a teller
+    triggers = frozenset({EpochEntered, "teller.certify", "trace.bring"})  # An epoch can make this node a teller.
 
     def _list_errands(self, council: Council) -> Iterator[_Trace]:
         """Yield the decisions of higher councils whose proofs (traces) are still missing in this council's log.
 
         This includes those that a former teller did not write before it was replaced.
         """
-        there = set(council.fold.brought.values())
-        for above in sorted(council.head.parents & self._service.councils.keys()):
-            parent = self._service.councils[above]
+        delivered = set(council.fold.brought.values())
+        for parent_id in sorted(council.head.parents & self._service.councils.keys()):
+            parent = self._service.councils[parent_id]
             decided = {ballot.id for ballot in parent.box.ballots.values() if ballot.certified}
-            for ballot in sorted((decided | set(parent.fold.brought.values())) - there):
-                if (trace := _Trace(council.id, above, ballot)) not in self._tried:
+            for ballot in sorted((decided | set(parent.fold.brought.values())) - delivered):
+                if (trace := _Trace(council.id, parent_id, ballot)) not in self._tried:
                     yield trace
 
     async def _run_errand(self, council: Council, errand: _Trace) -> None:
@@ -70,15 +70,15 @@ class DecisionCarrier(TellerErrands[_Trace]):
 
         Returns True if trying again would be useless.
         """
-        awaited = False
+        is_awaited = False
         for legs, step in tracing.list_trace_paths(self._service, parent, ballot):
-            heard = tracing.list_counted_operations(self._service, parent, step)
-            after = build_next_leg(child, tracing.build_operation_loader(self._service, child), step, heard)
-            if not isinstance(after, TraceLeg):
-                awaited = awaited or _has_counted_vote(parent, child, step)
+            counted = tracing.list_counted_operations(self._service, parent, step)
+            next_leg = build_next_leg(child, tracing.build_operation_loader(self._service, child), step, counted)
+            if not isinstance(next_leg, TraceLeg):
+                is_awaited = is_awaited or _has_counted_vote(parent, child, step)
                 continue
-            part = Trace(1, TRACE_FORMAT, list(legs), after.spoken).encode()
-            if len(part) > MAX_PARTS:
+            encoded = Trace(1, TRACE_FORMAT, list(legs), next_leg.spoken).encode()
+            if len(encoded) > MAX_PARTS:
                 log.warning(
                     "The decisions of %s are too long to be delivered to %s.", parent.charter.name, child.charter.name
                 )
@@ -92,7 +92,7 @@ class DecisionCarrier(TellerErrands[_Trace]):
                 time=self._service.clock(),
                 kind="trace.bring",
                 body=Bring(ballot, 0).data(),
-                contents=(Content(b"", part),),
+                contents=(Content(b"", encoded),),
             )
             (outcome,) = await self._service.submit([draft.signed(self._seed).encode()])
             if not isinstance(outcome, Accepted):
@@ -102,7 +102,7 @@ class DecisionCarrier(TellerErrands[_Trace]):
                     outcome,
                 )
             return not isinstance(outcome, Accepted)
-        return ballot in parent.box.ballots and not awaited
+        return ballot in parent.box.ballots and not is_awaited
 
 
 def _has_counted_vote(parent: Council, child: Council, step: TraceStep) -> bool:

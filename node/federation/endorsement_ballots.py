@@ -61,12 +61,14 @@ def list_running_endorsements(council: Council) -> list[Ballot]:
     """Return the ballots that are now asking the member councils to endorse a text."""
     replaced = council.head.replaced
     return [
-        one for one in council.box.running.values() if one.endorsing and not one.refused() and one.epoch >= replaced
+        ballot
+        for ballot in council.box.running.values()
+        if ballot.endorsing and not ballot.refused() and ballot.epoch >= replaced
     ]
 
 
 def find_endorsement_ballot(
-    council: Council, subject: bytes, epoch: int, passes: Instruct | None = None
+    council: Council, subject: bytes, epoch: int, relay_effect: Instruct | None = None
 ) -> Ballot | None:
     """Find the ballot in which the member councils are asked to approve (endorse) a text.
 
@@ -74,30 +76,32 @@ def find_endorsement_ballot(
 
     subject: the id of the text.
     epoch: ballots that were opened before this epoch (a numbered, signed state of the council) are ignored.
-    passes: if the ballot relays a parent council's question, the effect that answers that question; otherwise None.
+    relay_effect: if the ballot relays a parent council's question, the effect that answers it; otherwise None.
     """
-    found = [
-        one
-        for one in council.box.ballots.values()
-        if one.body.endorses == subject
-        and read_effect(one.body.effect) == passes
-        and one.epoch >= epoch
-        and not is_sent_back_since(council.head, subject, one.epoch)
+    ballots = [
+        ballot
+        for ballot in council.box.ballots.values()
+        if ballot.body.endorses == subject
+        and read_effect(ballot.body.effect) == relay_effect
+        and ballot.epoch >= epoch
+        and not is_sent_back_since(council.head, subject, ballot.epoch)
     ]
-    now = [one for one in list_running_endorsements(council) if one in found]
-    if now:
-        return min(now, key=lambda one: (one.epoch, one.id))
-    return max((one for one in found if one.certified), key=lambda one: (one.epoch, one.id), default=None)
+    running = [ballot for ballot in list_running_endorsements(council) if ballot in ballots]
+    if running:
+        return min(running, key=lambda ballot: (ballot.epoch, ballot.id))
+    return max(
+        (ballot for ballot in ballots if ballot.certified), key=lambda ballot: (ballot.epoch, ballot.id), default=None
+    )
 
 
-def compute_notice(council: Council, subject: bytes, ruled: Endorsement) -> int:
+def compute_notice(council: Council, subject: bytes, rules: Endorsement) -> int:
     """Return the shortest time, in seconds, that an endorsement ballot opened now must give member councils to answer.
 
     subject: the id of the text to endorse.
-    ruled: the charter's rules for endorsements.
+    rules: the charter's rules for endorsements.
     """
     check = council.charter.check
-    return max(ruled.notice, check.stay if check is not None and subject in council.head.stayed else 0)
+    return max(rules.notice, check.stay if check is not None and subject in council.head.stayed else 0)
 
 
 class EndorsementBallots(TellerErrands[_Question]):
@@ -117,56 +121,63 @@ class EndorsementBallots(TellerErrands[_Question]):
 
         The member councils were not asked about them yet, or their votes could not be counted.
         """
-        ruled, head = council.charter.endorsement, council.head
-        if ruled is None or not ruled.notice or not head.seats or head.forming:
+        rules, head = council.charter.endorsement, council.head
+        if rules is None or not rules.notice or not head.seats or head.forming:
             return
-        waits: list[tuple[bytes, int, PendingText | PendingCharter]] = [
-            (head.adopted[place].version, head.adopted[place].epoch, text) for place, text in head.referred.items()
+        pending: list[tuple[bytes, int, PendingText | PendingCharter]] = [
+            (head.adopted[proposal].version, head.adopted[proposal].epoch, text)
+            for proposal, text in head.referred.items()
         ]
         if head.amendment is not None:
-            waits.append((head.amendment.charter.digest(), head.amendment.epoch, head.amendment))
-        for waiting, epoch, stands in waits:
-            if not stands.returned and not stands.endorsed and not _is_asked(council, waiting, epoch):
-                yield _Question(council.id, waiting, epoch)
+            pending.append((head.amendment.charter.digest(), head.amendment.epoch, head.amendment))
+        for text_id, epoch, status in pending:
+            if not status.returned and not status.endorsed and not _is_asked(council, text_id, epoch):
+                yield _Question(council.id, text_id, epoch)
         for parent in [self._service.councils[id] for id in sorted(head.parents) if id in self._service.councils]:
             for ballot in list_running_endorsements(parent) if head.refers else []:
-                subject, passes = ballot.body.endorses, (parent.id, ballot.id)
-                asked = any(one.seat is not None and one.person == council.id for one in ballot.roll.values())
-                if asked and subject is not None and ballot.accepted() and not _is_asked(council, subject, 0, passes):
-                    yield _Question(council.id, subject, 0, passes)
+                subject, parent_ballot = ballot.body.endorses, (parent.id, ballot.id)
+                is_asked = any(voter.seat is not None and voter.person == council.id for voter in ballot.roll.values())
+                if (
+                    is_asked
+                    and subject is not None
+                    and ballot.accepted()
+                    and not _is_asked(council, subject, 0, parent_ballot)
+                ):
+                    yield _Question(council.id, subject, 0, parent_ballot)
 
     async def _run_errand(self, council: Council, errand: _Question) -> None:
         if errand in self._list_errands(council):
             self._tried[errand] = trio.current_time()
-            self._due[errand] = self._compute_due_time(council, errand)  # unless it is asked by then
+            # Schedule a retry, which is dropped if the ballot has been opened by then.
+            self._due[errand] = self._compute_due_time(council, errand)
             await self._open_ballot(council, errand)
 
     async def _open_ballot(self, council: Council, question: _Question) -> None:
-        ruled = council.charter.endorsement
-        assert ruled is not None
+        rules = council.charter.endorsement
+        assert rules is not None
         start = self._service.clock()
-        notice = compute_notice(council, question.subject, ruled)
+        notice = compute_notice(council, question.subject, rules)
         deadline = start + (notice + _NOTICE_MARGIN) * 1000
-        title, words = f"Do we endorse {self._format_title(council, question.subject)}?", None
+        title, text = f"Do we endorse {self._format_title(council, question.subject)}?", None
         if question.parent_ballot is not None:
             parent = self._service.councils[question.parent_ballot[0]]
-            latest = parent.box.ballots[question.parent_ballot[1]].current.deadline
+            parent_deadline = parent.box.ballots[question.parent_ballot[1]].current.deadline
             # The decision has to reach the parent in time, and to be passed further up from there.
-            deadline = max(start + (latest - start) * 2 // 3, deadline)
-            if deadline >= latest:
-                return  # too late for the member councils; people see that it was asked
+            deadline = max(start + (parent_deadline - start) * 2 // 3, deadline)
+            if deadline >= parent_deadline:
+                return  # It is too late to ask the member councils. People still see the parent's question.
             name = " ".join(parent.charter.name.split())
             title = f"{name} asks: do we endorse {self._format_title(parent, question.subject)}?"
-            # Those who are asked may not have the parent's log, so the question includes the text.
-            words = self._load_text(parent, question.subject)
+            # The member councils may not have the parent's log, so the question includes the text.
+            text = self._load_text(parent, question.subject)
         pins = () if question.subject not in council.talk.proposal_of else (question.subject,)
         heads = self._service.get_heads(council.id, pins)
         body = OpenBallot(
             epoch=council.head.digest,
-            question=build_endorsement_question(ruled),
+            question=build_endorsement_question(rules),
             title=0,
             deadline=deadline,
-            text=None if words is None else 1,
+            text=None if text is None else 1,
             pins=list(pins),
             effect=None if question.parent_ballot is None else Instruct(*question.parent_ballot).data(),
             endorses=question.subject,
@@ -175,8 +186,8 @@ class EndorsementBallots(TellerErrands[_Question]):
         if link.digest != council.head.digest or isinstance(
             judge_endorsement(body, council.id, link, council.charter), Refusal
         ):
-            return  # no seat could be asked about it
-        contents = tuple(Content(token_bytes(16), data) for data in (title.encode(), words) if data is not None)
+            return  # The ballot would be invalid, so no member council could answer it.
+        contents = tuple(Content(token_bytes(16), data) for data in (title.encode(), text) if data is not None)
         draft = Draft(
             council=council.id,
             author=self._key,
@@ -187,13 +198,13 @@ class EndorsementBallots(TellerErrands[_Question]):
             body=body.data(),
             contents=contents,
         )
-        operation, along = draft.signed(self._seed).operation, select_inline_contents(contents)
-        (outcome,) = await self._service.submit([Envelope(operation, along).encode()])
+        operation, inline = draft.signed(self._seed).operation, select_inline_contents(contents)
+        (outcome,) = await self._service.submit([Envelope(operation, inline).encode()])
         if not isinstance(outcome, Accepted):
             log.error("The member councils of %s could not be asked: %s", council.charter.name, outcome)
             return
         for index, content in enumerate(contents):
-            if along[index] is None:
+            if inline[index] is None:
                 await self._service.add_attachment(council.id, operation.id, index, content)
         log.info("Asked the member councils of %s: %s", council.charter.name, title)
 
@@ -203,10 +214,10 @@ class EndorsementBallots(TellerErrands[_Question]):
         subject: the id of the text that member councils are asked to endorse.
         """
         proposal = council.talk.proposals.get(council.talk.proposal_of.get(subject, b""))
-        named = None if proposal is None else proposal.titled(subject)
-        if named is None:
+        titled_version = None if proposal is None else proposal.titled(subject)
+        if titled_version is None:
             return "the new rules" if proposal is None else "a proposal without a title"
-        content = self._service.find_attachment(council.id, named.id, named.body.title or 0)
+        content = self._service.find_attachment(council.id, titled_version.id, titled_version.body.title or 0)
         return "a proposal" if content is None else f"'{' '.join(content.data.decode('utf-8', 'replace').split())}'"
 
     def _load_text(self, council: Council, subject: bytes) -> bytes | None:

@@ -1,10 +1,10 @@
-"""Bring a council's decisions to its parent councils automatically.
+"""Deliver a council's decisions to its parent councils automatically.
 
 A node that has the log of a council and of its parent copies new epochs (numbered, signed states of the council) to the
 parent, signed with its own key, and reports the council's decisions to the ballots there. Any node of the council can
-do so, and the first one does. So it depends on no one's goodwill, least of all the delegate's. Bringing an epoch twice
-does no harm, and each node waits for a different time, so that usually only one does it. What is left to do is read
-from the logs, so a restart loses nothing.
+do so, and the first one does. Delivery thus depends on no one's goodwill, not even the delegate's. Copying an epoch
+twice does no harm, and each node waits for a different time, so that usually only one does it. The remaining work is
+read from the logs, so a restart loses nothing.
 """
 
 import logging
@@ -122,11 +122,11 @@ class EpochCarrier:
                 IsolatedNursery(nursery, "carrying", self._faults).keep_running(self._run_errands)
                 self._update_errands(set(self._service.councils))
                 async for first in feed:
-                    news = [first, *feed.drain()]
-                    if any(isinstance(item, MissedEvents) for item in news):
+                    events = [first, *feed.drain()]
+                    if any(isinstance(item, MissedEvents) for item in events):
                         self._update_errands(set(self._service.councils))
                     else:
-                        self._update_errands({item.council for item in news if not isinstance(item, MissedEvents)})
+                        self._update_errands({item.council for item in events if not isinstance(item, MissedEvents)})
                 nursery.cancel_scope.cancel()
 
     async def _run_errands(self) -> None:
@@ -142,8 +142,8 @@ class EpochCarrier:
 
         Without them, it would write again what others have written already.
         """
-        counts = any(teller.node == self._service.node for teller in parent.head.tellers)
-        return (counts or parent.id in self._synced) and self._find_keys(parent) is not None
+        is_teller = any(teller.node == self._service.node for teller in parent.head.tellers)
+        return (is_teller or parent.id in self._synced) and self._find_keys(parent) is not None
 
     def _update_errands(self, changed: set[bytes]) -> None:
         """Schedule the copying of member councils' new signed states (epochs) and decisions into their parents' logs.
@@ -165,15 +165,15 @@ class EpochCarrier:
             if child is None or changed.isdisjoint((parent.id, child.id)):
                 continue
             if seat not in parent.head.seats and parent.id not in child.head.parents:
-                continue  # a member brought an application that its council did not decide on
+                continue  # A member submitted an application that the applying council has not decided on.
             if (seat, child.head.digest) not in self._failed and count_missing_epochs(parent, child, seat):
                 self._due.setdefault(
                     _Errand(parent.id, seat), now + self._compute_delay(parent, link, child.head.digest)
                 )
         if parent.id in changed:
             for ballot, seat in list_unreported_standpoints(parent, self._service.clock()):
-                wait = self._compute_delay(parent, parent.head.seats[seat], ballot)
-                self._due.setdefault(_Errand(parent.id, seat, ballot), now + wait)
+                delay = self._compute_delay(parent, parent.head.seats[seat], ballot)
+                self._due.setdefault(_Errand(parent.id, seat, ballot), now + delay)
 
     def _compute_delay(self, parent: Council, link: EpochLink, errand_key: bytes) -> float:
         """Return how many seconds to wait before writing into a parent's log, since another node may write the same.
@@ -181,15 +181,15 @@ class EpochCarrier:
         link: a signed state of the member council concerned. That council's own nodes wait less than others.
         errand_key: identifies what is to be written, so that it is not always the same node that writes first.
         """
-        own = {*link.nodes, *(node for _, node in link.tellers)}
-        chance = int.from_bytes(sha256(self._service.node + errand_key).digest()[:4], "big") / (1 << 32)
-        if self._service.node in own:
-            turns = 1 + chance * (len(own) - 1)
+        own_nodes = {*link.nodes, *(node for _, node in link.tellers)}
+        jitter = int.from_bytes(sha256(self._service.node + errand_key).digest()[:4], "big") / (1 << 32)
+        if self._service.node in own_nodes:
+            turns = 1 + jitter * (len(own_nodes) - 1)
         else:
-            turns = 1 + len(own) + chance * len(parent.head.tellers)
+            turns = 1 + len(own_nodes) + jitter * len(parent.head.tellers)
         now = self._service.clock()
-        left = [ballot.current.deadline - now for ballot in parent.box.running.values()]
-        return min([turns * self._patience, *(ms / 1000 / _DEADLINE_FRACTION for ms in left if ms > 0)])
+        remaining_ms = [ballot.current.deadline - now for ballot in parent.box.running.values()]
+        return min([turns * self._patience, *(ms / 1000 / _DEADLINE_FRACTION for ms in remaining_ms if ms > 0)])
 
     def _find_keys(self, parent: Council) -> tuple[bytes, bytes] | None:
         """Return the (public key, seed) with which this node may write in a parent council, or None if it may not."""
@@ -201,18 +201,18 @@ class EpochCarrier:
     async def _run_due_errands(self) -> None:
         """Write all signed states (epochs) and decisions that are due now into the logs of parent councils."""
         now = trio.current_time()
-        for errand in [errand for errand, at in self._due.items() if at <= now]:
+        for errand in [errand for errand, due in self._due.items() if due <= now]:
             if self._due.pop(errand, None) is None:
-                continue  # it was done meanwhile
+                continue  # Another task has run it in the meantime.
             # If this fails, it is due again after the next change in one of the two councils.
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(errand.parent)}"):
                 parent = self._service.councils[errand.parent]
                 if errand.ballot is None:
-                    await self._bring_epochs(parent, errand.seat)
+                    await self._copy_epochs(parent, errand.seat)
                 elif (errand.ballot, errand.seat) in set(list_unreported_standpoints(parent, self._service.clock())):
                     await self._submit(parent, "seat.tell", Tell(errand.ballot, errand.seat), errand.ballot)
 
-    async def _bring_epochs(self, parent: Council, seat: bytes) -> None:
+    async def _copy_epochs(self, parent: Council, seat: bytes) -> None:
         """Copy a member council's new signed states (epochs) into its parent's log, unless other nodes have done so.
 
         Several are copied in each operation.
@@ -236,25 +236,25 @@ class EpochCarrier:
                 parent.charter.name,
             )
 
-    async def _submit(self, parent: Council, kind: str, body: Body, need: bytes | None, *parts: bytes) -> bool:
+    async def _submit(self, parent: Council, kind: str, body: Body, dependency: bytes | None, *parts: bytes) -> bool:
         """Sign an operation and add it to a parent council's log, unless that council would reject it.
 
         Return whether it was accepted.
 
-        need: the id of an operation on which the new one has to build, or None.
+        dependency: the id of an operation on which the new one has to build, or None.
         parts: the data to attach to the operation.
         """
         keys = self._find_keys(parent)
         if keys is None:
             return False
-        heads = self._service.get_heads(parent.id, () if need is None else (need,))
+        heads = self._service.get_heads(parent.id, () if dependency is None else (dependency,))
         if isinstance(body, Carry):
-            # Other nodes may not accept what this node accepts. Find out first, instead of filling the log.
-            paper = SeatOperation(b"", heads.epoch, None, body, heads.deps, dict(enumerate(parts)))
-            judged = parent.fold.seats.judge(paper)
-            if isinstance(judged, Refusal):
+            # The parent council may reject epochs that this node accepts. Check first, instead of filling its log.
+            operation = SeatOperation(b"", heads.epoch, None, body, heads.deps, dict(enumerate(parts)))
+            verdict = parent.fold.seats.judge(operation)
+            if isinstance(verdict, Refusal):
                 log.error(
-                    "%s would not accept what this node has to deliver there: %s", parent.charter.name, judged.message
+                    "%s would not accept what this node has to deliver there: %s", parent.charter.name, verdict.message
                 )
                 return False
         draft = Draft(
@@ -281,6 +281,6 @@ def _list_seats(parent: Council) -> Iterator[tuple[bytes, EpochLink]]:
     """
     yield from sorted(parent.head.seats.items())
     for seat, pool in sorted(parent.pending().carried.items()):
-        begin = pool.begin()
-        if begin is not None and seat not in parent.head.seats:
-            yield seat, begin
+        link = pool.begin()
+        if link is not None and seat not in parent.head.seats:
+            yield seat, link

@@ -23,7 +23,7 @@ from protocol.ids import format_operation_id
 log = logging.getLogger("folkmoot.following")
 
 _MAX_COMMENTS: Final = 64
-"""The highest number of comments on a council's founding that are searched for addresses of parent councils.
+"""The maximum number of comments on a council's founding that are searched for addresses of parent councils.
 
 The latest ones are searched.
 """
@@ -46,15 +46,15 @@ class ParentFollower:
         with self._service.subscribe(subjects=_TRIGGERS) as feed:
             self._feed = feed
             for id in sorted(self._service.councils):
-                await self._follow(id, again=False)
+                await self._follow(id, retry=False)
             async for first in feed:
-                news = [first, *feed.drain()]
-                missed = any(isinstance(item, MissedEvents) for item in news)
-                told = [item for item in news if not isinstance(item, MissedEvents)]
-                anew = {item.council for item in told if _grants_access(item.event)} | self._completed
+                events = [first, *feed.drain()]
+                missed = any(isinstance(item, MissedEvents) for item in events)
+                received = [item for item in events if not isinstance(item, MissedEvents)]
+                to_retry = {item.council for item in received if _grants_access(item.event)} | self._completed
                 self._completed = set()
-                for id in sorted(self._service.councils if missed else {item.council for item in told}):
-                    await self._follow(id, again=id in anew)
+                for id in sorted(self._service.councils if missed else {item.council for item in received}):
+                    await self._follow(id, retry=id in to_retry)
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Look for parent councils again when a comment's long text arrives, since it may announce their address."""
@@ -71,30 +71,30 @@ class ParentFollower:
     def handle_pending_join(self, pending: object) -> None:
         """Do nothing, because other parts of the node handle requests to join."""
 
-    async def _follow(self, child: bytes, *, again: bool) -> None:
+    async def _follow(self, child: bytes, *, retry: bool) -> None:
         """Fetch the logs of the parent councils of the council with the id `child`.
 
-        again: whether to retry parents that have removed this node from their list of members' nodes (roll).
+        retry: whether to retry parents that have removed this node from their list of members' nodes (roll).
         """
         with self._faults.isolate("following", f"the councils above {format_operation_id(child)}"):
-            await self._fetch_parents(self._service.councils[child], again=again)
+            await self._fetch_parents(self._service.councils[child], retry=retry)
 
-    async def _fetch_parents(self, child: Council, *, again: bool) -> None:
+    async def _fetch_parents(self, child: Council, *, retry: bool) -> None:
         if not child.head.parents or self._service.node not in child.head.listed():
             return
-        ways = list_parent_addresses(self._service, child)
-        for parent in sorted(child.head.parents & ways.keys()):
-            held = self._service.councils.get(parent)
-            if held is not None and (held.entitled(self._service.node) or not again):
+        addresses = list_parent_addresses(self._service, child)
+        for parent in sorted(child.head.parents & addresses.keys()):
+            local_copy = self._service.councils.get(parent)
+            if local_copy is not None and (local_copy.entitled(self._service.node) or not retry):
                 continue
-            nodes = ways[parent].nodes
-            asked = self._service.list_councils_to_fetch().get(parent)
-            if asked is not None and set(nodes) <= set(asked.nodes):
+            nodes = addresses[parent].nodes
+            requested = self._service.list_councils_to_fetch().get(parent)
+            if requested is not None and set(nodes) <= set(requested.nodes):
                 continue
             try:
                 await self._service.fetch_council(parent, nodes)
             except Refused as refused:
-                log.warning("%s could not be fetched: %s", ways[parent].name, refused)
+                log.warning("%s could not be fetched: %s", addresses[parent].name, refused)
 
 
 def _grants_access(event: FeedEvent) -> bool:
@@ -112,15 +112,15 @@ def list_parent_addresses(service: CouncilService, council: Council) -> dict[byt
     If there are several for one parent, the latest counts.
     """
     talk = council.talk
-    remarks = sorted((talk.remarks[id].depth, id) for id in talk.thread.get(council.id, ()))
-    out: dict[bytes, CouncilAddress] = {}
-    for _, id in remarks[-_MAX_COMMENTS:]:
+    comments = sorted((talk.remarks[id].depth, id) for id in talk.thread.get(council.id, ()))
+    addresses: dict[bytes, CouncilAddress] = {}
+    for _, id in comments[-_MAX_COMMENTS:]:
         content = service.find_attachment(council.id, id, talk.remarks[id].text)
         for word in () if content is None else content.data.decode("utf-8", "replace").split():
             if word.startswith(WAY_PREFIX):
                 try:
-                    way = CouncilAddress.parse(word)
+                    address = CouncilAddress.parse(word)
                 except Malformed:
-                    continue  # mistyped; its author will notice that nothing happens
-                out[way.council] = way
-    return out
+                    continue  # The address is mistyped. Its author will notice that nothing happens.
+                addresses[address.council] = address
+    return addresses

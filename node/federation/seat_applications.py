@@ -57,7 +57,7 @@ def build_application(service: CouncilService, council: Council) -> ApplicationP
     It consists of the parts of the council's log that prove its founding and its decisions.
     """
     founding = service.find_envelope(council.id, council.id)
-    assert founding is not None  # every council begins with it
+    assert founding is not None  # Every council's log begins with its founding.
     return build_seat_application(council, founding, partial(service.get_epoch_parts, council.id))
 
 
@@ -72,10 +72,10 @@ def verify_application(
     peer: the node that sent it, which has to belong to the applying council. None if a member of `parent` submits it,
         who may do so for any council.
     """
-    paper = read_application(data)
-    founding = decode_envelope(paper.founding)
+    application = read_application(data)
+    founding = decode_envelope(application.founding)
     link = read_founding_link(founding)
-    for part in paper.epochs:
+    for part in application.epochs:
         for record, signatures, roll in unpack_epochs(part) if isinstance(link, EpochLink) else []:
             step = follow_epoch(link, record, signatures, roll) if isinstance(link, EpochLink) else link
             link = (
@@ -119,7 +119,7 @@ class SeatApplicationExchange:
         self._connected = connected
         self._changed = changed
         self._woken = trio.Event()
-        self._every = every
+        self._interval = every
         self._faults = faults or FaultCounter()
         self._delivered: dict[tuple[bytes, bytes, bytes], tuple[bytes, float]] = {}
         """(peer, parent, child) -> the latest epoch that was sent there, and when."""
@@ -133,9 +133,9 @@ class SeatApplicationExchange:
         self._restore()
         with self._service.subscribe(subjects=_TRIGGERS) as feed:
             async with trio.open_nursery() as nursery:
-                ward = IsolatedNursery(nursery, "carrying", self._faults)
-                ward.keep_running(self._watch_connections)
-                ward.keep_running(self._run_errands)
+                tasks = IsolatedNursery(nursery, "carrying", self._faults)
+                tasks.keep_running(self._watch_connections)
+                tasks.keep_running(self._run_errands)
                 async for _ in feed:
                     feed.drain()
                     self._woken.set()
@@ -147,20 +147,20 @@ class SeatApplicationExchange:
         for parent, data, time in [] if saved is None else decode(saved, 2 * _MAX_SAVED_BYTES):
             if (council := self._service.councils.get(parent)) is not None:
                 with self._faults.isolate("carrying", f"a saved application to {format_operation_id(parent)}"):
-                    one = verify_application(self._service, council, data)
-                    self._service.seat_applications.add(parent, one._replace(time=time))
+                    application = verify_application(self._service, council, data)
+                    self._service.seat_applications.add(parent, application._replace(time=time))
 
     def _save(self) -> None:
         """Save the latest applications to join that other councils have sent, so that they survive a restart.
 
         The process of a hosted council ends several times a day.
         """
-        kept, size = [], 0
-        for parent, one in self._service.seat_applications.list_all():
-            size += len(one.file_data)
+        rows, size = [], 0
+        for parent, application in self._service.seat_applications.list_all():
+            size += len(application.file_data)
             if size <= _MAX_SAVED_BYTES:
-                kept.append([parent, one.file_data, one.time])
-        self._service.save_fact(_FACT_NAME, encode(kept))
+                rows.append([parent, application.file_data, application.time])
+        self._service.save_fact(_FACT_NAME, encode(rows))
 
     async def _watch_connections(self) -> None:
         while True:
@@ -173,7 +173,7 @@ class SeatApplicationExchange:
             for child, parent in self._list_due():
                 with self._faults.isolate("carrying", f"an application to {format_operation_id(parent)}"):
                     await self._send_application(child, parent)
-            with trio.move_on_after(self._every):
+            with trio.move_on_after(self._interval):
                 await self._woken.wait()
 
     def _list_due(self) -> Iterator[tuple[Council, bytes]]:
@@ -183,51 +183,58 @@ class SeatApplicationExchange:
         either never a member there or has left since.
         """
         for child in list(self._service.councils.values()):
-            counts = any(teller.node == self._service.node for teller in child.head.tellers)
-            for parent in sorted(child.head.parents & child.head.mandates.keys()) if counts else ():
-                above = self._service.councils.get(parent)
-                if above is None or not above.branch.seats_of(child.id) or has_left(above, child.id):
+            is_teller = any(teller.node == self._service.node for teller in child.head.tellers)
+            for parent in sorted(child.head.parents & child.head.mandates.keys()) if is_teller else ():
+                parent_council = self._service.councils.get(parent)
+                if (
+                    parent_council is None
+                    or not parent_council.branch.seats_of(child.id)
+                    or has_left(parent_council, child.id)
+                ):
                     yield child, parent
 
     async def _send_application(self, child: Council, parent: bytes) -> None:
-        above, way = self._service.councils.get(parent), list_parent_addresses(self._service, child).get(parent)
-        nodes, connected = {node for node, _ in way.nodes} if way is not None else set(), self._connected()
+        parent_council, address = (
+            self._service.councils.get(parent),
+            list_parent_addresses(self._service, child).get(parent),
+        )
+        nodes, connected = {node for node, _ in address.nodes} if address is not None else set(), self._connected()
         peers = nodes & connected
         now, digest = trio.current_time(), child.head.digest
         for peer in nodes - connected - {self._service.node}:
             if (peer, parent, child.id) not in self._delivered:
                 self._contact(peer)
-        itself = {self._service.node} if above is not None else set()
-        fresh = [peer for peer in sorted(peers | itself) if self._is_due((peer, parent, child.id), digest, now)]
-        if not fresh:
+        own_node = {self._service.node} if parent_council is not None else set()
+        due_peers = [peer for peer in sorted(peers | own_node) if self._is_due((peer, parent, child.id), digest, now)]
+        if not due_peers:
             return
-        paper = pack_application(build_application(self._service, child))
-        for peer in fresh if len(paper) <= MAX_BYTES else []:
+        data = pack_application(build_application(self._service, child))
+        for peer in due_peers if len(data) <= MAX_BYTES else []:
             self._delivered[peer, parent, child.id] = digest, now
             if peer == self._service.node:
-                self.receive_application(parent, paper, peer)
-            elif await self._send(peer, parent, paper):
+                self.receive_application(parent, data, peer)
+            elif await self._send(peer, parent, data):
                 log.info("%s has asked %s for a seat.", child.charter.name, format_node_key(peer))
             else:
                 del self._delivered[peer, parent, child.id]
 
-    def _is_due(self, to: tuple[bytes, bytes, bytes], digest: bytes, now: float) -> bool:
-        shown, at = self._delivered.get(to, (b"", 0.0))
-        return shown != digest or now - at > _RETRY_INTERVAL
+    def _is_due(self, key: tuple[bytes, bytes, bytes], digest: bytes, now: float) -> bool:
+        sent_digest, sent_at = self._delivered.get(key, (b"", 0.0))
+        return sent_digest != digest or now - sent_at > _RETRY_INTERVAL
 
-    def receive_application(self, council: bytes, paper: bytes, peer: bytes) -> Refusal | None:
+    def receive_application(self, council: bytes, data: bytes, peer: bytes) -> Refusal | None:
         """Verify and save another council's application to become a member of `council`.
 
         Returns None, or why it is refused.
 
-        paper: the application, as a file.
+        data: the application, as a file.
         peer: the node that sent it.
         """
         parent = self._service.councils.get(council)
         if parent is None or not parent.entitled(self._service.node):
             return _CLOSED_REFUSAL
         try:
-            self._service.seat_applications.add(council, verify_application(self._service, parent, paper, peer))
+            self._service.seat_applications.add(council, verify_application(self._service, parent, data, peer))
         except Malformed as error:
             return Refusal(error.rule, error.message)
         self._save()

@@ -83,8 +83,8 @@ class TellerErrands(ABC, Generic[E]):
         """
         with self._service.subscribe(subjects=self.triggers) as feed:
             self._update_errands()
-            while (news := await feed.wait_for_events(self._compute_sleep())) is not None:
-                if news:
+            while (events := await feed.wait_for_events(self._compute_sleep())) is not None:
+                if events:
                     self._update_errands()
                 await self._run_due_errands()
 
@@ -106,10 +106,10 @@ class TellerErrands(ABC, Generic[E]):
         """Return when this teller should write an operation that any one teller could write, on trio's clock.
 
         The delay follows from a hash of the teller's key and the errand's subject, so each teller waits for a different
-        time, and usually only one writes it. An only teller does not wait.
+        time, and usually only one writes it. A council's only teller does not wait.
         """
-        chance = int.from_bytes(sha256(self._key + errand.subject).digest()[:4], "big") / (1 << 32)
-        return trio.current_time() + chance * (len(council.head.tellers) - 1) * self._patience
+        jitter = int.from_bytes(sha256(self._key + errand.subject).digest()[:4], "big") / (1 << 32)
+        return trio.current_time() + jitter * (len(council.head.tellers) - 1) * self._patience
 
     def _compute_sleep(self) -> float:
         return max(0.0, min(self._due.values(), default=math.inf) - trio.current_time())
@@ -124,10 +124,10 @@ class TellerErrands(ABC, Generic[E]):
         """
         for id, council in sorted(self._service.councils.items()):
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(id)}"):
-                found = dict.fromkeys(self._list_errands(council) if self._is_teller_of(council) else ())
-                for errand in [one for one in self._due if one.council == id and one not in found]:
+                needed = dict.fromkeys(self._list_errands(council) if self._is_teller_of(council) else ())
+                for errand in [one for one in self._due if one.council == id and one not in needed]:
                     del self._due[errand]
-                self._due |= {one: self._compute_due_time(council, one) for one in found if one not in self._due}
+                self._due |= {one: self._compute_due_time(council, one) for one in needed if one not in self._due}
 
     async def _run_due_errands(self) -> None:
         """Write the scheduled operations (errands) whose delay is over into their councils' logs.
@@ -135,13 +135,14 @@ class TellerErrands(ABC, Generic[E]):
         Postpone those for a council in which this teller must not sign yet after a restart.
         """
         now = trio.current_time()
-        for errand in [errand for errand, at in self._due.items() if at <= now]:
+        for errand in [errand for errand, due in self._due.items() if due <= now]:
             del self._due[errand]
             if self._is_waiting(errand.council):
-                self._due[errand] = now + _RETRY_DELAY  # otherwise everything would be written again
+                # Writing now could duplicate what this teller wrote before the restart.
+                self._due[errand] = now + _RETRY_DELAY
                 continue
             council = self._service.councils[errand.council]
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(council.id)}"):
                 if self._is_teller_of(council):
                     await self._run_errand(council, errand)
-            await trio.lowlevel.checkpoint()  # there may be years of ballots to check
+            await trio.lowlevel.checkpoint()  # There may be years of ballots to check.

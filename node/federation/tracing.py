@@ -65,19 +65,18 @@ def trace_decision(service: CouncilService, council: Council, ballot: Ballot, pe
     return _trace_to_person(service, [leg], person)
 
 
-def extend_trace(service: CouncilService, given: Trace, person: bytes | None) -> Trace:
-    """Return the trace `given` (the chain of decisions from a result towards a vote), extended with the logs on this
-    node.
+def extend_trace(service: CouncilService, trace: Trace, person: bytes | None) -> Trace:
+    """Extend a trace (the chain of decisions from a result towards a vote) with the logs on this node.
 
     Raises `Refused` if the trace is not valid.
 
     person: the key of the person whose vote it should reach, or None.
     """
-    found = verify_trace(given)
-    if isinstance(found, Refusal):
-        raise Refused(found.rule, f"This trace is not valid, so it proves nothing: {found.message}")
-    longer = _trace_to_person(service, given.legs, person, given.own)
-    return longer if given.own is None or len(longer.legs) > len(given.legs) else given
+    verified = verify_trace(trace)
+    if isinstance(verified, Refusal):
+        raise Refused(verified.rule, f"This trace is not valid, so it proves nothing: {verified.message}")
+    longer = _trace_to_person(service, trace.legs, person, trace.own)
+    return longer if trace.own is None or len(longer.legs) > len(trace.legs) else trace
 
 
 def list_delivered_traces(
@@ -94,21 +93,21 @@ def list_delivered_traces(
     """
     for id, ballot in sorted(council.fold.brought.items()):
         try:
-            given = read_trace(build_operation_loader(service, council)(id).parts()[0])
+            trace = read_trace(build_operation_loader(service, council)(id).parts()[0])
         except Malformed:
-            continue  # any entitled member can write one, and this one is invalid
-        found = verify_trace(given)
-        top = found.steps[0].decided if isinstance(found, VerifiedTrace) else None
-        if isinstance(found, VerifiedTrace) and top is not None and top.ballot == ballot:
-            step = found.steps[-1]
+            continue  # Any member can write a trace, so it may be invalid.
+        verified = verify_trace(trace)
+        top = verified.steps[0].decided if isinstance(verified, VerifiedTrace) else None
+        if isinstance(verified, VerifiedTrace) and top is not None and top.ballot == ballot:
+            step = verified.steps[-1]
             leg = build_next_leg(
                 council,
                 build_operation_loader(service, council),
                 step,
-                _list_known_operations(service, step, given.own),
+                _list_known_operations(service, step, trace.own),
             )
             if isinstance(leg, TraceLeg):
-                yield ballot, given, found, leg
+                yield ballot, trace, verified, leg
 
 
 def list_parent_decisions(service: CouncilService) -> dict[bytes, tuple[Trace, VerifiedTrace]]:
@@ -117,12 +116,12 @@ def list_parent_decisions(service: CouncilService) -> dict[bytes, tuple[Trace, V
     They are given as ballot -> (the longest trace, what it proves). A trace is the chain of decisions that leads from a
     result down to a person's vote.
     """
-    out: dict[bytes, tuple[Trace, VerifiedTrace]] = {}
+    decisions: dict[bytes, tuple[Trace, VerifiedTrace]] = {}
     for _, council in sorted(service.councils.items()):
-        for ballot, given, found, _ in list_delivered_traces(service, council):
-            if ballot not in out or len(out[ballot][1].steps) < len(found.steps):
-                out[ballot] = given, found
-    return out
+        for ballot, trace, verified, _ in list_delivered_traces(service, council):
+            if ballot not in decisions or len(decisions[ballot][1].steps) < len(verified.steps):
+                decisions[ballot] = trace, verified
+    return decisions
 
 
 def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -> Iterator[TracePath]:
@@ -133,13 +132,15 @@ def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -
 
     ballot: the id of a ballot of `council` itself, or of a council above it.
     """
-    own = council.box.ballots.get(ballot)
-    first = None if own is None else build_first_leg(council, build_operation_loader(service, council), own)
+    own_ballot = council.box.ballots.get(ballot)
+    first = (
+        None if own_ballot is None else build_first_leg(council, build_operation_loader(service, council), own_ballot)
+    )
     if isinstance(first, TraceLeg):
         yield (first,), _follow_leg(None, first)
-    for top, given, found, leg in list_delivered_traces(service, council):
+    for top, trace, verified, leg in list_delivered_traces(service, council):
         if top == ballot:
-            yield (*given.legs, leg), _follow_leg(found.steps[-1], leg)
+            yield (*trace.legs, leg), _follow_leg(verified.steps[-1], leg)
 
 
 def list_counted_operations(service: CouncilService, council: Council, step: TraceStep) -> list[Envelope]:
@@ -149,8 +150,8 @@ def list_counted_operations(service: CouncilService, council: Council, step: Tra
 
     step: the decision, as a verified step of a trace (the chain of decisions down to a person's vote).
     """
-    found = (service.find_envelope(council.id, id) for id in sorted(step.voices))
-    return [envelope for envelope in found if envelope is not None]
+    envelopes = (service.find_envelope(council.id, id) for id in sorted(step.voices))
+    return [envelope for envelope in envelopes if envelope is not None]
 
 
 def build_operation_loader(service: CouncilService, council: Council) -> LoadEnvelope:
@@ -172,8 +173,8 @@ def _list_known_operations(service: CouncilService, step: TraceStep, included_vo
     """
     council = service.councils.get(step.line.council)
     known = [] if council is None else list_counted_operations(service, council, step)
-    beside = [] if included_vote is None else [decode_envelope(included_vote)]
-    return [*known, *(envelope for envelope in beside if envelope.operation.id in step.voices)]
+    included = [] if included_vote is None else [decode_envelope(included_vote)]
+    return [*known, *(envelope for envelope in included if envelope.operation.id in step.voices)]
 
 
 def _follow_leg(above: TraceStep | None, leg: TraceLeg) -> TraceStep:
@@ -183,11 +184,11 @@ def _follow_leg(above: TraceStep | None, leg: TraceLeg) -> TraceStep:
 
 
 def _trace_to_person(
-    service: CouncilService, legs: Sequence[TraceLeg], person: bytes | None, spoken: bytes | None = None
+    service: CouncilService, legs: Sequence[TraceLeg], person: bytes | None, included_vote: bytes | None = None
 ) -> Trace:
-    found = verify_trace(Trace(1, TRACE_FORMAT, list(legs), None))
-    assert isinstance(found, VerifiedTrace), found
-    best = max(_list_ends(service, tuple(legs), found.steps, person, spoken), key=lambda end: end.worth)
+    verified = verify_trace(Trace(1, TRACE_FORMAT, list(legs), None))
+    assert isinstance(verified, VerifiedTrace), verified
+    best = max(_list_ends(service, tuple(legs), verified.steps, person, included_vote), key=lambda end: end.worth)
     return Trace(1, TRACE_FORMAT, list(best.legs), best.own)
 
 
@@ -208,16 +209,16 @@ def _list_ends(
     included_vote: the envelope of a vote that came with the trace, or None.
     """
     step = steps[-1]
-    here = service.councils.get(step.line.council)
-    member = None if here is None or person is None else _find_membership(here, person)
-    own = None if here is None or member is None else _find_own_operation(service, here, step, member)
-    yield _TraceEnd(legs, own, member is not None)
-    if own is not None:
+    council = service.councils.get(step.line.council)
+    member = None if council is None or person is None else _find_membership(council, person)
+    own_vote = None if council is None or member is None else _find_own_operation(service, council, step, member)
+    yield _TraceEnd(legs, own_vote, member is not None)
+    if own_vote is not None:
         return
-    above = {one.line.council for one in steps}
-    said = _list_known_operations(service, step, included_vote)
+    visited = {earlier.line.council for earlier in steps}
+    votes = _list_known_operations(service, step, included_vote)
     for id, child in sorted(service.councils.items()):
-        leg = None if id in above else build_next_leg(child, build_operation_loader(service, child), step, said)
+        leg = None if id in visited else build_next_leg(child, build_operation_loader(service, child), step, votes)
         if isinstance(leg, TraceLeg):
             yield from _list_ends(service, (*legs, leg), (*steps, _follow_leg(step, leg)), person, None)
 
@@ -232,8 +233,7 @@ def _find_membership(council: Council, person: bytes) -> Membership | None:
 
 
 def _find_own_operation(service: CouncilService, council: Council, step: TraceStep, member: Membership) -> bytes | None:
-    """Return the encoded envelope of the member's vote, or signature under a motion, that counted in a decision, or
-    None.
+    """Return the encoded envelope of the member's vote or assent that counted in a decision, or None.
 
     step: the verified decision of this council.
     """
