@@ -33,5 +33,5 @@ class AcmeAccount:
         """
         from cryptography.hazmat.primitives.asymmetric import ec
 
-        chance = int.from_bytes(blake2b(self.secret, person=b"acme account").digest())
-        return ec.derive_private_key(chance % (_CURVE_ORDER - 1) + 1, ec.SECP256R1())
+        number = int.from_bytes(blake2b(self.secret, person=b"acme account").digest())
+        return ec.derive_private_key(number % (_CURVE_ORDER - 1) + 1, ec.SECP256R1())

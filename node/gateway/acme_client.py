@@ -33,15 +33,15 @@ class AcmeClient:
     """
 
     def __init__(self, directory: str, key: ec.EllipticCurvePrivateKey) -> None:
-        at = key.public_key().public_numbers()
+        point = key.public_key().public_numbers()
         self._jwk = {
             "crv": "P-256",
             "kty": "EC",
-            "x": _encode_base64(at.x.to_bytes(32)),
-            "y": _encode_base64(at.y.to_bytes(32)),
+            "x": _encode_base64(point.x.to_bytes(32)),
+            "y": _encode_base64(point.y.to_bytes(32)),
         }
         self._key, self._account, self._nonce = key, "", ""
-        self._places: dict[str, Any] = _parse_object(self._send(urllib.request.Request(directory))[0])
+        self._directory: dict[str, Any] = _parse_object(self._send(urllib.request.Request(directory))[0])
         self._account = self._post_signed(self._get_endpoint("newAccount"), {"termsOfServiceAgreed": True})[1]
 
     @property
@@ -50,9 +50,13 @@ class AcmeClient:
 
         Empty if the authority does not publish its CAA identity.
         """
-        about = self._places.get("meta")
-        called = about.get("caaIdentities") if isinstance(about, dict) else None
-        return f'0 issue "{called[0]}; accounturi={self._account}"' if isinstance(called, list) and called else ""
+        meta = self._directory.get("meta")
+        identities = meta.get("caaIdentities") if isinstance(meta, dict) else None
+        return (
+            f'0 issue "{identities[0]}; accounturi={self._account}"'
+            if isinstance(identities, list) and identities
+            else ""
+        )
 
     def request_certificate(self, name: str, key: CertificateKey, prove: Callable[[str], None]) -> str:
         """Request a certificate for the host name `name`, and return its chain in PEM.
@@ -60,62 +64,70 @@ class AcmeClient:
         prove: called with the key authorization of a TLS-ALPN-01 challenge. From then on, the web server has to present
             it to connections that use `acme-tls/1`.
         """
-        thumb = _encode_base64(sha256(json.dumps(self._jwk, separators=(",", ":"), sort_keys=True).encode()).digest())
-        said, place = self._post_signed(
+        thumbprint = _encode_base64(
+            sha256(json.dumps(self._jwk, separators=(",", ":"), sort_keys=True).encode()).digest()
+        )
+        order, order_url = self._post_signed(
             self._get_endpoint("newOrder"), {"identifiers": [{"type": "dns", "value": name}]}
         )
-        for one in _parse_object(said).get("authorizations", []):
-            asked = _parse_object(self._post_signed(one)[0])
-            if asked.get("status") == "valid":
+        for url in _parse_object(order).get("authorizations", []):
+            authorization = _parse_object(self._post_signed(url)[0])
+            if authorization.get("status") == "valid":
                 continue
-            proof = next((each for each in asked.get("challenges", []) if each.get("type") == "tls-alpn-01"), None)
-            if proof is None:
+            challenge = next(
+                (item for item in authorization.get("challenges", []) if item.get("type") == "tls-alpn-01"), None
+            )
+            if challenge is None:
                 raise Refused("certificate", "the authority does not accept the kind of proof that a hall can give")
-            prove(f"{proof['token']}.{thumb}")
-            self._post_signed(proof["url"], {})
-            self._wait_until_valid(one)
+            prove(f"{challenge['token']}.{thumbprint}")
+            self._post_signed(challenge["url"], {})
+            self._wait_until_valid(url)
         request = x509.CertificateSigningRequestBuilder().subject_name(x509.Name([]))
         request = request.add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False)
         der = request.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.DER)
-        self._post_signed(_parse_object(said)["finalize"], {"csr": _encode_base64(der)})
-        return self._post_signed(self._wait_until_valid(place)["certificate"])[0].decode()
+        self._post_signed(_parse_object(order)["finalize"], {"csr": _encode_base64(der)})
+        return self._post_signed(self._wait_until_valid(order_url)["certificate"])[0].decode()
 
     def _wait_until_valid(self, url: str) -> dict[str, Any]:
         """Poll the ACME order or authorization at `url` until it is valid, and return it.
 
         Raises `Refused` if it becomes invalid, or if the authority takes too long.
         """
-        wait, until = 0.25, time.monotonic() + _DECISION_SECONDS
-        while time.monotonic() < until:
-            now = _parse_object(self._post_signed(url)[0])
-            if now.get("status") == "valid":
-                return now
-            if now.get("status") == "invalid":
-                faults = [one["error"] for one in (now, *now.get("challenges", [])) if one.get("error")]
-                raise _build_refusal(*faults)
-            time.sleep(wait)
-            wait = min(2.0, 2 * wait)
+        delay, deadline = 0.25, time.monotonic() + _DECISION_SECONDS
+        while time.monotonic() < deadline:
+            resource = _parse_object(self._post_signed(url)[0])
+            if resource.get("status") == "valid":
+                return resource
+            if resource.get("status") == "invalid":
+                errors = [item["error"] for item in (resource, *resource.get("challenges", [])) if item.get("error")]
+                raise _build_refusal(*errors)
+            time.sleep(delay)
+            delay = min(2.0, 2 * delay)
         raise Refused("certificate", "the authority took too long")
 
     def _get_endpoint(self, name: str) -> str:
-        place = self._places.get(name)
-        if not isinstance(place, str):
+        url = self._directory.get(name)
+        if not isinstance(url, str):
             raise Refused("certificate", "there is no authority at this address")
-        return place
+        return url
 
-    def _post_signed(self, url: str, what: Any = None) -> tuple[bytes, str]:
+    def _post_signed(self, url: str, payload: Any = None) -> tuple[bytes, str]:
         """Send a request signed by the account's key. Return the response body and its `Location` header.
 
-        what: the data to send as JSON, or None to only read the object at `url`.
+        payload: the data to send as JSON, or None to only read the object at `url`.
         """
-        for _ in range(5):  # an authority may ask for a fresh nonce several times in a row
+        for _ in range(5):  # An authority may ask for a fresh nonce several times in a row.
             if not self._nonce:
                 self._send(urllib.request.Request(self._get_endpoint("newNonce"), method="HEAD"))
-            who = {"kid": self._account} if self._account else {"jwk": self._jwk}
-            head = _encode_base64(json.dumps({"alg": "ES256", "nonce": self._nonce, "url": url, **who}).encode())
-            body = "" if what is None else _encode_base64(json.dumps(what).encode())
-            r, s = decode_dss_signature(self._key.sign(f"{head}.{body}".encode(), ec.ECDSA(hashes.SHA256())))
-            signed = {"protected": head, "payload": body, "signature": _encode_base64(r.to_bytes(32) + s.to_bytes(32))}
+            identity = {"kid": self._account} if self._account else {"jwk": self._jwk}
+            header = _encode_base64(json.dumps({"alg": "ES256", "nonce": self._nonce, "url": url, **identity}).encode())
+            body = "" if payload is None else _encode_base64(json.dumps(payload).encode())
+            r, s = decode_dss_signature(self._key.sign(f"{header}.{body}".encode(), ec.ECDSA(hashes.SHA256())))
+            signed = {
+                "protected": header,
+                "payload": body,
+                "signature": _encode_base64(r.to_bytes(32) + s.to_bytes(32)),
+            }
             data, self._nonce = json.dumps(signed).encode(), ""
             try:
                 return self._send(urllib.request.Request(url, data, {"Content-Type": "application/jose+json"}))
@@ -127,23 +139,23 @@ class AcmeClient:
     def _send(self, request: urllib.request.Request) -> tuple[bytes, str]:
         request.add_header("User-Agent", "folkmoot")
         try:
-            with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS) as answer:
-                self._nonce = answer.headers.get("Replay-Nonce", "")
-                return answer.read(), answer.headers.get("Location", "")
-        except urllib.error.HTTPError as fault:
-            with fault:
-                self._nonce = fault.headers.get("Replay-Nonce", "")
-                raise _AcmeProblem(_parse_object(fault.read())) from fault
-        except (OSError, http.client.HTTPException, ValueError) as fault:
-            raise Refused("certificate", f"the authority cannot be reached ({fault})") from fault
+            with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS) as response:
+                self._nonce = response.headers.get("Replay-Nonce", "")
+                return response.read(), response.headers.get("Location", "")
+        except urllib.error.HTTPError as error:
+            with error:
+                self._nonce = error.headers.get("Replay-Nonce", "")
+                raise _AcmeProblem(_parse_object(error.read())) from error
+        except (OSError, http.client.HTTPException, ValueError) as error:
+            raise Refused("certificate", f"the authority cannot be reached ({error})") from error
 
 
 class _AcmeProblem(Exception):
     """A problem document that an authority sent with an error (RFC 7807)."""
 
-    def __init__(self, said: dict[str, Any]) -> None:
-        super().__init__(said)
-        self.said = said
+    def __init__(self, document: dict[str, Any]) -> None:
+        super().__init__(document)
+        self.said = document
 
 
 def _build_refusal(*problems: dict[str, Any]) -> Refused:
@@ -153,20 +165,20 @@ def _build_refusal(*problems: dict[str, Any]) -> Refused:
     """
     parts = [
         part
-        for one in problems
-        for part in (one, *(each for each in one.get("subproblems", []) if isinstance(each, dict)))
+        for problem in problems
+        for part in (problem, *(sub for sub in problem.get("subproblems", []) if isinstance(sub, dict)))
     ]
-    said = "; ".join(str(one["detail"]).rstrip(".") for one in parts if one.get("detail"))
-    record = any(str(one.get("type", "")).endswith(":caa") for one in parts)
-    return Refused("caa" if record else "certificate", said or "the authority refused")
+    details = "; ".join(str(part["detail"]).rstrip(".") for part in parts if part.get("detail"))
+    is_caa = any(str(part.get("type", "")).endswith(":caa") for part in parts)
+    return Refused("caa" if is_caa else "certificate", details or "the authority refused")
 
 
 def _parse_object(data: bytes) -> dict[str, Any]:
     try:
-        found = json.loads(data)
+        value = json.loads(data)
     except ValueError:
-        found = None
-    return found if isinstance(found, dict) else {}
+        value = None
+    return value if isinstance(value, dict) else {}
 
 
 def _encode_base64(data: bytes) -> str:

@@ -22,11 +22,11 @@ class BandwidthLimit:
 
     def __init__(self, clock: Callable[[], float] = trio.current_time) -> None:
         self._clock = clock
-        self._full = clock()
+        self._full_at = clock()
         """The time at which the bucket would be full again if nothing more was spent."""
 
     def spend(self, size: int) -> float:
         """Count `size` bytes, and return how many seconds to wait before they may be sent."""
         now = self._clock()
-        self._full = max(self._full, now) + size / _BYTES_PER_SECOND
-        return max(0.0, self._full - now - _BURST_BYTES / _BYTES_PER_SECOND)
+        self._full_at = max(self._full_at, now) + size / _BYTES_PER_SECOND
+        return max(0.0, self._full_at - now - _BURST_BYTES / _BYTES_PER_SECOND)

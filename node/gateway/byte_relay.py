@@ -41,33 +41,33 @@ async def relay_both_ways(
 
     When one has finished, the other can still send for a few seconds.
 
-    count: called with the size of each piece. It can wait in order to limit the bandwidth.
+    count: called with the size of each chunk. It can wait in order to limit the bandwidth.
     """
     async with trio.open_nursery() as nursery:
 
-        async def way(source: trio.SocketStream, target: trio.SocketStream) -> None:
+        async def pump(source: trio.SocketStream, target: trio.SocketStream) -> None:
             try:
-                while piece := await source.receive_some(_CHUNK_BYTES):
-                    await count(len(piece))
-                    await target.send_all(piece)
+                while chunk := await source.receive_some(_CHUNK_BYTES):
+                    await count(len(chunk))
+                    await target.send_all(chunk)
                 await target.send_eof()
             except (trio.BrokenResourceError, trio.ClosedResourceError):
                 nursery.cancel_scope.cancel()
             nursery.cancel_scope.deadline = min(nursery.cancel_scope.deadline, trio.current_time() + _CLOSING_SECONDS)
 
-        nursery.start_soon(way, phone, hall)
-        nursery.start_soon(way, hall, phone)
+        nursery.start_soon(pump, phone, hall)
+        nursery.start_soon(pump, hall, phone)
 
 
-def enable_keepalive(line: trio.SocketStream, silent: int) -> None:
+def enable_keepalive(stream: trio.SocketStream, idle_seconds: int) -> None:
     """Turn on TCP keepalive, which notices a lost connection, and keeps routers from dropping a silent one.
 
-    silent: seconds without traffic before the first probe.
+    idle_seconds: seconds without traffic before the first probe.
     """
     for level, option, value in (
         (socket.SOL_SOCKET, "SO_KEEPALIVE", 1),
-        (socket.IPPROTO_TCP, "TCP_KEEPIDLE", silent),
+        (socket.IPPROTO_TCP, "TCP_KEEPIDLE", idle_seconds),
         (socket.IPPROTO_TCP, "TCP_USER_TIMEOUT", _USER_TIMEOUT_MS),
     ):
-        if hasattr(socket, option):  # Linux has all of them
-            line.setsockopt(level, getattr(socket, option), value)
+        if hasattr(socket, option):  # Linux has all of them, other systems may not.
+            stream.setsockopt(level, getattr(socket, option), value)

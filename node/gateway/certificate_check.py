@@ -12,21 +12,21 @@ from node.tls import create_unverified_context
 _TIMEOUT_SECONDS = 20.0
 
 
-async def fetch_key_hash(name: str, port: int, at: str) -> str:
+async def fetch_key_hash(name: str, port: int, address: str) -> str:
     """Return the hash of the public key that a TLS server presents for the host name `name`.
 
     Raises `OSError` if there is no answer.
 
-    at: the address to connect to.
+    address: the address to connect to.
     """
-    trust = create_unverified_context()  # accept any certificate: its key is compared
-    trust.set_alpn_protocols(["h2", "http/1.1"])
+    context = create_unverified_context()  # Accept any certificate, since the caller compares its key.
+    context.set_alpn_protocols(["h2", "http/1.1"])
     try:
         with trio.fail_after(_TIMEOUT_SECONDS):
-            line = await trio.open_tcp_stream(at, port)
-            async with trio.SSLStream(line, trust, server_hostname=name, https_compatible=True) as safe:
-                await safe.do_handshake()
-                found = safe.getpeercert(binary_form=True)
-                return hash_public_key(found if isinstance(found, bytes) else b"")
+            stream = await trio.open_tcp_stream(address, port)
+            async with trio.SSLStream(stream, context, server_hostname=name, https_compatible=True) as tls:
+                await tls.do_handshake()
+                certificate = tls.getpeercert(binary_form=True)
+                return hash_public_key(certificate if isinstance(certificate, bytes) else b"")
     except (trio.TooSlowError, trio.BrokenResourceError) as error:
         raise OSError(f"nobody answers for {name}") from error

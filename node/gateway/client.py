@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 log: Final = logging.getLogger("folkmoot.gate")
 _ANSWER_SECONDS: Final = 20.0
 _MAX_NAMES: Final = 2
-"""The highest number of host names that a hall (a group's web server) can have at a time.
+"""The maximum number of host names that a hall (a group's web server) can have at a time.
 
 These are the former one, from which phones transfer their keys, and the current one.
 """
@@ -55,7 +55,7 @@ class GatewayClient:
 
     There may be no gateway at first; `use` adds one.
 
-    notes: the node's database.
+    metadata: the node's database.
     secret: the seed of the node's own key.
     """
 
@@ -63,29 +63,29 @@ class GatewayClient:
         self,
         host: Host,
         neighbours: PeerConnections,
-        notes: NodeMetadata,
+        metadata: NodeMetadata,
         config: Config,
         secret: bytes,
         faults: FaultCounter,
     ) -> None:
         self.changed = trio.Event()
         """Set at the next change of a name or its certificate, and then replaced by a new event."""
-        self._kept: Final = DatabaseBackedFile(config.hall_path / "gate.json", notes, "hall's gate", _SavedLeases)
+        self._saved: Final = DatabaseBackedFile(config.hall_path / "gate.json", metadata, "hall's gate", _SavedLeases)
         self._host, self._neighbours, self._config, self._faults = host, neighbours, config, faults
         self._account = AcmeAccount(config.settings.hall_authority, secret)
-        loans = () if self._kept.value is None else self._kept.value.loans
-        self._names = {loan.host: self._build_leased_name(loan) for loan in loans}
+        leases = () if self._saved.value is None else self._saved.value.loans
+        self._names = {lease.host: self._build_leased_name(lease) for lease in leases}
 
     async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Accept phones from the gateways and renew the certificates until cancelled."""
         async with trio.open_nursery() as nursery:
-            self._ward = IsolatedNursery(nursery, "gate", self._faults)
+            self._tasks = IsolatedNursery(nursery, "gate", self._faults)
             self._host.handle(PHONE_PROTOCOL, self._handle_phone_notice)
-            for one in self._names.values():
-                await self._connect(one)
+            for leased in self._names.values():
+                await self._connect(leased)
             self._notify_change()
             task_status.started()
-            await trio.sleep_forever()  # a gateway may be set at any time
+            await trio.sleep_forever()  # A gateway may be added at any time.
 
     @property
     def certificate_folders(self) -> Mapping[str, Path]:
@@ -94,12 +94,12 @@ class GatewayClient:
         The current name comes last; names without a certificate are left out. A hall is the web server with a group's
         pages.
         """
-        return {one.lease.name.lower(): one.folder for one in self._names.values() if one.has_certificate}
+        return {leased.lease.name.lower(): leased.folder for leased in self._names.values() if leased.has_certificate}
 
     @property
     def is_led(self) -> bool:
         """True if this node is connected to one of its gateways now, so that phones can reach it from anywhere."""
-        return any(loan.peer in self._host.list_connected_peers() for loan in self._list_leases())
+        return any(lease.peer in self._host.list_connected_peers() for lease in self._list_leases())
 
     def open_listener(self, name: str) -> PhoneListener:
         """Return a listener for future connections of phones to the host name `name`."""
@@ -118,27 +118,28 @@ class GatewayClient:
             invitation = parse_invitation(text)
         except Malformed as error:
             raise Refused(error.rule, error.message) from error
-        loan = NameLease(invitation.peer, invitation.port, invitation.name, domain=invitation.domain)
-        if loan.peer == self._host.peer:
+        lease = NameLease(invitation.peer, invitation.port, invitation.name, domain=invitation.domain)
+        if lease.peer == self._host.peer:
             raise Refused("gate", "This computer is that gate itself. A hall needs a computer of its own.")
-        self._check_name(loan, instead)
-        loan = msgspec.structs.replace(loan, receipt=await self._request_lease(loan, invitation.secret))
-        before = self._names.get(loan.host)
-        if before is not None:
-            same = before.lease.peer == loan.peer
-            former = before.lease.former if same else msgspec.structs.replace(before.lease, former=None)
-            loan = msgspec.structs.replace(loan, former=former)
-        if before is None:
-            new = self._build_leased_name(loan)
-            self._save_names({**self._names, loan.host: new})
+        self._check_name(lease, instead)
+        lease = msgspec.structs.replace(lease, receipt=await self._request_lease(lease, invitation.secret))
+        existing = self._names.get(lease.host)
+        if existing is not None:
+            is_same_gateway = existing.lease.peer == lease.peer
+            former = existing.lease.former if is_same_gateway else msgspec.structs.replace(existing.lease, former=None)
+            lease = msgspec.structs.replace(lease, former=former)
+        if existing is None:
+            new = self._build_leased_name(lease)
+            self._save_names({**self._names, lease.host: new})
             await self._connect(new)
-        elif before.lease != loan:  # the same name, at another gate; the pages go on taking its phones
-            before.renewal_scope.cancel()
-            before.lease, before.renewal_scope = loan, trio.CancelScope()
+        elif existing.lease != lease:
+            # The name has moved to another gateway. Keep the object, so that the web server's listener stays open.
+            existing.renewal_scope.cancel()
+            existing.lease, existing.renewal_scope = lease, trio.CancelScope()
             self._save_names(self._names)
-            await self._connect(before)
-        await self._names[loan.host].ensure_certificate(by_hand=True)
-        return loan.name
+            await self._connect(existing)
+        await self._names[lease.host].ensure_certificate(by_hand=True)
+        return lease.name
 
     def fence(self) -> str:
         """Return the DNS CAA record that allows only this web server to obtain certificates for its host name.
@@ -147,8 +148,8 @@ class GatewayClient:
         """
         from node.gateway.tls_certificate import format_caa_record
 
-        *_, one = self._names.values()
-        return format_caa_record(one.folder, one.lease.host) if one.lease.domain else ""
+        *_, leased = self._names.values()
+        return format_caa_record(leased.folder, leased.lease.host) if leased.lease.domain else ""
 
     def leave(self, *, last: bool = False) -> str:
         """Stop using an old gateway or an old host name, and return that gateway's address or that name.
@@ -160,55 +161,55 @@ class GatewayClient:
         """
         if not self._names:
             raise Refused("no-gate", "This hall does not use a gate.")
-        for one in self._names.values():
-            if (former := one.lease.former) is not None:
-                one.lease = msgspec.structs.replace(one.lease, former=None)
+        for leased in self._names.values():
+            if (former := leased.lease.former) is not None:
+                leased.lease = msgspec.structs.replace(leased.lease, former=None)
                 self._save_names(self._names)
-                self._forget(former)
+                self._forget_gateway(former)
                 return former.gateway_address.host
-        host, one = next(iter(self._names.items()))
+        host, leased = next(iter(self._names.items()))
         if len(self._names) == 1 and not last:
             raise Refused(
                 "gate-last",
-                f"Phones only reach this hall at {one.lease.name}, and store their keys under that name, so everyone would have to sign in again. To keep the keys, use another gate first: moot gate use INVITATION --instead. To leave anyway: moot gate leave --last",
+                f"Phones only reach this hall at {leased.lease.name}, and store their keys under that name, so everyone would have to sign in again. To keep the keys, use another gate first: moot gate use INVITATION --instead. To leave anyway: moot gate leave --last",
             )
-        one.renewal_scope.cancel()
-        self._save_names({other: left for other, left in self._names.items() if other != host})
-        self._forget(one.lease)
-        shutil.rmtree(one.folder, ignore_errors=True)
-        return one.lease.name
+        leased.renewal_scope.cancel()
+        self._save_names({other: kept for other, kept in self._names.items() if other != host})
+        self._forget_gateway(leased.lease)
+        shutil.rmtree(leased.folder, ignore_errors=True)
+        return leased.lease.name
 
     async def look(self) -> list[GateStatus]:
         """Return the status of each of this web server's host names at the gateway that lends it."""
-        if self._kept.is_unreadable:
+        if self._saved.is_unreadable:
             return [GateStatus("", near=False, line=False, state="", answers="", trouble=_DAMAGED_MESSAGE)]
-        return [await self._check_gateway(one) for one in self._names.values()]
+        return [await self._check_gateway(leased) for leased in self._names.values()]
 
-    async def _check_gateway(self, one: LeasedName) -> GateStatus:
-        loan, connected = one.lease, self._host.list_connected_peers()
-        near, state, answers, trouble, led = (
-            loan.peer in connected,
+    async def _check_gateway(self, leased: LeasedName) -> GateStatus:
+        lease, connected = leased.lease, self._host.list_connected_peers()
+        is_connected, state, responder, problem, points_here = (
+            lease.peer in connected,
             "",
             "",
-            one.certificate_error,
-            await one.is_pointing_here(),
+            leased.certificate_error,
+            await leased.is_pointing_here(),
         )
-        if near:
-            state = await self._fetch_state(loan)
-            near = state != ""  # a broken connection is noticed only after a while
-        if state == "lent" and one.has_certificate:
-            answers = await one.check_responder(loan.gateway_address.host if led else loan.host)
-            trouble = trouble or await one.describe_expiry()
-        gates = {other.peer for other in self._list_leases()}
+        if is_connected:
+            state = await self._fetch_state(lease)
+            is_connected = state != ""  # A broken connection is noticed only after a while.
+        if state == "lent" and leased.has_certificate:
+            responder = await leased.check_responder(lease.gateway_address.host if points_here else lease.host)
+            problem = problem or await leased.describe_expiry()
+        gateways = {other.peer for other in self._list_leases()}
         return GateStatus(
-            loan.name,
-            near=near,
-            line=bool(connected - gates),
+            lease.name,
+            near=is_connected,
+            line=bool(connected - gateways),
             state=state,
-            answers=answers,
-            trouble=trouble,
-            led=led,
-            peers=tuple(format_node_key(each.peer) for each in (loan, loan.former) if each is not None),
+            answers=responder,
+            trouble=problem,
+            led=points_here,
+            peers=tuple(format_node_key(item.peer) for item in (lease, lease.former) if item is not None),
         )
 
     def _list_leases(self) -> Iterator[NameLease]:
@@ -216,67 +217,67 @@ class GatewayClient:
 
         A lease is a host name that a gateway lends to a group's web server.
         """
-        for one in self._names.values():
-            yield one.lease
-            if one.lease.former is not None:
-                yield one.lease.former
+        for leased in self._names.values():
+            yield leased.lease
+            if leased.lease.former is not None:
+                yield leased.lease.former
 
-    def _forget(self, loan: NameLease) -> None:
-        if all(other.peer != loan.peer for other in self._list_leases()):
-            self._neighbours.forget_peer(loan.peer)
+    def _forget_gateway(self, lease: NameLease) -> None:
+        if all(other.peer != lease.peer for other in self._list_leases()):
+            self._neighbours.forget_peer(lease.peer)
 
-    def _check_name(self, loan: NameLease, instead: bool) -> None:
-        """Raise `Refused` if this web server cannot take the host name in `loan`.
+    def _check_name(self, lease: NameLease, instead: bool) -> None:
+        """Raise `Refused` if this web server cannot take the host name in `lease`.
 
         It can have at most two names, and only takes a second one if `instead` is True. The reason is that phones store
         their keys under the current name, and would have to sign in again under a new one.
 
         instead: whether the new name replaces the current one, from which phones can transfer their keys.
         """
-        if loan.host in self._names or loan.name == self._config.settings.hall.lower():
+        if lease.host in self._names or lease.name == self._config.settings.hall.lower():
             return
         if len(self._names) >= _MAX_NAMES:
             raise Refused(
                 "hall-name", "This hall already has two names. Stop using the older one first: moot gate leave"
             )
-        named = self._config.settings.hall or next((one.lease.name for one in self._names.values()), "")
-        if named and not instead:
+        current = self._config.settings.hall or next((leased.lease.name for leased in self._names.values()), "")
+        if current and not instead:
             raise Refused(
                 "hall-name",
-                f"This hall is called {named}, and phones store their keys under that name. To move the hall to {loan.name}, type this again with --instead. Both names then work, and phones can take their keys along.",
+                f"This hall is called {current}, and phones store their keys under that name. To move the hall to {lease.name}, type this again with --instead. Both names then work, and phones can take their keys along.",
             )
 
-    def _build_leased_name(self, loan: NameLease) -> LeasedName:
-        folder = self._config.hall_path / "gates" / loan.host
-        return LeasedName(loan, folder, self._account, self._host, self._notify_change)
+    def _build_leased_name(self, lease: NameLease) -> LeasedName:
+        folder = self._config.hall_path / "gates" / lease.host
+        return LeasedName(lease, folder, self._account, self._host, self._notify_change)
 
     def _save_names(self, names: dict[str, LeasedName]) -> None:
         if names:
-            self._kept.save(_SavedLeases(tuple(one.lease for one in names.values())))
+            self._saved.save(_SavedLeases(tuple(leased.lease for leased in names.values())))
         else:
-            self._kept.delete()
+            self._saved.delete()
         self._names = names
         self._notify_change()
 
-    async def _connect(self, one: LeasedName) -> None:
-        """Stay connected to the gateway that lends a host name (`one`), and keep the name's certificate valid."""
-        await self._neighbours.add_peer(one.lease.gateway_address)
-        self._ward.keep_running(self._maintain_name, one, within=one.renewal_scope)
+    async def _connect(self, leased: LeasedName) -> None:
+        """Stay connected to the gateway that lends a host name (`leased`), and keep the name's certificate valid."""
+        await self._neighbours.add_peer(leased.lease.gateway_address)
+        self._tasks.keep_running(self._maintain_name, leased, within=leased.renewal_scope)
 
-    async def _maintain_name(self, one: LeasedName) -> None:
+    async def _maintain_name(self, leased: LeasedName) -> None:
         async with trio.open_nursery() as nursery:
-            ward = IsolatedNursery(nursery, "gate", self._faults)
-            ward.keep_running(one.keep_certificate_fresh)
-            for loan in filter(None, (one.lease, one.lease.former)):
-                ward.keep_running(self._show_receipt, loan)
+            tasks = IsolatedNursery(nursery, "gate", self._faults)
+            tasks.keep_running(leased.keep_certificate_fresh)
+            for lease in filter(None, (leased.lease, leased.lease.former)):
+                tasks.keep_running(self._show_receipt, lease)
 
     def _notify_change(self) -> None:
-        self._host.announce([(one.lease.host, one.lease.phone_port) for one in self._names.values()])
+        self._host.announce([(leased.lease.host, leased.lease.phone_port) for leased in self._names.values()])
         self.changed.set()
         self.changed = trio.Event()
 
-    async def _request_lease(self, loan: NameLease, secret: bytes) -> bytes:
-        """Ask a gateway, which may not be connected yet, to lend the host name in `loan` to this node.
+    async def _request_lease(self, lease: NameLease, secret: bytes) -> bytes:
+        """Ask a gateway, which may not be connected yet, to lend the host name in `lease` to this node.
 
         Return the gateway's receipt, which proves that the name belongs to this node. Raises `Refused` with the reason
         if the gateway refuses.
@@ -284,8 +285,8 @@ class GatewayClient:
         secret: the secret from the invitation.
         """
         try:
-            await self._host.dial(str(loan.gateway_address))
-            answer = await self._send_request(loan, ["use", loan.label, secret])
+            await self._host.dial(str(lease.gateway_address))
+            answer = await self._send_request(lease, ["use", lease.label, secret])
         except ProtocolUnsupported:
             raise Refused(
                 "gate",
@@ -304,37 +305,37 @@ class GatewayClient:
             case _:
                 raise Refused("gate", "The gate ended the connection. Type this again.")
 
-    async def _fetch_state(self, loan: NameLease) -> str:
-        """Ask a gateway for the state of the host name in `loan`: `lent`, `moved`, `ended` or `none`.
+    async def _fetch_state(self, lease: NameLease) -> str:
+        """Ask a gateway for the state of the host name in `lease`: `lent`, `moved`, `ended` or `none`.
 
         Empty if the gateway does not answer.
         """
         with contextlib.suppress(HostError, Malformed):
-            match await self._send_request(loan, ["name", loan.label, loan.receipt]):
-                case ["name", str(said)]:
-                    return said
+            match await self._send_request(lease, ["name", lease.label, lease.receipt]):
+                case ["name", str(state)]:
+                    return state
         return ""
 
-    async def _send_request(self, loan: NameLease, what: list[object]) -> object:
-        async with await self._host.open(loan.peer, GATEWAY_PROTOCOL) as stream:
-            await stream.send(encode(what))
+    async def _send_request(self, lease: NameLease, request: list[object]) -> object:
+        async with await self._host.open(lease.peer, GATEWAY_PROTOCOL) as stream:
+            await stream.send(encode(request))
             await stream.finish()
             data = await stream.receive(1024, timeout=_ANSWER_SECONDS)
             if data is None:
                 return None
-            await stream.receive(1024)  # wait for the end; otherwise the gateway logs a broken stream
+            await stream.receive(1024)  # Wait for the end, or the gateway logs a broken stream.
         return decode(data, 1024)
 
-    async def _show_receipt(self, loan: NameLease) -> None:
-        """After each reconnect, send the gateway the receipt that proves that the host name in `loan` is ours.
+    async def _show_receipt(self, lease: NameLease) -> None:
+        """After each reconnect, send the gateway the receipt that proves that the host name in `lease` is ours.
 
         The gateway may have been restored from a backup that is older than the lease.
         """
         while True:
             changed = self._host.peers_changed
-            if loan.peer in self._host.list_connected_peers():
-                await self._fetch_state(loan)
-                while loan.peer in self._host.list_connected_peers():
+            if lease.peer in self._host.list_connected_peers():
+                await self._fetch_state(lease)
+                while lease.peer in self._host.list_connected_peers():
                     await self._host.peers_changed.wait()
             else:
                 await changed.wait()
@@ -345,46 +346,46 @@ class GatewayClient:
         Only notices from this node's own gateways are accepted.
         """
         data = await stream.receive(1024, timeout=_ANSWER_SECONDS)
-        loan = next((one for one in self._list_leases() if one.peer == stream.peer), None)
+        lease = next((other for other in self._list_leases() if other.peer == stream.peer), None)
         match None if data is None else decode(data, 1024):
-            case ["phone", bytes(ticket)] if loan is not None:
-                self._ward.start_isolated(self._fetch_phone, loan, ticket)
+            case ["phone", bytes(ticket)] if lease is not None:
+                self._tasks.start_isolated(self._fetch_phone, lease, ticket)
             case _:
                 await stream.reset()
 
-    async def _fetch_phone(self, loan: NameLease, ticket: bytes) -> None:
+    async def _fetch_phone(self, lease: NameLease, ticket: bytes) -> None:
         """Open a connection to the gateway for a waiting phone, and pass it to this node's web server.
 
-        loan: the lease of the host name to which the phone has connected.
+        lease: the lease of the host name to which the phone has connected.
         ticket: identifies the phone to the gateway.
         """
-        line: trio.SocketStream | None = None
-        taken = False
+        stream: trio.SocketStream | None = None
+        is_handed_over = False
         try:
             with trio.move_on_after(_ANSWER_SECONDS), contextlib.suppress(OSError, trio.BrokenResourceError, Malformed):
-                line = await trio.open_tcp_stream(loan.gateway_address.host, loan.phone_port)
-                enable_keepalive(line, 20)
-                await line.send_all(CALL_PREFIX + ticket)
-                mark, greeting, hello = b"", ClientHelloParser(), None
+                stream = await trio.open_tcp_stream(lease.gateway_address.host, lease.phone_port)
+                enable_keepalive(stream, 20)
+                await stream.send_all(CALL_PREFIX + ticket)
+                token, parser, hello = b"", ClientHelloParser(), None
                 while hello is None:
-                    if not (more := await line.receive_some(MAX_HELLO_BYTES)):
+                    if not (data := await stream.receive_some(MAX_HELLO_BYTES)):
                         return
-                    missing = TOKEN_LENGTH - len(mark)
-                    mark += more[:missing]
-                    hello = greeting.feed(more[missing:])
-                one = self._names.get(hello.name)
-                phone = PhoneConnection(line, mark.decode("latin-1"), bytes(greeting.received))
-                if one is not None and ACME_PROTOCOL in hello.protocols:
-                    await one.answer_challenge(phone)
-                elif one is not None and NODE_PROTOCOL in hello.protocols:
-                    taken = True
-                    self._ward.start_isolated(self._host.accept_from_gateway, line)
-                elif one is not None:
-                    await one.accept_phone(phone)
-                    taken = True
+                    missing = TOKEN_LENGTH - len(token)
+                    token += data[:missing]
+                    hello = parser.feed(data[missing:])
+                leased = self._names.get(hello.name)
+                phone = PhoneConnection(stream, token.decode("latin-1"), bytes(parser.received))
+                if leased is not None and ACME_PROTOCOL in hello.protocols:
+                    await leased.answer_challenge(phone)
+                elif leased is not None and NODE_PROTOCOL in hello.protocols:
+                    is_handed_over = True
+                    self._tasks.start_isolated(self._host.accept_from_gateway, stream)
+                elif leased is not None:
+                    await leased.accept_phone(phone)
+                    is_handed_over = True
         finally:
-            if line is not None and not taken:
-                await trio.aclose_forcefully(line)
+            if stream is not None and not is_handed_over:
+                await trio.aclose_forcefully(stream)
 
 
 _DAMAGED_MESSAGE: Final = "The file hall/gate.json is damaged, so this hall no longer knows its gate. Type the line with which it got its name again: moot gate use INVITATION"

@@ -29,5 +29,5 @@ class ClientTokens:
         """
         ip = ip_address(address.partition("%")[0])
         ip = getattr(ip, "ipv4_mapped", None) or ip
-        seen = str(ip) if ip.version == 4 else str(ip_network((ip, 64), strict=False))
-        return blake2b(seen.encode(), digest_size=TOKEN_LENGTH // 2, key=self._key).hexdigest()
+        client = str(ip) if ip.version == 4 else str(ip_network((ip, 64), strict=False))
+        return blake2b(client.encode(), digest_size=TOKEN_LENGTH // 2, key=self._key).hexdigest()

@@ -12,14 +12,14 @@ from node.transport import Host
 def build_gateway(
     config: Config,
     host: Host,
-    notes: NodeMetadata,
+    metadata: NodeMetadata,
     secret: bytes,
     faults: FaultCounter,
     rooms: HostedPages | None = None,
 ) -> GatewayServer | None:
     """Return the gateway server, or None if the settings do not enable it.
 
-    notes: the node's database.
+    metadata: the node's database.
     secret: the seed of the node's own key.
     rooms: the pages that this computer serves itself, if it hosts councils.
     """
@@ -27,5 +27,5 @@ def build_gateway(
         return None
     folder = config.home / "gate"
     private_files.create_folder(folder)
-    names = NameRegistry(folder / "names.json", notes, secret=secret)
+    names = NameRegistry(folder / "names.json", metadata, secret=secret)
     return GatewayServer(host, names, config.settings.gate, config.settings.gate_listen, faults, rooms)

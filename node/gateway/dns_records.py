@@ -13,40 +13,40 @@ from node.peer_addresses import is_own_ip, resolve_name
 
 
 def describe_wrong_records(
-    loan: NameLease, account: AcmeAccount, resolve: Callable[[str], list[str]] = resolve_name
+    lease: NameLease, account: AcmeAccount, resolve: Callable[[str], list[str]] = resolve_name
 ) -> str:
     """Return why phones cannot connect by the group's own domain name, with the DNS records that are missing.
 
     Empty if the name resolves to the gateway. This blocks, since it looks up names. Raises `Refused` if the certificate
     authority cannot be reached.
 
-    loan: the lease of that name.
+    lease: the lease of that name.
     resolve: returns the IP addresses of a name, or raises `OSError` if it has none.
     """
     try:
-        gate = resolve(loan.gateway_address.host)
+        gateway_ips = resolve(lease.gateway_address.host)
     except OSError:
-        return ""  # this computer is offline, which the next request reports
+        return ""  # This computer is offline, which the next request will report.
     try:
-        leads = resolve(loan.host)
+        name_ips = resolve(lease.host)
     except OSError:
-        leads = []
+        name_ips = []
     # In the hall's own network, a router may answer with this computer's address.
-    wrong = [ip for ip in leads if ip not in gate and (_is_loopback(ip) or not is_own_ip(ip))]
-    if leads and not wrong:
+    wrong_ips = [ip for ip in name_ips if ip not in gateway_ips and (_is_loopback(ip) or not is_own_ip(ip))]
+    if name_ips and not wrong_ips:
         return ""
     from node.gateway.acme_client import AcmeClient
 
-    fence = AcmeClient(account.directory, account.derive_key()).caa_record
+    caa_record = AcmeClient(account.directory, account.derive_key()).caa_record
     return "\n".join(
         [
-            f"{loan.host} does not lead to the gate yet. Set these DNS records where you registered the name, and no others of type A, AAAA or CNAME for it:",
-            *([f"{loan.host}. CAA {fence}"] if fence else []),
-            *(_format_record(loan.host, ip) for ip in gate),
+            f"{lease.host} does not lead to the gate yet. Set these DNS records where you registered the name, and no others of type A, AAAA or CNAME for it:",
+            *([f"{lease.host}. CAA {caa_record}"] if caa_record else []),
+            *(_format_record(lease.host, ip) for ip in gateway_ips),
             # Authorities and phones choose any of the records, and most prefer AAAA.
             *(
-                ["Delete these, which lead elsewhere:", *(_format_record(loan.host, ip) for ip in wrong)]
-                if wrong
+                ["Delete these, which lead elsewhere:", *(_format_record(lease.host, ip) for ip in wrong_ips)]
+                if wrong_ips
                 else []
             ),
             "If the DNS service offers to proxy connections (Proxied), switch that off (DNS only).",
@@ -55,24 +55,24 @@ def describe_wrong_records(
     )
 
 
-def is_pointing_here(loan: NameLease, resolve: Callable[[str], list[str]] = resolve_name) -> bool:
+def is_pointing_here(lease: NameLease, resolve: Callable[[str], list[str]] = resolve_name) -> bool:
     """Return whether, in the local network, a leased host name resolves to this computer and not to the gateway.
 
     A router can be set up that way. Most routers then answer for only one IP version. For the other they ask a public
     DNS server, which returns the gateway's address. This blocks, since it looks up names.
 
-    loan: the lease of that name.
+    lease: the lease of that name.
     resolve: returns the IP addresses of a name, or raises `OSError` if it has none.
     """
     try:
-        leads = resolve(loan.host)
+        name_ips = resolve(lease.host)
     except OSError:
         return False
     try:
-        gate = resolve(loan.gateway_address.host)
+        gateway_ips = resolve(lease.gateway_address.host)
     except OSError:
-        gate = []  # offline
-    return any(is_own_ip(ip) for ip in leads if ip not in gate)
+        gateway_ips = []  # This computer is offline.
+    return any(is_own_ip(ip) for ip in name_ips if ip not in gateway_ips)
 
 
 def _format_record(name: str, ip: str) -> str:

@@ -37,8 +37,8 @@ class GatewayInvitation:
 
 def format_invitation(invitation: GatewayInvitation) -> str:
     """Return an invitation to a gateway as one word of letters and digits that can be read out on the phone."""
-    own = [invitation.domain] if invitation.domain else []
-    data = encode([invitation.peer, invitation.port, invitation.name, invitation.secret, *own])
+    domain = [invitation.domain] if invitation.domain else []
+    data = encode([invitation.peer, invitation.port, invitation.name, invitation.secret, *domain])
     data += _compute_checksum(data)
     return _PREFIX + base64.b32encode(data).decode().rstrip("=").lower()
 
@@ -49,18 +49,20 @@ def parse_invitation(text: str) -> GatewayInvitation:
     Raises `Malformed` with the reason if it is invalid.
     """
     compact = "".join(text.split()).lower()
-    begins = compact.find(_PREFIX)
-    body = compact[begins + len(_PREFIX) :].upper()
-    if begins < 0 or len(body) > _MAX_LENGTH:
+    start = compact.find(_PREFIX)
+    body = compact[start + len(_PREFIX) :].upper()
+    if start < 0 or len(body) > _MAX_LENGTH:
         raise Malformed("gate-invitation", "This is not an invitation to a gate. Those start with 'gate1'.")
-    wrong = Malformed("gate-invitation", "Part of the invitation is missing. Copy all of it, from 'gate1' to its end.")
+    incomplete = Malformed(
+        "gate-invitation", "Part of the invitation is missing. Copy all of it, from 'gate1' to its end."
+    )
     try:
         data = base64.b32decode(body + "=" * (-len(body) % 8))
     except ValueError:
-        raise wrong from None
-    data, check = data[:-_CHECKSUM_BYTES], data[-_CHECKSUM_BYTES:]
-    if not data or _compute_checksum(data) != check:
-        raise wrong
+        raise incomplete from None
+    data, checksum = data[:-_CHECKSUM_BYTES], data[-_CHECKSUM_BYTES:]
+    if not data or _compute_checksum(data) != checksum:
+        raise incomplete
     match decode(data, _MAX_LENGTH):
         case [bytes(peer), int(port), str(name), bytes(secret)]:
             return GatewayInvitation(peer, port, name, secret)

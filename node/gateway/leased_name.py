@@ -34,27 +34,27 @@ T = TypeVar("T")
 class LeasedName:
     """A host name that a gateway lends to this web server, with its TLS certificate and its incoming connections.
 
-    loan: the lease of the name.
+    lease: the lease of the name.
     folder: where the certificate is stored.
     account: the ACME account that requests the certificate.
     changed: called when there is a new certificate.
     """
 
     def __init__(
-        self, loan: NameLease, folder: Path, account: AcmeAccount, host: Host, changed: Callable[[], None]
+        self, lease: NameLease, folder: Path, account: AcmeAccount, host: Host, changed: Callable[[], None]
     ) -> None:
-        self.lease = loan
+        self.lease = lease
         self.folder: Final = folder
         self.certificate_error = ""
         """Why there is no new certificate, as a sentence to show. Empty if there is no problem."""
         self.renewal_scope = trio.CancelScope()
         """The scope of the task that renews the certificate."""
-        self._account, self._host, self._changed = account, host, changed
-        self._come, self._phones = trio.open_memory_channel[PhoneConnection](0)
-        self._came = 0
-        self._proving: ssl.SSLContext | None = None
-        self._getting = trio.Lock()
-        self._asked = trio.Event()
+        self._account, self._host, self._on_change = account, host, changed
+        self._phone_sender, self._phones = trio.open_memory_channel[PhoneConnection](0)
+        self._phone_count = 0
+        self._challenge_context: ssl.SSLContext | None = None
+        self._certificate_lock = trio.Lock()
+        self._certificate_ensured = trio.Event()
 
     @property
     def has_certificate(self) -> bool:
@@ -70,15 +70,15 @@ class LeasedName:
 
         This blocks until the web server accepts it, which may not happen before there is a certificate.
         """
-        self._came += 1
-        await self._come.send(phone)
+        self._phone_count += 1
+        await self._phone_sender.send(phone)
 
     async def answer_challenge(self, phone: PhoneConnection) -> None:
         """Answer the ACME challenge of a certificate authority that has connected to validate this host name."""
-        if self._proving is not None:
-            safe = trio.SSLStream(phone, self._proving, server_side=True, https_compatible=True)
-            await safe.do_handshake()
-            await safe.aclose()
+        if self._challenge_context is not None:
+            tls = trio.SSLStream(phone, self._challenge_context, server_side=True, https_compatible=True)
+            await tls.do_handshake()
+            await tls.aclose()
 
     async def ensure_certificate(self, *, by_hand: bool = False) -> None:
         """Request a TLS certificate for this host name if there is no valid one, or if its renewal is due.
@@ -87,18 +87,18 @@ class LeasedName:
 
         by_hand: whether a person is waiting for it; otherwise there is a pause after each failure.
         """
-        async with self._getting:
+        async with self._certificate_lock:
             try:
-                new = await _run_in_thread(partial(self._obtain_certificate, by_hand))
+                is_new = await _run_in_thread(partial(self._obtain_certificate, by_hand))
             except Refused as refused:
                 self.certificate_error = refused.message
                 raise
         self.certificate_error = ""
-        if new:
+        if is_new:
             log.info("There is a new certificate for %s.", self.lease.host)
-            self._changed()
-        self._asked.set()
-        self._asked = trio.Event()
+            self._on_change()
+        self._certificate_ensured.set()
+        self._certificate_ensured = trio.Event()
 
     async def keep_certificate_fresh(self) -> None:
         """Renew the certificate whenever it is due, until cancelled.
@@ -108,10 +108,10 @@ class LeasedName:
         while True:
             if self.lease.peer in self._host.list_connected_peers():
                 await _run_in_thread(self._update_renewal_time)
-            asked, left = self._asked, await _run_in_thread(self._get_wait_seconds)
-            if left > 0:
-                with trio.move_on_after(min(left, _CHECK_SECONDS)):
-                    await asked.wait()
+            ensured, seconds = self._certificate_ensured, await _run_in_thread(self._get_wait_seconds)
+            if seconds > 0:
+                with trio.move_on_after(min(seconds, _CHECK_SECONDS)):
+                    await ensured.wait()
                 continue
             if self.lease.peer not in self._host.list_connected_peers():
                 await self._host.peers_changed.wait()
@@ -120,10 +120,10 @@ class LeasedName:
                 await self.ensure_certificate()
             except Refused as refused:
                 log.warning("%s", refused.message)
-                # Halls that failed at the same time must not all retry at the same time. The pause on disk adds an
-                # hour.
+                # Halls that failed at the same time must not all retry at the same time. The retry delay that is
+                # saved on disk adds an hour.
                 with trio.move_on_after(_HOUR * random()):
-                    await asked.wait()
+                    await ensured.wait()
 
     async def is_pointing_here(self) -> bool:
         """Return whether, in the local network, this host name resolves to this computer and not to the gateway.
@@ -132,8 +132,8 @@ class LeasedName:
         """
         return await _run_in_thread(partial(led_here, self.lease))
 
-    async def check_responder(self, at: str) -> str:
-        """Find out which server answers for this host name at the address `at`.
+    async def check_responder(self, address: str) -> str:
+        """Find out which server answers for this host name at `address`.
 
         Return `hall` for this web server, `copy` for another computer with the same keys, `another` for a server with
         other keys, and `nobody` if none answers.
@@ -142,11 +142,11 @@ class LeasedName:
         from node.gateway.tls_certificate import hash_public_key
 
         try:
-            mine = hash_public_key((self.folder / "certificate.pem").read_bytes())
-            before = self._came
-            if await fetch_key_hash(self.lease.host, self.lease.phone_port, at) != mine:
+            own_hash = hash_public_key((self.folder / "certificate.pem").read_bytes())
+            phone_count = self._phone_count
+            if await fetch_key_hash(self.lease.host, self.lease.phone_port, address) != own_hash:
                 return "another"
-            return "copy" if self._came == before else "hall"
+            return "copy" if self._phone_count == phone_count else "hall"
         except (OSError, ValueError):
             return "nobody"
 
@@ -155,12 +155,12 @@ class LeasedName:
         from node.gateway.tls_certificate import get_expiry_time
 
         try:
-            over = await _run_in_thread(partial(get_expiry_time, self.folder))
+            expiry = await _run_in_thread(partial(get_expiry_time, self.folder))
         except (OSError, ValueError):
-            return ""  # a new one is on its way
-        if time.time() < over:
+            return ""  # A new certificate will be requested anyway.
+        if time.time() < expiry:
             return ""
-        day = datetime.fromtimestamp(over, UTC)
+        day = datetime.fromtimestamp(expiry, UTC)
         return f"The certificate of {self.lease.host} expired on {day:%d %B %Y}, so phones cannot open the pages."
 
     def _obtain_certificate(self, by_hand: bool) -> bool:
@@ -179,14 +179,14 @@ class LeasedName:
         private_files.create_folder(self.folder)
         if time.time() < find_renewal_time(self.folder, name):
             return False
-        if self.lease.domain and (why := describe_wrong_records(self.lease, self._account)):
-            raise Refused("gate-records", why)
-        if (left := get_wait_seconds(self.folder, name, by_hand=by_hand)) > 0:
+        if self.lease.domain and (reason := describe_wrong_records(self.lease, self._account)):
+            raise Refused("gate-records", reason)
+        if (seconds := get_wait_seconds(self.folder, name, by_hand=by_hand)) > 0:
             if find_renewal_time(self.folder, name):
                 return False
             raise Refused(
                 "certificate",
-                f"There is no certificate for {name} yet, because the authority was asked too often. This computer asks again automatically in {max(1, round(left / 60))} minutes. {self.certificate_error}".rstrip(),
+                f"There is no certificate for {name} yet, because the authority was asked too often. This computer asks again automatically in {max(1, round(seconds / 60))} minutes. {self.certificate_error}".rstrip(),
             )
         try:
             obtain_certificate(name, self.folder, self._account, self._set_challenge_context)
@@ -194,7 +194,7 @@ class LeasedName:
             if refused.rule != "caa":
                 raise
             if not self.lease.domain:
-                raise Refused("certificate", refused.message) from refused  # the CAA record is the gateway's
+                raise Refused("certificate", refused.message) from refused  # The CAA record is the gateway's.
             raise Refused(
                 "gate-records",
                 # A hall that was set up again has another account than the one in the record.
@@ -203,8 +203,8 @@ class LeasedName:
             ) from refused
         return True
 
-    def _set_challenge_context(self, proving: ssl.SSLContext | None) -> None:
-        self._proving = proving
+    def _set_challenge_context(self, context: ssl.SSLContext | None) -> None:
+        self._challenge_context = context
 
     def _update_renewal_time(self) -> None:
         """Ask the certificate authority, at most once a day, whether to renew the certificate earlier than usual."""
@@ -224,5 +224,6 @@ class LeasedName:
 
 async def _run_in_thread(work: Callable[[], T]) -> T:
     """Run a slow function in a thread, and return its result. The thread is abandoned if the node stops."""
-    done: T = await trio.to_thread.run_sync(work, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing knows its older name
-    return done
+    # trio-typing only knows the older name of `abandon_on_cancel`.
+    result: T = await trio.to_thread.run_sync(work, abandon_on_cancel=True)  # type: ignore[call-arg]
+    return result

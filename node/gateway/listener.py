@@ -14,7 +14,7 @@ from node.isolated_tasks import IsolatedNursery
 from node.transport.connection_limits import ConnectionAdmission
 
 _MAX_SILENT: Final = 1024
-"""The highest number of phones connected to the gateway that have not yet sent which hall they want.
+"""The maximum number of phones connected to the gateway that have not yet sent which hall they want.
 
 A gateway is a public server through which phones reach halls, the web servers of groups.
 """
@@ -28,8 +28,8 @@ class PhoneAcceptor:
     """
 
     def __init__(self) -> None:
-        self._marks = ClientTokens()
-        self._door = ConnectionAdmission(
+        self._tokens = ClientTokens()
+        self._admission = ConnectionAdmission(
             most=0, most_strangers=0, most_per_address=0, most_at_door=_MAX_SILENT, clock=trio.current_time
         )
 
@@ -47,40 +47,42 @@ class PhoneAcceptor:
         sockets: the listening sockets.
         """
 
-        async def one(phone: trio.SocketStream) -> None:
+        async def handle(phone: trio.SocketStream) -> None:
             try:
-                mark = self._marks.get_token(phone.socket.getpeername()[0])
+                token = self._tokens.get_token(phone.socket.getpeername()[0])
             except OSError:
-                return  # already disconnected
+                return  # The phone has already disconnected.
             with ward.isolate("a phone"), contextlib.suppress(trio.BrokenResourceError, trio.ClosedResourceError):
-                await answer(phone, mark)
+                await answer(phone, token)
 
         if sockets:
-            await trio.serve_listeners(one, [trio.SocketListener(trio.socket.from_stdlib_socket(at)) for at in sockets])
+            await trio.serve_listeners(
+                handle, [trio.SocketListener(trio.socket.from_stdlib_socket(sock)) for sock in sockets]
+            )
 
     @contextlib.contextmanager
-    def track_silent_phone(self, phone: trio.SocketStream, mark: str) -> Iterator[None]:
+    def track_silent_phone(self, phone: trio.SocketStream, token: str) -> Iterator[None]:
         """Context manager: count a connection as silent until it has sent the host name that it wants.
 
         If there are too many silent connections, the client with the most of them loses its oldest.
 
-        mark: the phone's client token, a pseudonym for its IP address.
+        token: the phone's client token, a pseudonym for its IP address.
         """
         with trio.CancelScope() as scope:
-            self._door.add_handshake(phone, mark, scope.cancel)
+            self._admission.add_handshake(phone, token, scope.cancel)
             try:
                 yield
             finally:
-                self._door.remove_handshake(phone)
+                self._admission.remove_handshake(phone)
 
     async def renew_tokens_daily(self) -> None:
-        """Change daily the pseudonyms (client tokens) that groups' web servers see instead of phones' IP addresses.
+        """Replace the pseudonyms (client tokens) that stand for phones' IP addresses every day, until cancelled.
 
-        Old tokens can then no longer be linked to an address. This runs until cancelled.
+        Old tokens can then no longer be linked to an address.
         """
         while True:
             await trio.sleep(_DAY)
-            self._marks.renew()
+            self._tokens.renew()
 
 
 def open_listening_sockets(host: str, port: int) -> list[socket.socket]:
@@ -90,8 +92,8 @@ def open_listening_sockets(host: str, port: int) -> list[socket.socket]:
     """
     try:
         listener = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_STREAM)
-    except OSError as fault:
-        if fault.errno != errno.EAFNOSUPPORT:
+    except OSError as error:
+        if error.errno != errno.EAFNOSUPPORT:
             raise
         return []
     try:
@@ -101,12 +103,12 @@ def open_listening_sockets(host: str, port: int) -> list[socket.socket]:
         listener.bind((host, port))
         listener.listen(1024)
         listener.setblocking(False)
-    except OSError as fault:
+    except OSError as error:
         listener.close()
-        if fault.errno == errno.EADDRNOTAVAIL and ":" in host:
+        if error.errno == errno.EADDRNOTAVAIL and ":" in host:
             return []
         raise Refused(
             "gate-port",
-            f"The gate cannot use port {port} ({fault.strerror}), so phones cannot connect. Check whether another program is using it. If not, allow the node to use it, as root: moot service gate DOMAIN",
-        ) from fault
+            f"The gate cannot use port {port} ({error.strerror}), so phones cannot connect. Check whether another program is using it. If not, allow the node to use it, as root: moot service gate DOMAIN",
+        ) from error
     return [listener]

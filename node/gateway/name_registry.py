@@ -93,18 +93,18 @@ class NameRegistry:
     """The host names that one gateway lends, stored in a file of its data folder and in the database."""
 
     def __init__(
-        self, path: Path, notes: NodeMetadata, now: Callable[[], float] = time.time, secret: bytes = b""
+        self, path: Path, metadata: NodeMetadata, now: Callable[[], float] = time.time, secret: bytes = b""
     ) -> None:
         """Load the host names that this gateway lends, from the file `path` or from the database.
 
-        notes: the node's database.
+        metadata: the node's database.
         now: returns the time in s since 1970.
         secret: the key for the receipts with which groups can prove that a name was lent to them. It stays the same as
             long as the gateway keeps its keys.
         """
         self._path = path
         self._secret = blake2b(secret, person=b"gate receipts").digest()
-        self._kept: Final = DatabaseBackedFile(path, notes, "gate names", dict[str, RegisteredName])
+        self._saved: Final = DatabaseBackedFile(path, metadata, "gate names", dict[str, RegisteredName])
         self._now = now
 
     @property
@@ -114,12 +114,12 @@ class NameRegistry:
         The key is the label, which is the part before the gateway's domain, or the full name if a group has its own
         domain.
         """
-        return self._kept.value or {}
+        return self._saved.value or {}
 
     @property
     def error(self) -> str:
         """Why no names can be lent, as a sentence to show. Empty if there is no problem."""
-        if not self._kept.is_unreadable:
+        if not self._saved.is_unreadable:
             return ""
         return f"{self._path} is damaged, so the gate no longer knows which name belongs to which hall. It is closed, so that no one can get another hall's phones. Type 'moot node stop', and restore the names from a backup: moot restore FILE"
 
@@ -144,8 +144,8 @@ class NameRegistry:
                 "gate-name",
                 f"A hall cannot be called {label!r}. Use at most 40 letters from a to z, digits and hyphens. Or use a whole name, if the commune has its own, such as hall.millstreet.org.",
             )
-        lent = self.by_label.get(label, RegisteredName())
-        if lent.hall and not lent.ended and not move:
+        record = self.by_label.get(label, RegisteredName())
+        if record.hall and not record.ended and not move:
             raise Refused(
                 "gate-lent",
                 f"{label} already belongs to a hall, whose phones store their keys under that name. Choose another name for another hall. If the same hall has a new computer: moot gate invite {label} --move",
@@ -153,7 +153,7 @@ class NameRegistry:
         secret, until = secrets.token_bytes(16), int(self._now()) + INVITATION_DAYS * 86_400
         self._save_name(
             label,
-            msgspec.structs.replace(lent, invited=sha256(secret).digest(), until=until, move=move or not lent.hall),
+            msgspec.structs.replace(record, invited=sha256(secret).digest(), until=until, move=move or not record.hall),
         )
         return secret
 
@@ -165,29 +165,29 @@ class NameRegistry:
         label: the name without the gateway's domain.
         """
         self._check_readable()
-        lent = self.by_label.get(label, RegisteredName())
-        fresh = self._now() < lent.until
+        record = self.by_label.get(label, RegisteredName())
+        is_unexpired = self._now() < record.until
         if (
             not secret
-            or sha256(secret).digest() != lent.invited
-            or not (fresh or (lent.hall == hall and not lent.ended))
+            or sha256(secret).digest() != record.invited
+            or not (is_unexpired or (record.hall == hall and not record.ended))
         ):
             raise Malformed(
                 "gate-invitation",
                 "This invitation has already been used, is older than a week, or was replaced by a newer one. Ask the gate's administrator for another one.",
             )
-        if lent.hall == hall:
-            if lent.ended:
-                self._save_name(label, msgspec.structs.replace(lent, ended=False, until=0, move=False))
-            return  # otherwise the answer was lost, and the hall's administrator enters the invitation again
-        if not lent.move:
+        if record.hall == hall:
+            if record.ended:
+                self._save_name(label, msgspec.structs.replace(record, ended=False, until=0, move=False))
+            return  # The hall may be repeating a request whose answer was lost.
+        if not record.move:
             raise Malformed(
                 "gate-invitation",
                 "This invitation is for the hall's old computer. If the hall has a new one, ask the gate's administrator to type: moot gate invite NAME --move",
             )
-        before = (*(one for one in lent.before if one != hall), *([lent.hall] if lent.hall else []))
+        former_halls = (*(key for key in record.before if key != hall), *([record.hall] if record.hall else []))
         # Keep the hash of the used invitation, so that the hall can repeat a request whose answer was lost.
-        self._save_name(label, RegisteredName(hall, int(self._now()), lent.invited, before=before))
+        self._save_name(label, RegisteredName(hall, int(self._now()), record.invited, before=former_halls))
 
     def create_receipt(self, label: str, hall: bytes) -> bytes:
         """Return a receipt with which the hall (a group's web server) can prove later that the name is its own.
@@ -214,8 +214,8 @@ class NameRegistry:
 
         label: the name without the gateway's domain.
         """
-        lent = self.by_label.get(label)
-        return lent.hall if lent is not None and lent.hall and not lent.ended else None
+        record = self.by_label.get(label)
+        return record.hall if record is not None and record.hall and not record.ended else None
 
     def get_state(self, label: str, hall: bytes) -> str:
         """Return the state of a host name, as the gateway reports it to the node with the key `hall`.
@@ -225,14 +225,14 @@ class NameRegistry:
 
         label: the name without the gateway's domain.
         """
-        lent = self.by_label.get(label, RegisteredName())
-        if hall != lent.hall:
-            return "moved" if hall in lent.before else "none"
-        return "ended" if lent.ended else "lent"
+        record = self.by_label.get(label, RegisteredName())
+        if hall != record.hall:
+            return "moved" if hall in record.before else "none"
+        return "ended" if record.ended else "lent"
 
     def has_name(self, hall: bytes) -> bool:
         """Return whether this gateway lends a host name to the node with the key `hall`."""
-        return any(lent.hall == hall and not lent.ended for lent in self.by_label.values())
+        return any(record.hall == hall and not record.ended for record in self.by_label.values())
 
     def revoke_name(self, label: str) -> None:
         """Revoke a host name, so that phones can no longer reach its group's web server through this gateway.
@@ -242,13 +242,15 @@ class NameRegistry:
         label: the name without the gateway's domain.
         """
         self._check_readable()
-        lent = self.by_label.get(label)
-        if lent is None:
+        record = self.by_label.get(label)
+        if record is None:
             raise Refused("gate-name", f"No hall called {label!r} uses this gate. To see those that do: moot gate list")
-        self._save_name(label, msgspec.structs.replace(lent, ended=bool(lent.hall), invited=b"", until=0, move=False))
+        self._save_name(
+            label, msgspec.structs.replace(record, ended=bool(record.hall), invited=b"", until=0, move=False)
+        )
 
-    def _save_name(self, label: str, lent: RegisteredName) -> None:
-        self._kept.save({**self.by_label, label: lent})
+    def _save_name(self, label: str, record: RegisteredName) -> None:
+        self._saved.save({**self.by_label, label: record})
 
     def _check_readable(self) -> None:
         if self.error:

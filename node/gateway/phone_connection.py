@@ -14,22 +14,22 @@ class PhoneConnection(trio.abc.HalfCloseableStream):
     `socket` has the parts of a socket that the web server uses. In place of the phone's IP address it reports the
     gateway's client token, a pseudonym for that address.
 
-    ahead: bytes that were already read from the stream, and that `receive_some` returns first.
+    buffered: bytes that were already read from the stream, and that `receive_some` returns first.
     """
 
-    def __init__(self, line: trio.SocketStream, mark: str, ahead: bytes) -> None:
-        self.socket: Final = _PhoneSocket(f"{CLIENT_TOKEN_PREFIX}{mark}", line.socket, ahead[:1])
-        self._ahead = ahead
-        self._line = line
+    def __init__(self, stream: trio.SocketStream, token: str, buffered: bytes) -> None:
+        self.socket: Final = _PhoneSocket(f"{CLIENT_TOKEN_PREFIX}{token}", stream.socket, buffered[:1])
+        self._buffered = buffered
+        self._line = stream
 
     async def receive_some(self, max_bytes: int | None = None) -> bytes:
         """Return the next bytes from the phone. Empty at the end of the stream."""
-        if not self._ahead:
+        if not self._buffered:
             return bytes(await self._line.receive_some(max_bytes))
         await trio.lowlevel.checkpoint()
-        piece = self._ahead if max_bytes is None else self._ahead[:max_bytes]
-        self._ahead = self._ahead[len(piece) :]
-        return piece
+        chunk = self._buffered if max_bytes is None else self._buffered[:max_bytes]
+        self._buffered = self._buffered[len(chunk) :]
+        return chunk
 
     async def send_all(self, data: bytes | memoryview) -> None:
         """Send all of `data`."""
@@ -51,34 +51,34 @@ class PhoneConnection(trio.abc.HalfCloseableStream):
 class PhoneListener(trio.abc.Listener[PhoneConnection]):
     """A listener for phones that connect through a gateway. A web server uses it like one for its own port."""
 
-    def __init__(self, coming: trio.MemoryReceiveChannel[PhoneConnection]) -> None:
-        self._coming = coming
+    def __init__(self, incoming: trio.MemoryReceiveChannel[PhoneConnection]) -> None:
+        self._incoming = incoming
 
     async def accept(self) -> PhoneConnection:
         """Wait for the next phone and return its connection."""
-        return await self._coming.receive()
+        return await self._incoming.receive()
 
     async def aclose(self) -> None:
         """Stop accepting phones."""
-        await self._coming.aclose()
+        await self._incoming.aclose()
 
 
 class _PhoneSocket:
     family = socket.AF_INET
 
-    def __init__(self, mark: str, line: trio.socket.SocketType, first: bytes) -> None:
-        self._mark = mark
-        self._first = first
-        self.shutdown = line.shutdown
+    def __init__(self, token: str, sock: trio.socket.SocketType, first_byte: bytes) -> None:
+        self._token = token
+        self._first_byte = first_byte
+        self.shutdown = sock.shutdown
 
     async def recv(self, size: int, flags: int) -> bytes:
         """Peek at the first byte that the phone sent, by which the web server recognises TLS. Nothing is consumed."""
         assert flags == socket.MSG_PEEK
         await trio.lowlevel.checkpoint()
-        return self._first[:size]
+        return self._first_byte[:size]
 
     def getpeername(self) -> tuple[str, int]:
-        return self._mark, 0
+        return self._token, 0
 
     def getsockname(self) -> tuple[str, int]:
         return "gate", 0

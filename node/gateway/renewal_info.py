@@ -40,13 +40,13 @@ class _RenewalInfo(msgspec.Struct):
     at: float = 0.0
 
 
-def get_requested_renewal(folder: Path, made: x509.Certificate) -> float:
-    """Return when the certificate authority wants the certificate `made` to be renewed (s since 1970).
+def get_requested_renewal(folder: Path, certificate: x509.Certificate) -> float:
+    """Return when the certificate authority wants `certificate` to be renewed (s since 1970).
 
     The time is from the authority's latest answer, which is stored in `folder`. 0 if it requests no time.
     """
-    wish = _load_renewal_info(folder)
-    return wish.at if wish is not None and wish.certificate == _get_certificate_id(made) else 0.0
+    info = _load_renewal_info(folder)
+    return info.at if info is not None and info.certificate == _get_certificate_id(certificate) else 0.0
 
 
 def update_renewal_time(folder: Path, directory: str, now: float | None = None) -> None:
@@ -58,23 +58,27 @@ def update_renewal_time(folder: Path, directory: str, now: float | None = None) 
     """
     now = time.time() if now is None else now
     try:
-        made = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
+        certificate = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
     except (OSError, ValueError):
         return
-    name, before = _get_certificate_id(made), _load_renewal_info(folder)
-    if not name or (before is not None and before.certificate == name and abs(now - before.asked) < _DAY):
+    certificate_id, previous = _get_certificate_id(certificate), _load_renewal_info(folder)
+    if not certificate_id or (
+        previous is not None and previous.certificate == certificate_id and abs(now - previous.asked) < _DAY
+    ):
         return
-    wish = _RenewalInfo(name, now, before.at if before is not None and before.certificate == name else 0.0)
+    info = _RenewalInfo(
+        certificate_id, now, previous.at if previous is not None and previous.certificate == certificate_id else 0.0
+    )
     try:
-        place = _fetch_json(directory).get("renewalInfo")
-        if isinstance(place, str):
-            window = _fetch_json(f"{place.rstrip('/')}/{name}")["suggestedWindow"]
-            start, end = (datetime.fromisoformat(window[one]).timestamp() for one in ("start", "end"))
-            if not start <= wish.at <= end:
-                wish.at = uniform(start, end)  # spread the halls over the window
-    except (OSError, HTTPException, ValueError, KeyError, TypeError) as fault:
-        log.info("The authority could not be asked whether its certificate is still valid: %s", fault)
-    private_files.write(folder / _RENEWAL_FILE, msgspec.json.encode(wish))
+        url = _fetch_json(directory).get("renewalInfo")
+        if isinstance(url, str):
+            window = _fetch_json(f"{url.rstrip('/')}/{certificate_id}")["suggestedWindow"]
+            start, end = (datetime.fromisoformat(window[key]).timestamp() for key in ("start", "end"))
+            if not start <= info.at <= end:
+                info.at = uniform(start, end)  # This spreads the halls' renewals over the window.
+    except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
+        log.info("The authority could not be asked whether its certificate is still valid: %s", error)
+    private_files.write(folder / _RENEWAL_FILE, msgspec.json.encode(info))
 
 
 def _load_renewal_info(folder: Path) -> _RenewalInfo | None:
@@ -84,28 +88,28 @@ def _load_renewal_info(folder: Path) -> _RenewalInfo | None:
         return None
 
 
-def _get_certificate_id(made: x509.Certificate) -> str:
-    """Return the id by which the issuing authority knows the certificate `made` (RFC 9773, 4.1).
+def _get_certificate_id(certificate: x509.Certificate) -> str:
+    """Return the id by which the issuing authority knows a certificate (RFC 9773, 4.1).
 
     Empty if it is self-signed, or does not name the authority's key.
     """
     try:
-        whose = made.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier
+        key_id = certificate.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier
     except (x509.ExtensionNotFound, ValueError):
         return ""
-    if not whose or made.issuer == made.subject:
+    if not key_id or certificate.issuer == certificate.subject:
         return ""
-    number = made.serial_number
+    serial = certificate.serial_number
     return ".".join(
-        base64.urlsafe_b64encode(one).rstrip(b"=").decode()
-        for one in (whose, number.to_bytes(number.bit_length() // 8 + 1))
+        base64.urlsafe_b64encode(part).rstrip(b"=").decode()
+        for part in (key_id, serial.to_bytes(serial.bit_length() // 8 + 1))
     )
 
 
 def _fetch_json(url: str) -> dict[str, Any]:
     request = urllib.request.Request(url, headers={"User-Agent": "folkmoot"})
-    with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS) as answer:
-        found = json.loads(answer.read())
-    if not isinstance(found, dict):
+    with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS) as response:
+        value = json.loads(response.read())
+    if not isinstance(value, dict):
         raise ValueError("the authority sent an invalid answer")
-    return found
+    return value

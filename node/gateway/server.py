@@ -71,15 +71,15 @@ _MAX_WAIT_SECONDS: Final = 60.0
 A hall is the web server with a group's pages.
 """
 _MAX_NOTICES_PER_HALL: Final = 32
-"""The highest number of waiting phones of which one hall (a group's web server) is notified at a time.
+"""The maximum number of waiting phones of which one hall (a group's web server) is notified at a time.
 
 A node accepts 64 streams from one peer.
 """
 _MAX_CONNECTIONS: Final = 4096
 _MAX_PER_ADDRESS: Final = 512
-"""The highest number of phones connected from one IP address. All mobile phones of a town can share one address."""
+"""The maximum number of phones connected from one IP address. All mobile phones of a town can share one address."""
 _MAX_PER_HALL: Final = 256
-"""The highest number of phones connected to one hall (a group's web server), which is as many as the hall serves."""
+"""The maximum number of phones connected to one hall (a group's web server), which is as many as the hall serves."""
 _UNRECOGNIZED_NAME_ALERT: Final = bytes.fromhex("15030300020270")
 """The TLS alert unrecognized_name, which a phone gets if it asks for a name that this gateway does not lend.
 
@@ -122,11 +122,11 @@ class HostedPages(Protocol):
     def has_moved(self, name: str) -> bool:
         """Return whether a hosted council has moved to a computer of its own, which uses this gateway."""
 
-    async def accept_phone(self, name: str, phone: trio.SocketStream, mark: str, said: bytes) -> None:
+    async def accept_phone(self, name: str, phone: trio.SocketStream, token: str, received: bytes) -> None:
         """Take over the connection of a phone that asks for the host name `name`.
 
-        mark: its client token (a text that stands for its IP address).
-        said: the bytes that were already read from the connection.
+        token: its client token (a text that stands for its IP address).
+        received: the bytes that were already read from the connection.
         """
 
 
@@ -153,15 +153,17 @@ class GatewayServer:
         """Why phones cannot connect, as a sentence to show. Empty if there is no problem."""
         self._names, self._host, self._faults = names, host, faults
         self._listen = [parse_address(text) for text in listen]
-        self._came: Counter[str] = Counter()
-        self._carried: Counter[str] = Counter()
-        self._crowd = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_ADDRESS)
-        self._halls = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_HALL)
-        self._entrance = PhoneAcceptor()
-        self._purses: defaultdict[str, BandwidthLimit] = defaultdict(BandwidthLimit)
-        self._turns: defaultdict[str, trio.Semaphore] = defaultdict(partial(trio.Semaphore, _MAX_NOTICES_PER_HALL))
-        self._here: defaultdict[str, set[_PhoneCall]] = defaultdict(set)
-        self._missed: set[str] = set()
+        self._visits: Counter[str] = Counter()
+        self._relayed_bytes: Counter[str] = Counter()
+        self._client_limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_ADDRESS)
+        self._hall_limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_HALL)
+        self._acceptor = PhoneAcceptor()
+        self._bandwidth: defaultdict[str, BandwidthLimit] = defaultdict(BandwidthLimit)
+        self._notice_slots: defaultdict[str, trio.Semaphore] = defaultdict(
+            partial(trio.Semaphore, _MAX_NOTICES_PER_HALL)
+        )
+        self._calls_by_label: defaultdict[str, set[_PhoneCall]] = defaultdict(set)
+        self._awaited_halls: set[str] = set()
         self._calls: dict[bytes, _PhoneCall] = {}
         host.reserve_places(names.has_name)
 
@@ -171,10 +173,10 @@ class GatewayServer:
         If another program is using the port, phones can connect once it is free.
         """
         async with trio.open_nursery() as nursery:
-            ward = IsolatedNursery(nursery, "gate", self._faults)
+            tasks = IsolatedNursery(nursery, "gate", self._faults)
             self._host.handle(GATEWAY_PROTOCOL, self._answer_hall, timeout=60)
-            ward.keep_running(self._entrance.renew_tokens_daily)
-            ward.keep_running(self._drop_stranded_phones, ward)
+            tasks.keep_running(self._acceptor.renew_tokens_daily)
+            tasks.keep_running(self._drop_stranded_phones, tasks)
             if self.rooms is not None:
                 await nursery.start(self.rooms.run)
             sockets = self._open_sockets()
@@ -183,8 +185,8 @@ class GatewayServer:
                 await trio.sleep(_PORT_RETRY_SECONDS)
                 sockets = self._open_sockets()
             if self._listen[0].port == _HTTPS:
-                ward.keep_running(self._entrance.serve, ward, self._open_http_sockets(), self._redirect_to_https)
-            await self._entrance.serve(ward, sockets, self._handle_connection)
+                tasks.keep_running(self._acceptor.serve, tasks, self._open_http_sockets(), self._redirect_to_https)
+            await self._acceptor.serve(tasks, sockets, self._handle_connection)
 
     def invite(self, text: str, *, move: bool = False) -> tuple[str, str]:
         """Return an invitation with which a group's web server can lease a host name, and the full name with its port.
@@ -202,9 +204,11 @@ class GatewayServer:
         secret = self._names.invite(label, move=move)
         port = "" if self._listen[0].port == 443 else f":{self._listen[0].port}"
         address = f"{self._get_full_name(label)}{port}"
-        near = parse_address(self._host.addresses[0]).port if self._host.addresses else 0
-        own = self.domain if "." in label else ""
-        return format_invitation(GatewayInvitation(self._host.peer, near, address, secret, own)), address
+        node_port = parse_address(self._host.addresses[0]).port if self._host.addresses else 0
+        gateway_domain = self.domain if "." in label else ""
+        return format_invitation(
+            GatewayInvitation(self._host.peer, node_port, address, secret, gateway_domain)
+        ), address
 
     def end(self, text: str) -> str:
         """Revoke the host name `text`, disconnect the phones that use it, and return the full name."""
@@ -215,15 +219,21 @@ class GatewayServer:
 
     def leases(self) -> list[Lease]:
         """Return all host names that this gateway lends, with their state and traffic."""
-        here = self._host.list_direct_peers()
+        connected = self._host.list_direct_peers()
         return [
             Lease(
                 self._get_full_name(label),
-                "ended" if lent.ended else "invited" if not lent.hall else "here" if lent.hall in here else "away",
-                self._came[label],
-                self._carried[label],
+                "ended"
+                if record.ended
+                else "invited"
+                if not record.hall
+                else "here"
+                if record.hall in connected
+                else "away",
+                self._visits[label],
+                self._relayed_bytes[label],
             )
-            for label, lent in self._names.by_label.items()
+            for label, record in self._names.by_label.items()
         ]
 
     @property
@@ -249,11 +259,11 @@ class GatewayServer:
     def _open_sockets(self) -> list[socket.socket]:
         sockets: list[socket.socket] = []
         try:
-            for one in self._listen:
-                sockets += open_listening_sockets(one.host, one.port)
+            for address in self._listen:
+                sockets += open_listening_sockets(address.host, address.port)
         except Refused as refused:
-            for taken in sockets:
-                taken.close()
+            for opened in sockets:
+                opened.close()
             if refused.message != self.port_error:
                 log.error("%s", refused.message)
             self.port_error = refused.message
@@ -267,26 +277,26 @@ class GatewayServer:
         Empty if another program is using the port.
         """
         sockets: list[socket.socket] = []
-        for one in self._listen:
+        for address in self._listen:
             try:
-                sockets += open_listening_sockets(one.host, _HTTP)
+                sockets += open_listening_sockets(address.host, _HTTP)
             except Refused as refused:
                 log.info("People who open a hall with http:// are not redirected to https: %s", refused.message)
         return sockets
 
-    async def _redirect_to_https(self, phone: trio.SocketStream, mark: str) -> None:
+    async def _redirect_to_https(self, phone: trio.SocketStream, token: str) -> None:
         """Redirect a browser that connects by http to the same page by https.
 
-        mark: the browser's client token, which stands for its IP address.
+        token: the browser's client token, which stands for its IP address.
         """
         request = b""
-        with self._entrance.track_silent_phone(phone, mark), trio.move_on_after(_FIRST_BYTES_SECONDS):
+        with self._acceptor.track_silent_phone(phone, token), trio.move_on_after(_FIRST_BYTES_SECONDS):
             while b"\r\n\r\n" not in request and len(request) < MAX_HELLO_BYTES:
-                if not (more := await phone.receive_some(MAX_HELLO_BYTES)):
+                if not (chunk := await phone.receive_some(MAX_HELLO_BYTES)):
                     return
-                request += more
-            asked = re.search(rb"(?i)\r\nhost:[ \t]*([a-z0-9.-]+)(?::80)?[ \t]*\r\n", request)
-            name = "" if asked is None else asked[1].decode().lower()
+                request += chunk
+            match = re.search(rb"(?i)\r\nhost:[ \t]*([a-z0-9.-]+)(?::80)?[ \t]*\r\n", request)
+            name = "" if match is None else match[1].decode().lower()
             if self._find_label(name) or (self.rooms is not None and self.rooms.has_name(name)):
                 from node.web.server.https_redirect import build_https_redirect
 
@@ -305,9 +315,9 @@ class GatewayServer:
         try:
             match decode(data, _MAX_REQUEST_BYTES):
                 case ["use", str(label), bytes(secret)]:
-                    had = self._names.find_hall(label)
+                    previous_hall = self._names.find_hall(label)
                     self._names.redeem_invitation(label, secret, stream.peer)
-                    if had != stream.peer:
+                    if previous_hall != stream.peer:
                         self._disconnect_phones(label)
                         log.info("%s is connected to its hall.", self._get_full_name(label))
                     await stream.send(encode(["lent", self._names.create_receipt(label, stream.peer)]))
@@ -319,21 +329,26 @@ class GatewayServer:
         except (Malformed, Refused) as error:
             await stream.send(encode_frame(RefusalFrame(error.rule, error.message)))
 
-    async def _handle_connection(self, phone: trio.SocketStream, mark: str) -> None:
+    async def _handle_connection(self, phone: trio.SocketStream, token: str) -> None:
         first = None
-        with self._entrance.track_silent_phone(phone, mark):
+        with self._acceptor.track_silent_phone(phone, token):
             first = await _read_first_bytes(phone)
         match first:
             case bytes(ticket):
-                await self._accept_hall_line(phone, ticket)
-            case (ClientHello() as hello, bytes(said)):
+                await self._accept_hall_connection(phone, ticket)
+            case (ClientHello() as hello, bytes(received)):
                 name = hello.name
                 # Count phones only from here on, so that a hall's own connections for them are not counted as well.
-                with self._crowd.reserve_slot(mark) as free:
-                    if free and self.rooms is not None and self.rooms.has_name(name) and not self._is_for_hall(hello):
-                        await self.rooms.accept_phone(name, phone, mark, said)
-                    elif free:
-                        await self._handle_phone(phone, name, mark.encode() + said)
+                with self._client_limits.reserve_slot(token) as has_slot:
+                    if (
+                        has_slot
+                        and self.rooms is not None
+                        and self.rooms.has_name(name)
+                        and not self._is_for_hall(hello)
+                    ):
+                        await self.rooms.accept_phone(name, phone, token, received)
+                    elif has_slot:
+                        await self._handle_phone(phone, name, token.encode() + received)
 
     def _is_for_hall(self, hello: ClientHello) -> bool:
         """Return whether to relay a connection for a hosted council to the group's own computer, not to this server.
@@ -350,20 +365,20 @@ class GatewayServer:
             return format_node_key(hall) in hello.protocols
         return ACME_PROTOCOL in hello.protocols or (self.rooms is not None and self.rooms.has_moved(hello.name))
 
-    async def _handle_phone(self, phone: trio.SocketStream, name: str, first: bytes) -> None:
+    async def _handle_phone(self, phone: trio.SocketStream, name: str, first_bytes: bytes) -> None:
         """Connect a phone to the hall (a group's web server) with this name, or reject it if there is none.
 
-        first: the bytes that were already read from the phone's connection.
+        first_bytes: the bytes that were already read from the phone's connection.
         """
         label = self._find_label(name)
         if not label:
             await phone.send_all(_UNRECOGNIZED_NAME_ALERT)
             return
-        with self._halls.reserve_slot(label) as free:
-            if free and self._names.find_hall(label) is not None:
-                self._came[label] += 1
+        with self._hall_limits.reserve_slot(label) as has_slot:
+            if has_slot and self._names.find_hall(label) is not None:
+                self._visits[label] += 1
                 with self._track_call(label) as call:
-                    await self._relay_phone(phone, label, first, call)
+                    await self._relay_phone(phone, label, first_bytes, call)
 
     @contextlib.contextmanager
     def _track_call(self, label: str) -> Iterator[_PhoneCall]:
@@ -374,47 +389,49 @@ class GatewayServer:
         label: the host name without the gateway's domain.
         """
         call = _PhoneCall()
-        self._here[label].add(call)
+        self._calls_by_label[label].add(call)
         try:
             with call.stays:
                 yield call
         finally:
-            self._here[label].discard(call)
+            self._calls_by_label[label].discard(call)
 
     def _disconnect_phones(self, label: str) -> None:
-        for call in self._here[label]:
+        for call in self._calls_by_label[label]:
             call.stays.cancel()
 
-    async def _drop_stranded_phones(self, ward: IsolatedNursery) -> None:
+    async def _drop_stranded_phones(self, tasks: IsolatedNursery) -> None:
         """Disconnect the phones of groups whose web servers went offline and do not reconnect soon.
 
         This happens, for instance, when a group's computer goes to sleep. The phones' connections would hang for a long
         time. The phones reconnect by themselves, and then learn the current state.
         """
 
-        async def miss(label: str) -> None:
+        async def drop_unless_back(label: str) -> None:
             if await self._wait_for_hall(label) is None:
-                for call in self._here[label]:
+                for call in self._calls_by_label[label]:
                     if call.line is not None:
                         call.stays.cancel()
-            self._missed.discard(label)
+            self._awaited_halls.discard(label)
 
         while True:
-            changed, here = self._host.peers_changed, self._host.list_direct_peers()
-            for label in [label for label, calls in self._here.items() if calls and label not in self._missed]:
-                if self._names.find_hall(label) not in here:
-                    self._missed.add(label)
-                    ward.start_isolated(miss, label)
+            changed, connected = self._host.peers_changed, self._host.list_direct_peers()
+            for label in [
+                label for label, calls in self._calls_by_label.items() if calls and label not in self._awaited_halls
+            ]:
+                if self._names.find_hall(label) not in connected:
+                    self._awaited_halls.add(label)
+                    tasks.start_isolated(drop_unless_back, label)
             await changed.wait()
 
-    async def _relay_phone(self, phone: trio.SocketStream, label: str, first: bytes, call: _PhoneCall) -> None:
+    async def _relay_phone(self, phone: trio.SocketStream, label: str, first_bytes: bytes, call: _PhoneCall) -> None:
         """Ask a group's web server to open a connection for a phone, and relay data between the two.
 
         If the web server opens none, the phone is disconnected without an answer. Its browser then reports that the
         page cannot be reached, and not that the connection may be intercepted.
 
         label: the host name without the gateway's domain.
-        first: the bytes to send to the web server first.
+        first_bytes: the bytes to send to the web server first.
         call: the state of the phone's connection.
         """
         ticket = token_bytes(TICKET_BYTES)
@@ -423,11 +440,11 @@ class GatewayServer:
             with trio.move_on_after(_MAX_WAIT_SECONDS):
                 hall = await self._wait_for_hall(label)
                 if hall is not None:
-                    async with self._turns[label]:
+                    async with self._notice_slots[label]:
                         await self._notify_hall(hall, ticket, call)
             if call.line is not None:
                 with contextlib.suppress(trio.BrokenResourceError, trio.ClosedResourceError):
-                    await call.line.send_all(first)
+                    await call.line.send_all(first_bytes)
                     await relay_both_ways(phone, call.line, self._build_byte_counter(label))
         finally:
             self._calls.pop(ticket, None)
@@ -458,29 +475,28 @@ class GatewayServer:
                 async with await self._host.open(hall, PHONE_PROTOCOL, timeout=_RECONNECT_SECONDS) as stream:
                     await stream.send(encode(["phone", ticket]))
                     await stream.finish()
-                    await stream.receive(
-                        _MAX_REQUEST_BYTES
-                    )  # wait for the end; otherwise the hall logs a broken stream
+                    # Wait for the end, or the hall logs a broken stream.
+                    await stream.receive(_MAX_REQUEST_BYTES)
                 await call.came.wait()
             except HostError as error:
                 log.debug("A hall was not told of a phone: %s", error)
 
-    async def _accept_hall_line(self, line: trio.SocketStream, ticket: bytes) -> None:
+    async def _accept_hall_connection(self, stream: trio.SocketStream, ticket: bytes) -> None:
         """Relay a waiting phone over a connection that its hall (a group's web server) has opened.
 
         ticket: identifies the phone.
         """
         call = self._calls.pop(ticket, None)
         if call is not None:
-            enable_keepalive(line, 20)
-            call.line = line
+            enable_keepalive(stream, 20)
+            call.line = stream
             call.came.set()
             await call.over.wait()
 
     def _build_byte_counter(self, label: str) -> Callable[[int], Awaitable[None]]:
         async def count(size: int) -> None:
-            self._carried[label] += size
-            if wait := self._purses[label].spend(size):
+            self._relayed_bytes[label] += size
+            if wait := self._bandwidth[label].spend(size):
                 await trio.sleep(wait)
 
         return count
@@ -492,15 +508,15 @@ async def _read_first_bytes(phone: trio.SocketStream) -> bytes | tuple[ClientHel
     From a phone, return its ClientHello and all bytes received so far. From a group's web server that opens a
     connection for a phone, return the ticket that identifies the phone. Return None if it is neither.
     """
-    greeting = ClientHelloParser()
-    said = greeting.received
+    parser = ClientHelloParser()
+    received = parser.received
     with trio.move_on_after(_FIRST_BYTES_SECONDS), contextlib.suppress(Malformed):
-        while more := await phone.receive_some(4096):
-            if (said[:1] or more[:1]) != CALL_PREFIX[:1]:
-                if (hello := greeting.feed(more)) is not None:
-                    return hello, bytes(said)
+        while chunk := await phone.receive_some(4096):
+            if (received[:1] or chunk[:1]) != CALL_PREFIX[:1]:
+                if (hello := parser.feed(chunk)) is not None:
+                    return hello, bytes(received)
                 continue
-            said += more
-            if len(said) >= len(CALL_PREFIX) + TICKET_BYTES:
-                return bytes(said[len(CALL_PREFIX) :]) if said.startswith(CALL_PREFIX) else None
+            received += chunk
+            if len(received) >= len(CALL_PREFIX) + TICKET_BYTES:
+                return bytes(received[len(CALL_PREFIX) :]) if received.startswith(CALL_PREFIX) else None
     return None

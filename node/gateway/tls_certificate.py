@@ -2,8 +2,8 @@
 
 This module is slow to import and its calls block, so use it in a thread.
 
-Certificate authorities issue at most five certificates a week for one name. So a valid one is kept, each new one is
-followed by a pause of two days, whatever the clock says, and each request is noted on disk before it is sent.
+Certificate authorities issue at most five certificates a week for one name. A valid one is therefore kept, each new
+one is followed by a pause of two days, whatever the clock says, and each request is logged on disk before it is sent.
 """
 
 import ssl
@@ -34,10 +34,10 @@ _HOUR: Final = 3600.0
 _RENEWAL_PAUSE_SECONDS: Final = 48 * _HOUR
 """The pause after each new certificate, in seconds, while the current one can still be used."""
 _WEEK: Final = 7 * 24 * _HOUR
-_MAX_A_WEEK: Final = 4
-"""The highest number of certificates to request in a week if the current one cannot be used."""
-_MAX_REQUESTS_AN_HOUR: Final = 4
-"""The highest number of requests in an hour. Authorities accept five failed ones."""
+_MAX_CERTIFICATES_PER_WEEK: Final = 4
+"""The maximum number of certificates to request in a week if the current one cannot be used."""
+_MAX_REQUESTS_PER_HOUR: Final = 4
+"""The maximum number of requests in an hour. Authorities accept five failed ones."""
 _RESERVED_BYTES: Final = 32 * 1024
 """Bytes of disk space that are reserved before a request.
 
@@ -65,16 +65,16 @@ def find_renewal_time(folder: Path, name: str) -> float:
     certificate for `name`.
     """
     try:
-        made = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
-        names = made.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+        certificate = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
+        names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
         key = serialization.load_pem_private_key((folder / "certificate.key").read_bytes(), None)
     except (OSError, ValueError, TypeError, x509.ExtensionNotFound):
         return 0.0
-    if name not in names.get_values_for_type(x509.DNSName) or key.public_key() != made.public_key():
+    if name not in names.get_values_for_type(x509.DNSName) or key.public_key() != certificate.public_key():
         return 0.0
-    begins, ends = made.not_valid_before_utc.timestamp(), made.not_valid_after_utc.timestamp()
-    usual = begins + (ends - begins) * 2 / 3
-    return min(usual, get_requested_renewal(folder, made) or usual)
+    start, end = certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()
+    default = start + (end - start) * 2 / 3
+    return min(default, get_requested_renewal(folder, certificate) or default)
 
 
 def get_expiry_time(folder: Path) -> float:
@@ -82,8 +82,8 @@ def get_expiry_time(folder: Path) -> float:
 
     Raises `ValueError` or `OSError` if there is no valid file.
     """
-    made = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
-    return made.not_valid_after_utc.timestamp()
+    certificate = x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
+    return certificate.not_valid_after_utc.timestamp()
 
 
 def get_wait_seconds(folder: Path, name: str, *, by_hand: bool = False, now: float | None = None) -> float:
@@ -93,17 +93,17 @@ def get_wait_seconds(folder: Path, name: str, *, by_hand: bool = False, now: flo
     now: s since 1970, or None for the current time.
     """
     now = time.time() if now is None else now
-    noted = _load_request_log(folder, now)
+    requests = _load_request_log(folder, now)
     usable = find_renewal_time(folder, name) > 0
     until = [now]
-    if usable and noted.came:
-        until.append(noted.came[-1] + _RENEWAL_PAUSE_SECONDS)
-    if len(noted.came) >= _MAX_A_WEEK:
-        until.append(noted.came[-_MAX_A_WEEK] + _WEEK)
-    if not by_hand and noted.asked and noted.asked[-1:] != noted.came[-1:]:
-        until.append(noted.asked[-1] + _HOUR)
-    if len(noted.asked) >= _MAX_REQUESTS_AN_HOUR:
-        until.append(noted.asked[-_MAX_REQUESTS_AN_HOUR] + _HOUR)
+    if usable and requests.came:
+        until.append(requests.came[-1] + _RENEWAL_PAUSE_SECONDS)
+    if len(requests.came) >= _MAX_CERTIFICATES_PER_WEEK:
+        until.append(requests.came[-_MAX_CERTIFICATES_PER_WEEK] + _WEEK)
+    if not by_hand and requests.asked and requests.asked[-1:] != requests.came[-1:]:
+        until.append(requests.asked[-1] + _HOUR)
+    if len(requests.asked) >= _MAX_REQUESTS_PER_HOUR:
+        until.append(requests.asked[-_MAX_REQUESTS_PER_HOUR] + _HOUR)
     return max(until) - now
 
 
@@ -111,7 +111,7 @@ def obtain_certificate(
     name: str,
     folder: Path,
     account: AcmeAccount,
-    show: Callable[[ssl.SSLContext | None], None],
+    set_challenge: Callable[[ssl.SSLContext | None], None],
     now: float | None = None,
 ) -> None:
     """Request a certificate for the host name `name`, and store it in `folder`.
@@ -119,7 +119,7 @@ def obtain_certificate(
     The certificate's key stays the same, so that others can verify that no one else answers for the name. Raises
     `Refused` with the reason if no certificate is issued, with the rule `caa` if a CAA record forbids it.
 
-    show: called with the TLS context with which to answer the authority's challenge, and with None when it is over.
+    set_challenge: called with the TLS context that answers the authority's challenge, and with None afterwards.
     """
     now = time.time() if now is None else now
     if not is_certifiable(name, account):
@@ -131,27 +131,29 @@ def obtain_certificate(
     try:
         key = _load_or_create_key(folder / "certificate.key")
         private_files.write(reserve, bytes(_RESERVED_BYTES))
-        noted = _load_request_log(folder, now)
-        noted.asked.append(now)
-        _save_request_log(folder, noted)
+        requests = _load_request_log(folder, now)
+        requests.asked.append(now)
+        _save_request_log(folder, requests)
         try:
             authority = AcmeClient(account.directory, account.derive_key())
             private_files.write(folder / _CAA_RECORD_FILE, authority.caa_record.encode())
-            chain = authority.request_certificate(name, key, lambda proof: show(_build_challenge_context(name, proof)))
+            chain = authority.request_certificate(
+                name, key, lambda proof: set_challenge(_build_challenge_context(name, proof))
+            )
         except Refused as refused:
-            why = f"There is no certificate for {name} yet. The authority's reason: {refused.message}."
-            raise Refused(refused.rule, why) from refused
-        noted.came.append(now)
+            message = f"There is no certificate for {name} yet. The authority's reason: {refused.message}."
+            raise Refused(refused.rule, message) from refused
+        requests.came.append(now)
         reserve.unlink()
-        _save_request_log(folder, noted)
+        _save_request_log(folder, requests)
         private_files.write(folder / "certificate.pem", chain.encode())
-    except OSError as fault:
+    except OSError as error:
         raise Refused(
             "certificate",
-            f"There is no certificate for {name} yet: {folder} cannot be written ({fault.strerror}). Free some space.",
-        ) from fault
+            f"There is no certificate for {name} yet: {folder} cannot be written ({error.strerror}). Free some space.",
+        ) from error
     finally:
-        show(None)
+        set_challenge(None)
         reserve.unlink(missing_ok=True)
 
 
@@ -175,8 +177,8 @@ def format_caa_record(folder: Path, name: str) -> str:
 
 def hash_public_key(certificate: bytes) -> str:
     """Return the hash of the public key in a certificate, given in DER or PEM. Raises `ValueError` if it is invalid."""
-    read = x509.load_pem_x509_certificate if certificate.startswith(b"-----") else x509.load_der_x509_certificate
-    key = read(certificate).public_key()
+    load = x509.load_pem_x509_certificate if certificate.startswith(b"-----") else x509.load_der_x509_certificate
+    key = load(certificate).public_key()
     return sha256(
         key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     ).hexdigest()
@@ -188,17 +190,19 @@ def _load_request_log(folder: Path, now: float) -> _RequestLog:
     Times in the future are set to now, since a clock that was once ahead must not block requests for years.
     """
     try:
-        noted = msgspec.json.decode((folder / "asked.json").read_bytes(), type=_RequestLog)
+        requests = msgspec.json.decode((folder / "asked.json").read_bytes(), type=_RequestLog)
     except (OSError, msgspec.MsgspecError):
         return _RequestLog()
-    kept = _RequestLog(*([min(one, now) for one in each if one > now - _WEEK] for each in (noted.asked, noted.came)))
-    if kept != noted:
-        _save_request_log(folder, kept)
-    return kept
+    recent = _RequestLog(
+        *([min(at, now) for at in times if at > now - _WEEK] for times in (requests.asked, requests.came))
+    )
+    if recent != requests:
+        _save_request_log(folder, recent)
+    return recent
 
 
-def _save_request_log(folder: Path, noted: _RequestLog) -> None:
-    private_files.write(folder / "asked.json", msgspec.json.encode(noted))
+def _save_request_log(folder: Path, requests: _RequestLog) -> None:
+    private_files.write(folder / "asked.json", msgspec.json.encode(requests))
 
 
 def _load_or_create_key(path: Path) -> CertificateKey:
@@ -209,9 +213,9 @@ def _load_or_create_key(path: Path) -> CertificateKey:
             return key
     except (FileNotFoundError, ValueError, TypeError):
         pass
-    made = ec.generate_private_key(ec.SECP256R1())
-    private_files.write(path, _encode_key(made))
-    return made
+    new_key = ec.generate_private_key(ec.SECP256R1())
+    private_files.write(path, _encode_key(new_key))
+    return new_key
 
 
 def _encode_key(key: ec.EllipticCurvePrivateKey) -> bytes:
@@ -226,11 +230,11 @@ def _build_challenge_context(name: str, proof: str) -> ssl.SSLContext:
     proof: the key authorization that the authority expects (RFC 8737).
     """
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
-    called = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "acme")])
-    made = (
+    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "acme")])
+    certificate = (
         x509.CertificateBuilder()
-        .subject_name(called)
-        .issuer_name(called)
+        .subject_name(subject)
+        .issuer_name(subject)
         .public_key(key.public_key())
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - timedelta(days=1))
@@ -243,8 +247,8 @@ def _build_challenge_context(name: str, proof: str) -> ssl.SSLContext:
     )
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.set_alpn_protocols([ACME_PROTOCOL])
-    with tempfile.NamedTemporaryFile() as both:  # ssl reads certificates only from files
-        both.write(_encode_key(key) + made.public_bytes(serialization.Encoding.PEM))
-        both.flush()
-        context.load_cert_chain(both.name)
+    with tempfile.NamedTemporaryFile() as pem_file:  # `ssl` reads certificates only from files.
+        pem_file.write(_encode_key(key) + certificate.public_bytes(serialization.Encoding.PEM))
+        pem_file.flush()
+        context.load_cert_chain(pem_file.name)
     return context

@@ -47,39 +47,39 @@ class ClientHelloParser:
     def __init__(self) -> None:
         self.received: Final = bytearray()
         """All bytes that were fed so far."""
-        self._read = 0
+        self._parsed = 0
         self._message = bytearray()
         self._wanted = _RECORD_HEADER_BYTES + _MESSAGE_HEADER_BYTES
         """The number of received bytes at which parsing can continue."""
 
-    def feed(self, piece: bytes | bytearray) -> ClientHello | None:
+    def feed(self, chunk: bytes | bytearray) -> ClientHello | None:
         """Add received bytes, and return the ClientHello as soon as it is complete, otherwise None.
 
         Raises `Malformed` if this is not the beginning of a TLS connection.
         """
-        self.received.extend(piece)
+        self.received.extend(chunk)
         return None if len(self.received) < self._wanted else self._parse_records()
 
     def _parse_records(self) -> ClientHello | None:
-        said, missing = self.received, 0
-        while len(said) >= self._read + _RECORD_HEADER_BYTES:
-            begin = self._read + _RECORD_HEADER_BYTES
-            size = int.from_bytes(said[begin - 2 : begin])
-            if said[self._read] != _HANDSHAKE or said[self._read + 1] != 3 or not 0 < size <= MAX_HELLO_BYTES:
+        data, missing = self.received, 0
+        while len(data) >= self._parsed + _RECORD_HEADER_BYTES:
+            start = self._parsed + _RECORD_HEADER_BYTES
+            size = int.from_bytes(data[start - 2 : start])
+            if data[self._parsed] != _HANDSHAKE or data[self._parsed + 1] != 3 or not 0 < size <= MAX_HELLO_BYTES:
                 raise _build_not_tls_error()
-            if len(said) < begin + size:
+            if len(data) < start + size:
                 missing = size
                 break
-            self._message += said[begin : begin + size]
-            self._read = begin + size
-        message, whole = self._message, _MESSAGE_HEADER_BYTES
+            self._message += data[start : start + size]
+            self._parsed = start + size
+        message, message_size = self._message, _MESSAGE_HEADER_BYTES
         if message and message[0] != _CLIENT_HELLO:
             raise _build_not_tls_error()
         if len(message) >= _MESSAGE_HEADER_BYTES:
-            whole += int.from_bytes(message[1:_MESSAGE_HEADER_BYTES])
-            if len(message) >= whole:
-                return _parse_hello(bytes(message[_MESSAGE_HEADER_BYTES:whole]))
-        self._wanted = self._read + _RECORD_HEADER_BYTES + max(missing, whole - len(message))
+            message_size += int.from_bytes(message[1:_MESSAGE_HEADER_BYTES])
+            if len(message) >= message_size:
+                return _parse_hello(bytes(message[_MESSAGE_HEADER_BYTES:message_size]))
+        self._wanted = self._parsed + _RECORD_HEADER_BYTES + max(missing, message_size - len(message))
         if self._wanted > MAX_HELLO_BYTES:
             raise Malformed("hello", "the first message of the browser is too long.")
         return None
@@ -105,9 +105,9 @@ class _ByteReader:
         end = self._at + size
         if end > len(self._data):
             raise _Truncated
-        piece = self._data[self._at : end]
+        chunk = self._data[self._at : end]
         self._at = end
-        return piece
+        return chunk
 
     def rest(self) -> bytes:
         return self.take(len(self._data) - self._at)
@@ -123,30 +123,30 @@ class _ByteReader:
         return _ByteReader(self.take(self.number(size)))
 
 
-def _parse_hello(said: bytes) -> ClientHello:
+def _parse_hello(data: bytes) -> ClientHello:
     try:
-        return _read_hello(_ByteReader(said))
+        return _read_hello(_ByteReader(data))
     except (_Truncated, UnicodeDecodeError):
         raise Malformed("hello", "the first message of the browser cannot be read.") from None
 
 
 def _read_hello(message: _ByteReader) -> ClientHello:
-    message.take(2 + 32)  # the legacy version, and the random value
-    for size in (1, 2, 1):  # the session id, cipher suites and compression methods
+    message.take(2 + 32)  # Skip the legacy version and the random value.
+    for size in (1, 2, 1):  # Skip the session id, cipher suites and compression methods.
         message.vector(size)
     name, protocols = "", []
     extensions = message.vector(2) if message else _ByteReader(b"")
     while extensions:
-        sort, body = extensions.number(2), extensions.vector(2)
-        if sort == _SERVER_NAME_EXTENSION:
+        kind, body = extensions.number(2), extensions.vector(2)
+        if kind == _SERVER_NAME_EXTENSION:
             names = body.vector(2)
             while names:
                 if names.number(1) == 0:
                     name = names.vector(2).rest().decode("ascii").lower()
                 else:
                     names.vector(2)
-        elif sort == _ALPN_EXTENSION:
-            listed = body.vector(2)
-            while listed:
-                protocols.append(listed.vector(1).rest().decode("latin-1"))
+        elif kind == _ALPN_EXTENSION:
+            protocol_list = body.vector(2)
+            while protocol_list:
+                protocols.append(protocol_list.vector(1).rest().decode("latin-1"))
     return ClientHello(name, tuple(protocols))
