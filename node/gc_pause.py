@@ -9,13 +9,13 @@ from contextlib import contextmanager
 def paused_gc() -> Iterator[None]:
     """Pause the garbage collection within the block.
 
-    This is for code that creates many objects that stay, or that are freed without it, by their reference counts. Do
-    not use it around an `await`: other tasks would run without garbage collection too.
+    This is for code that creates many objects that stay in use, or that reference counting alone frees. Do not
+    use it around an `await`: other tasks would run without garbage collection too.
     """
-    seeking = gc.isenabled()
+    was_enabled = gc.isenabled()
     gc.disable()
     try:
         yield
     finally:
-        if seeking:
+        if was_enabled:
             gc.enable()

@@ -22,8 +22,8 @@ def lock_home(config: Config) -> Iterator[int | None]:
     """
     try:
         descriptor = os.open(config.lock_path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
-    except OSError as fault:
-        raise config.make_write_refusal(fault) from fault
+    except OSError as error:
+        raise config.make_write_refusal(error) from error
     try:
         try:
             _lock(config, descriptor)
@@ -38,18 +38,18 @@ def lock_home(config: Config) -> Iterator[int | None]:
                 "second-node",
                 f"A node is already running for {config.home}{f' (process {process})' if process else ''}. Use that one, or stop it first: moot node stop. To run a second node, set MOOT_HOME to another folder.",
             ) from None
-        last = os.read(descriptor, 20)
+        last_pid = os.read(descriptor, 20)
         os.ftruncate(descriptor, 0)
-        config.run_path.unlink(missing_ok=True)  # left by a node that was killed
+        config.run_path.unlink(missing_ok=True)  # A node that was killed leaves this file behind.
         try:
-            yield int(last) if last.isdigit() else None
+            yield int(last_pid) if last_pid.isdigit() else None
         finally:
             # The disk may have failed or been removed. Another error reports that.
             with contextlib.suppress(OSError):
                 os.ftruncate(descriptor, 0)
     finally:
         with contextlib.suppress(OSError):
-            private_files.give_to_owner(*config.home.rglob("*"))  # folders come before their contents
+            private_files.give_to_owner(*config.home.rglob("*"))  # Folders come before their contents.
         os.close(descriptor)
 
 

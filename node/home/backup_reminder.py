@@ -15,7 +15,7 @@ def record_copy(config: Config, now: int) -> None:
 
     now: the time of the copy, in ms since 1970.
     """
-    with contextlib.suppress(OSError, Refused):  # the copy exists anyway
+    with contextlib.suppress(OSError, Refused):  # The copy exists even if it cannot be recorded.
         private_files.write(config.home / _FILE_NAME, b"%d\n" % now)
 
 

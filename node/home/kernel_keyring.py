@@ -33,15 +33,15 @@ _MAX_SECRET_BYTES: Final = 4096
 @cache
 def _get_call_numbers() -> tuple[int, int] | None:
     """Return the numbers of the system calls add_key and keyctl, or None if this system has no such keyring."""
-    known = _CALLS_64_BIT if sys.maxsize > 1 << 32 else _CALLS_32_BIT
-    return known.get(platform.machine()) if sys.platform == "linux" else None
+    by_machine = _CALLS_64_BIT if sys.maxsize > 1 << 32 else _CALLS_32_BIT
+    return by_machine.get(platform.machine()) if sys.platform == "linux" else None
 
 
-def _call_kernel(number: int, *words: int | bytes | ctypes.Array[ctypes.c_char]) -> int:
-    """Make the system call `number` with the arguments `words`. Return its result, which is negative for an error."""
+def _call_kernel(number: int, *args: int | bytes | ctypes.Array[ctypes.c_char]) -> int:
+    """Make the system call `number` with the arguments `args`. Return its result, which is negative for an error."""
     syscall = ctypes.CDLL(None).syscall
     syscall.restype = ctypes.c_long
-    return int(syscall(ctypes.c_long(number), *(ctypes.c_long(one) if isinstance(one, int) else one for one in words)))
+    return int(syscall(ctypes.c_long(number), *(ctypes.c_long(arg) if isinstance(arg, int) else arg for arg in args)))
 
 
 def store_secret(name: str, secret: bytes, seconds: int) -> bool:
@@ -51,17 +51,17 @@ def store_secret(name: str, secret: bytes, seconds: int) -> bool:
     """
     if (calls := _get_call_numbers()) is None:
         return False
-    add, control = calls
-    key = _call_kernel(add, b"user", name.encode(), secret, len(secret), _USER_KEYRING)
+    add_key, keyctl = calls
+    key = _call_kernel(add_key, b"user", name.encode(), secret, len(secret), _USER_KEYRING)
     if key < 0:
         return False
     if (
-        _call_kernel(control, _SET_TIMEOUT, key, seconds) == 0
-        and _call_kernel(control, _SET_PERMISSIONS, key, _OWNER_PERMISSIONS) == 0
+        _call_kernel(keyctl, _SET_TIMEOUT, key, seconds) == 0
+        and _call_kernel(keyctl, _SET_PERMISSIONS, key, _OWNER_PERMISSIONS) == 0
         and find_secret(name) == secret
     ):
         return True
-    _call_kernel(control, _INVALIDATE, key)  # otherwise it would never expire, or no one could read it
+    _call_kernel(keyctl, _INVALIDATE, key)  # Otherwise the key would never expire, or would be unreadable.
     return False
 
 
@@ -75,9 +75,9 @@ def find_secret(name: str) -> bytes | None:
     calls, key = _get_call_numbers(), _find_key(name)
     if calls is None or key < 0:
         return None
-    read = ctypes.create_string_buffer(_MAX_SECRET_BYTES)
-    size = _call_kernel(calls[1], _READ, key, read, _MAX_SECRET_BYTES)
-    return read.raw[:size] if 0 <= size <= _MAX_SECRET_BYTES else None
+    buffer = ctypes.create_string_buffer(_MAX_SECRET_BYTES)
+    size = _call_kernel(calls[1], _READ, key, buffer, _MAX_SECRET_BYTES)
+    return buffer.raw[:size] if 0 <= size <= _MAX_SECRET_BYTES else None
 
 
 def delete_secret(name: str) -> bool:

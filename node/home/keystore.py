@@ -153,13 +153,13 @@ class Keystore:
         return self._load_people()[1]
 
     def _load_people(self) -> tuple[list[Person], list[Refused]]:
-        people, troubles = [], []
+        people, problems = [], []
         for name in self.names():
             try:
                 people.append(self.person(name))
             except Refused as refused:
-                troubles.append(refused)
-        return people, troubles
+                problems.append(refused)
+        return people, problems
 
     def pick_name(self, name: str | None = None) -> str:
         """Return `name` if that person has a key file here. If it is None, return the name of the only person.
@@ -178,10 +178,10 @@ class Keystore:
             return names[0]
         name = unicodedata.normalize("NFC", name)
         # No two names differ only in case.
-        found = next((one for one in names if one.casefold() == name.casefold()), None)
-        if found is None:
+        match = next((known for known in names if known.casefold() == name.casefold()), None)
+        if match is None:
             raise Refused("key-unknown", f"There is no key called {name!r} here. There are: {', '.join(names)}.")
-        return found
+        return match
 
     def person(self, name: str) -> Person:
         """Return the public part of a person's key file."""
@@ -198,12 +198,12 @@ class Keystore:
         With `person_seed` (32 bytes, from `node.home.recovery_words`), it is an existing person on a new device.
         """
         name = self._check_new_name(name)
-        made = Secrets(person_seed or self._entropy(32), self._entropy(32))
+        keys = Secrets(person_seed or self._entropy(32), self._entropy(32))
         try:
-            private_files.create(self._get_path(name), self._seal_secrets(made, passphrase))
-        except FileExistsError as fault:
-            raise _build_name_error(name) from fault
-        return made
+            private_files.create(self._get_path(name), self._seal_secrets(keys, passphrase))
+        except FileExistsError as error:
+            raise _build_name_error(name) from error
+        return keys
 
     def unlock(self, name: str, passphrase: bytes) -> Secrets:
         """Return the secrets of the person `name`. Raises `Refused` if the passphrase is wrong."""
@@ -241,8 +241,8 @@ class Keystore:
 
         It contains a hash of the key file's path, since another node may have a person with the same name.
         """
-        file = os.fsencode(self._get_path(self.pick_name(name)).resolve())
-        return f"folkmoot:{hashlib.sha256(file).hexdigest()}"
+        path = os.fsencode(self._get_path(self.pick_name(name)).resolve())
+        return f"folkmoot:{hashlib.sha256(path).hexdigest()}"
 
     def _open_with_passphrase(self, name: str, passphrase: bytes) -> tuple[bytes, Secrets]:
         """Decrypt the key file of the person `name`, and return `(key derived from the passphrase, secret keys)`.
@@ -253,19 +253,19 @@ class Keystore:
         key = _derive_key(passphrase, file.kdf)
         try:
             return key, self._open_box(name, file, key)
-        except CryptoError as fault:
+        except CryptoError as error:
             raise Refused(
                 "wrong-passphrase",
                 f"Wrong passphrase for {name}. Try again, or restore the key from its 24 recovery words: moot key import NEWNAME",
-            ) from fault
+            ) from error
 
     def _open_box(self, name: str, file: _PersonFile, key: bytes) -> Secrets:
         """Decrypt the secrets in a person's file with `key`. Raises `CryptoError` if the key is wrong."""
         seeds = SecretBox(key).decrypt(file.box)
-        opened = Secrets(seeds[:32], seeds[32:])
-        if len(seeds) != 64 or (file.person, file.device) != _get_public_keys(opened):
+        keys = Secrets(seeds[:32], seeds[32:])
+        if len(seeds) != 64 or (file.person, file.device) != _get_public_keys(keys):
             raise self._build_damage_error(name)
-        return opened
+        return keys
 
     def change_passphrase(self, name: str, old: bytes, new: bytes) -> None:
         """Encrypt a person's keys with a new passphrase. The old file stays until the new one is on disk."""
@@ -287,19 +287,19 @@ class Keystore:
                 raise _build_name_error(other)
         return name
 
-    def _seal_secrets(self, opened: Secrets, passphrase: bytes) -> bytes:
-        person, device = _get_public_keys(opened)
+    def _seal_secrets(self, keys: Secrets, passphrase: bytes) -> bytes:
+        person, device = _get_public_keys(keys)
         kdf = _Argon2id(self._cost.passes, self._cost.memory, self._entropy(argon2id.SALTBYTES))
         nonce = self._entropy(SecretBox.NONCE_SIZE)
-        box = SecretBox(_derive_key(passphrase, kdf)).encrypt(opened.person_seed + opened.device_seed, nonce)
+        box = SecretBox(_derive_key(passphrase, kdf)).encrypt(keys.person_seed + keys.device_seed, nonce)
         return msgspec.json.format(msgspec.json.encode(_PersonFile(person, device, kdf, bytes(box)))) + b"\n"
 
     def _load_file(self, name: str) -> _PersonFile:
         name = self.pick_name(name)
         try:
             file = msgspec.json.decode(private_files.read(self._get_path(name)), type=_PersonFile)
-        except msgspec.MsgspecError as fault:
-            raise self._build_damage_error(name) from fault
+        except msgspec.MsgspecError as error:
+            raise self._build_damage_error(name) from error
         kdf = file.kdf
         if not (1 <= kdf.passes <= _MAX_COST.passes and argon2id.MEMLIMIT_MIN <= kdf.memory <= _MAX_COST.memory):
             raise self._build_damage_error(name)
@@ -328,14 +328,14 @@ class NodeKeys:
         entropy: returns random bytes for new keys.
         """
         if not path.exists():
-            made = _NodeFile(entropy(32), entropy(32))
+            new_file = _NodeFile(entropy(32), entropy(32))
             # If two processes start at the same time, the second one reads the first one's keys.
             with contextlib.suppress(FileExistsError):
-                private_files.create(path, msgspec.json.format(msgspec.json.encode(made)) + b"\n")
+                private_files.create(path, msgspec.json.format(msgspec.json.encode(new_file)) + b"\n")
         try:
             file = msgspec.json.decode(private_files.read(path), type=_NodeFile)
-        except msgspec.MsgspecError as fault:
-            raise _build_node_key_error(path) from fault
+        except msgspec.MsgspecError as error:
+            raise _build_node_key_error(path) from error
         if len(file.host_seed) != 32 or len(file.teller_seed) != 32:
             raise _build_node_key_error(path)
         return cls(file.host_seed, file.teller_seed)
@@ -345,8 +345,8 @@ def _derive_key(passphrase: bytes, kdf: _Argon2id) -> bytes:
     return argon2id.kdf(SecretBox.KEY_SIZE, passphrase, kdf.salt, opslimit=kdf.passes, memlimit=kdf.memory)
 
 
-def _get_public_keys(opened: Secrets) -> tuple[str, str]:
-    return format_did_key(derive_public_key(opened.person_seed)), format_did_key(derive_public_key(opened.device_seed))
+def _get_public_keys(keys: Secrets) -> tuple[str, str]:
+    return format_did_key(derive_public_key(keys.person_seed)), format_did_key(derive_public_key(keys.device_seed))
 
 
 def _is_valid_name(name: str) -> bool:
@@ -357,7 +357,7 @@ def _is_valid_name(name: str) -> bool:
     return (
         0 < len(name) <= _MAX_NAME_LENGTH
         and (name[0].isalnum() or name[0] == "_")
-        and all(letter.isalnum() or letter in "_.-" or is_vowel_sign(letter) for letter in name)
+        and all(char.isalnum() or char in "_.-" or is_vowel_sign(char) for char in name)
     )
 
 

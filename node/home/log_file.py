@@ -18,19 +18,19 @@ _BACKUPS: Final = 2
 class _OneLineFormatter(logging.Formatter):
     """Replaces line breaks and other unprintable characters with spaces, since messages can quote untrusted names."""
 
-    def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802  # logging's name
+    def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802  # `logging` sets this name.
         line = super().formatMessage(record)
-        return line if line.isprintable() else "".join(letter if letter.isprintable() else " " for letter in line)
+        return line if line.isprintable() else "".join(char if char.isprintable() else " " for char in line)
 
 
-def create_formatter(form: str) -> logging.Formatter:
+def create_formatter(log_format: str) -> logging.Formatter:
     """Return the formatter for `text` or `json`.
 
     JSON has one object for each line, with timestamp (UTC), level, logger, event, and exception if there is one.
     """
-    if form == "text":
+    if log_format == "text":
         return _OneLineFormatter("%(asctime)s %(levelname)s %(name)s: %(message)s")
-    import structlog  # imported here since it is rarely needed
+    import structlog  # Imported late, because it is rarely needed.
 
     return structlog.stdlib.ProcessorFormatter(
         foreign_pre_chain=[
@@ -51,10 +51,11 @@ class _ReportsOnce:
 
     complained = False
 
-    def handleError(self, _: logging.LogRecord) -> None:  # noqa: N802  # logging's name
+    def handleError(self, _: logging.LogRecord) -> None:  # noqa: N802  # `logging` sets this name.
         if not self.complained:
             self.complained = True
-            print(f"The log cannot be written: {sys.exc_info()[1]}.", file=sys.stderr)  # noqa: T201  # there is no log
+            # The log is unusable, so stderr is the only place for this report.
+            print(f"The log cannot be written: {sys.exc_info()[1]}.", file=sys.stderr)  # noqa: T201
 
 
 class _LogFileHandler(_ReportsOnce, logging.handlers.RotatingFileHandler):
@@ -73,7 +74,7 @@ class _CrashLogHandler(_LogFileHandler):
         return stream
 
 
-class _StderrHandler(_ReportsOnce, logging.StreamHandler):  # type: ignore[type-arg]  # generic in the stubs alone
+class _StderrHandler(_ReportsOnce, logging.StreamHandler):  # type: ignore[type-arg]  # Only generic in the stubs.
     pass
 
 
@@ -93,17 +94,17 @@ def logging_to(config: Config, *, crashes: bool = False) -> Iterator[None]:
         if crashes:
             faulthandler.enable(2)
     else:
-        sort = _CrashLogHandler if crashes else _LogFileHandler
+        handler_class = _CrashLogHandler if crashes else _LogFileHandler
         try:
-            handler = sort(config.log_path, maxBytes=_MAX_LOG_BYTES, backupCount=_BACKUPS, encoding="utf-8")
-        except OSError as fault:
-            raise config.make_write_refusal(fault) from fault
+            handler = handler_class(config.log_path, maxBytes=_MAX_LOG_BYTES, backupCount=_BACKUPS, encoding="utf-8")
+        except OSError as error:
+            raise config.make_write_refusal(error) from error
     handler.setFormatter(create_formatter(settings.log_format))
     root = logging.getLogger()
     root.addHandler(handler)
     # libp2p logs every mistake of its peers. The important ones are logged by our own code.
     logging.getLogger("libp2p").setLevel(logging.CRITICAL)
-    # The search on the local network logs each address that this computer no longer has.
+    # Peer discovery on the local network logs each address that this computer no longer has.
     logging.getLogger("zeroconf").setLevel(logging.ERROR)
     for name in ("folkmoot", "node"):
         logging.getLogger(name).setLevel(settings.log_level.upper())
@@ -111,7 +112,7 @@ def logging_to(config: Config, *, crashes: bool = False) -> Iterator[None]:
         yield
     finally:
         if crashes:
-            faulthandler.enable(2)  # the file is about to be closed
+            faulthandler.enable(2)  # Switch to stderr, since the file is about to be closed.
         root.removeHandler(handler)
-        with suppress(OSError):  # a disk that accepts no lines does not accept the last one either
+        with suppress(OSError):  # Closing flushes the file, which fails on a full disk.
             handler.close()

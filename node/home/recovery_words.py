@@ -22,12 +22,17 @@ LANGUAGES = tuple(sorted(Mnemonic.list_languages()))
 WORD_COUNT = 24
 """The number of recovery words for a key's seed of 32 bytes."""
 
-_LIST_LENGTH: Final = 2048  # words in a list
-_PREFIX_LENGTH: Final = 4  # letters that are enough to identify a word
-_MAX_COMBINATIONS: Final = (
-    4096  # combinations to try if words were shortened too much: in Turkish and Russian four letters can mean two words
-)
-_MAX_NAMED_WORDS: Final = 3  # wrong words that a message names
+_LIST_LENGTH: Final = 2048
+"""The number of words in a word list."""
+_PREFIX_LENGTH: Final = 4
+"""The number of letters that are enough to identify a word."""
+_MAX_COMBINATIONS: Final = 4096
+"""The maximum number of combinations to try if words were shortened too much.
+
+In Turkish and Russian, four letters can stand for two words.
+"""
+_MAX_NAMED_WORDS: Final = 3
+"""The maximum number of wrong words that an error message names."""
 # A Chinese word is one character, and people write them without spaces.
 _WORD_OR_NUMBER: Final = re.compile(r"[\u4e00-\u9fff]|[^\W\d_\u4e00-\u9fff]+|\d+")
 
@@ -43,7 +48,7 @@ def seed_to_numbers(seed: bytes) -> list[int]:
     The numbers are the same in every language.
     """
     bits = int.from_bytes(seed + sha256(seed).digest()[:1])
-    return [(bits >> 11 * place) % _LIST_LENGTH + 1 for place in reversed(range(WORD_COUNT))]
+    return [(bits >> 11 * index) % _LIST_LENGTH + 1 for index in reversed(range(WORD_COUNT))]
 
 
 def words_to_seed(words: str, language: str | None = None) -> bytes:
@@ -54,23 +59,23 @@ def words_to_seed(words: str, language: str | None = None) -> bytes:
 
     language: the language of the words, or None to detect it.
     """
-    given = split_words(words)
+    typed = split_words(words)
     lists = {name: _load_word_list(name) for name in _select_languages(language)}
     # The intended language is that of most words, or English if that is not clear.
-    meant = max(
-        lists, key=lambda name: (sum(bool(_find_positions(one, lists[name])) for one in given), name == "english")
+    detected = max(
+        lists, key=lambda name: (sum(bool(_find_positions(word, lists[name])) for word in typed), name == "english")
     )
-    given = _remove_heading(given, lists[meant])
-    if len(given) != WORD_COUNT:
+    typed = _remove_heading(typed, lists[detected])
+    if len(typed) != WORD_COUNT:
         raise Refused(
-            "words-count", f"These are {len(given)} words, but a key has {WORD_COUNT}. Enter all of them, in order."
+            "words-count", f"These are {len(typed)} words, but a key has {WORD_COUNT}. Enter all of them, in order."
         )
-    seeds = {seed for known in lists.values() for seed in _list_possible_seeds(given, known)}
+    seeds = {seed for word_list in lists.values() for seed in _list_possible_seeds(typed, word_list)}
     if len(seeds) == 1:
         return seeds.pop()
     if seeds:
         raise Refused("words-ambiguous", "These words are a key in two languages. Choose one with --language.")
-    raise _build_typing_error(given, lists[meant])
+    raise _build_typing_error(typed, lists[detected])
 
 
 def split_words(text: str) -> list[str]:
@@ -79,13 +84,13 @@ def split_words(text: str) -> list[str]:
     If there are only numbers, return these, since they can replace the words.
     """
     items = _WORD_OR_NUMBER.findall(_normalize(text.replace("\u200b", " ")))
-    places, rest = items[::2], items[1::2]
-    # If each word has its number before it, they may also be in columns.
-    if len(places) == len(rest) and all(map(str.isdecimal, places)):
-        ordered = sorted(zip(map(int, places), rest, strict=True))
-        if [place for place, _ in ordered] == list(range(1, len(rest) + 1)):
-            return [one for _, one in ordered]
-    return [one for one in items if not one.isdecimal()] or items
+    numbers, rest = items[::2], items[1::2]
+    # Numbered words may have been written in columns, so sort them by their numbers.
+    if len(numbers) == len(rest) and all(map(str.isdecimal, numbers)):
+        ordered = sorted(zip(map(int, numbers), rest, strict=True))
+        if [number for number, _ in ordered] == list(range(1, len(rest) + 1)):
+            return [word for _, word in ordered]
+    return [item for item in items if not item.isdecimal()] or items
 
 
 def _normalize(text: str) -> str:
@@ -93,8 +98,8 @@ def _normalize(text: str) -> str:
 
     The Turkish dotless "i" becomes an ordinary one.
     """
-    apart = unicodedata.normalize("NFKD", text).lower()
-    return "".join(letter for letter in apart if unicodedata.category(letter) not in ("Mn", "Cf")).replace("ı", "i")
+    decomposed = unicodedata.normalize("NFKD", text).lower()
+    return "".join(char for char in decomposed if unicodedata.category(char) not in ("Mn", "Cf")).replace("ı", "i")
 
 
 def _compose_letters(word: str) -> str:
@@ -131,10 +136,10 @@ class _WordList(NamedTuple):
 @cache
 def _load_word_list(language: str) -> _WordList:
     shown = Mnemonic(language).wordlist
-    plain, begun = [_normalize(word) for word in shown], defaultdict[str, list[int]](list)
-    for place, word in enumerate(plain):
-        begun[word[:_PREFIX_LENGTH]].append(place)
-    return _WordList([_compose_letters(word) for word in shown], plain, dict(begun))
+    plain, by_prefix = [_normalize(word) for word in shown], defaultdict[str, list[int]](list)
+    for index, word in enumerate(plain):
+        by_prefix[word[:_PREFIX_LENGTH]].append(index)
+    return _WordList([_compose_letters(word) for word in shown], plain, dict(by_prefix))
 
 
 def _find_positions(typed: str, word_list: _WordList) -> list[int]:
@@ -144,46 +149,46 @@ def _find_positions(typed: str, word_list: _WordList) -> list[int]:
     """
     if typed.isdecimal():
         return [int(typed) - 1] if 1 <= int(typed) <= _LIST_LENGTH else []
-    found = [
-        place for place in word_list.begun.get(typed[:_PREFIX_LENGTH], ()) if word_list.plain[place].startswith(typed)
+    matches = [
+        index for index in word_list.begun.get(typed[:_PREFIX_LENGTH], ()) if word_list.plain[index].startswith(typed)
     ]
-    return sorted(found, key=lambda place: word_list.plain[place] != typed)
+    return sorted(matches, key=lambda index: word_list.plain[index] != typed)
 
 
 def _remove_heading(typed_words: list[str], word_list: _WordList) -> list[str]:
     """Return the typed words without a heading before them or a line after them, such as "My recovery phrase:"."""
-    more = len(typed_words) - WORD_COUNT
+    extra = len(typed_words) - WORD_COUNT
     for heading, rest in (
-        ((typed_words[:more], typed_words[more:]), (typed_words[WORD_COUNT:], typed_words[:WORD_COUNT]))
-        if more > 0
+        ((typed_words[:extra], typed_words[extra:]), (typed_words[WORD_COUNT:], typed_words[:WORD_COUNT]))
+        if extra > 0
         else ()
     ):
-        if not all(_find_positions(one, word_list) for one in heading):
+        if not all(_find_positions(word, word_list) for word in heading):
             return rest
     return typed_words
 
 
-def _decode_seed(places: Sequence[int]) -> bytes | None:
+def _decode_seed(indexes: Sequence[int]) -> bytes | None:
     """Return the seed that 24 recovery words encode, or None if the checksum is wrong.
 
-    places: the index of each word in the word list.
+    indexes: the index of each word in the word list.
     """
     bits = 0
-    for place in places:
-        bits = bits << 11 | place
+    for index in indexes:
+        bits = bits << 11 | index
     seed = (bits >> 8).to_bytes(32)
     return seed if sha256(seed).digest()[0] == bits & 0xFF else None
 
 
 def _list_possible_seeds(typed_words: Sequence[str], word_list: _WordList) -> list[bytes]:
     """Return the seeds that the typed words can mean. If they are not shortened, that is at most one."""
-    found = [_find_positions(one, word_list) for one in typed_words]
-    if not all(found):
+    candidates = [_find_positions(word, word_list) for word in typed_words]
+    if not all(candidates):
         return []
-    whole = _decode_seed([places[0] for places in found])
-    if whole or prod(map(len, found)) > _MAX_COMBINATIONS:
-        return [whole] if whole else []
-    return [seed for places in product(*found) if (seed := _decode_seed(places))]
+    best = _decode_seed([indexes[0] for indexes in candidates])
+    if best or prod(map(len, candidates)) > _MAX_COMBINATIONS:
+        return [best] if best else []
+    return [seed for indexes in product(*candidates) if (seed := _decode_seed(indexes))]
 
 
 class _Guess(NamedTuple):
@@ -194,37 +199,43 @@ class _Guess(NamedTuple):
 
 def _build_typing_error(typed_words: Sequence[str], word_list: _WordList) -> Refused:
     """Return an error that names the wrong words, and what they may have been."""
-    places = [next(iter(_find_positions(one, word_list)), None) for one in typed_words]
-    wrong = [position for position, place in enumerate(places) if place is None]
+    indexes = [next(iter(_find_positions(word, word_list)), None) for word in typed_words]
+    wrong = [position for position, index in enumerate(indexes) if index is None]
     if not wrong:
-        together = "All words are in the list, but together they are not a key: one is wrong, or two are swapped."
+        message = "All words are in the list, but together they are not a key: one is wrong, or two are swapped."
         return Refused(
             "words-checksum",
-            " ".join([together, *_list_possible_slips(typed_words, [one or 0 for one in places], word_list)]),
+            " ".join([message, *_suggest_corrections(typed_words, [known or 0 for known in indexes], word_list)]),
         )
     if 2 * len(wrong) > WORD_COUNT:
         return Refused(
             "words-unknown",
             "Most of these words are not in any list. If a browser translated them when they were written down, enter the English words.",
         )
-    told = []
+    sentences = []
     for position in wrong[:_MAX_NAMED_WORDS]:
         typed = typed_words[position]
-        fitting: Sequence[int] = range(_LIST_LENGTH)
-        if len(wrong) == 1:  # the checksum excludes most words
-            fitting = [one for one in fitting if _decode_seed([one if place is None else place for place in places])]
-        guess = min((_rate_guess(typed, word_list.plain[one], one) for one in fitting), default=None)
-        likely = guess is not None and not typed.isdecimal() and 2 * guess.far <= len(typed)
+        candidates: Sequence[int] = range(_LIST_LENGTH)
+        if len(wrong) == 1:  # The checksum excludes most words.
+            candidates = [
+                candidate
+                for candidate in candidates
+                if _decode_seed([candidate if index is None else index for index in indexes])
+            ]
+        guess = min(
+            (_rate_guess(typed, word_list.plain[candidate], candidate) for candidate in candidates), default=None
+        )
+        is_likely = guess is not None and not typed.isdecimal() and 2 * guess.far <= len(typed)
         unknown = f"Word {position + 1}, {_compose_letters(typed)!r}, is not in the word list"
-        told.append(
+        sentences.append(
             f"{unknown}: do you mean {word_list.shown[guess.word]!r}?"
-            if guess and likely
+            if guess and is_likely
             else f"{unknown}. Check your paper again."
         )
-    return Refused("words-unknown", " ".join(told))
+    return Refused("words-unknown", " ".join(sentences))
 
 
-def _list_possible_slips(typed_words: Sequence[str], positions: list[int], word_list: _WordList) -> Iterator[str]:
+def _suggest_corrections(typed_words: Sequence[str], positions: list[int], word_list: _WordList) -> Iterator[str]:
     """Yield hints such as "Are words 3 and 4 swapped?" for recovery words whose checksum is wrong.
 
     Each names one mistake that would explain it: two adjacent words were swapped, or one letter is wrong.
@@ -236,39 +247,39 @@ def _list_possible_slips(typed_words: Sequence[str], positions: list[int], word_
         if positions[first] != positions[first + 1] and _decode_seed(swapped):
             yield f"Are words {first + 1} and {first + 2} swapped?"
     for position, typed in enumerate(typed_words):
-        for place, word in enumerate(word_list.plain):
-            if abs(len(word) - len(typed)) > 1 or typed.isdecimal() or place == positions[position]:
+        for index, word in enumerate(word_list.plain):
+            if abs(len(word) - len(typed)) > 1 or typed.isdecimal() or index == positions[position]:
                 continue
             if _count_typing_errors(typed, word) == 1 and _decode_seed(
-                [*positions[:position], place, *positions[position + 1 :]]
+                [*positions[:position], index, *positions[position + 1 :]]
             ):
-                yield f"Is word {position + 1} {word_list.shown[place]!r}, and not {word_list.shown[positions[position]]!r}?"
+                yield f"Is word {position + 1} {word_list.shown[index]!r}, and not {word_list.shown[positions[position]]!r}?"
 
 
-def _rate_guess(typed: str, word: str, place: int) -> _Guess:
+def _rate_guess(typed: str, word: str, index: int) -> _Guess:
     """Return a sort key for `word` as a correction of the mistyped word `typed`. More likely words sort first.
 
     Words are compared by the typing errors that turn the word or its beginning into `typed`, then by those for the
-    whole word, then by `place`.
+    whole word, then by `index`.
 
-    place: the position of `word` in the list of recovery words.
+    index: the position of `word` in the list of recovery words.
     """
-    whole = _count_typing_errors(typed, word)
-    return _Guess(min(whole, _count_typing_errors(typed, word[: len(typed)])), whole, place)
+    errors = _count_typing_errors(typed, word)
+    return _Guess(min(errors, _count_typing_errors(typed, word[: len(typed)])), errors, index)
 
 
-def _count_typing_errors(one: str, other: str) -> int:
+def _count_typing_errors(typed: str, word: str) -> int:
     """Return how many typing errors turn one word into the other.
 
     An error is a letter that is wrong, missing, added, or swapped with the next one.
     """
-    before: list[int] = []
-    row = list(range(len(other) + 1))
-    for at, letter in enumerate(one, 1):
-        last, before, row = before, row, [at]
-        for place, wanted in enumerate(other, 1):
-            best = min(before[place] + 1, row[-1] + 1, before[place - 1] + (letter != wanted))
-            if at > 1 and place > 1 and letter == other[place - 2] and one[at - 2] == wanted:
-                best = min(best, last[place - 2] + 1)
+    previous: list[int] = []
+    row = list(range(len(word) + 1))
+    for i, letter in enumerate(typed, 1):
+        before_previous, previous, row = previous, row, [i]
+        for j, wanted in enumerate(word, 1):
+            best = min(previous[j] + 1, row[-1] + 1, previous[j - 1] + (letter != wanted))
+            if i > 1 and j > 1 and letter == word[j - 2] and typed[i - 2] == wanted:
+                best = min(best, before_previous[j - 2] + 1)
             row.append(best)
     return row[-1]

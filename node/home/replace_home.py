@@ -33,11 +33,11 @@ _TEMPORARY_NAMES: Final = (_INCOMPLETE_FOLDER, _COMPLETE_FOLDER, _ASIDE_FOLDER, 
 
 def prepare_incoming_home(config: Config) -> Path:
     """Create and return an empty folder for the files, such as a backup, that will replace the node's data folder."""
-    place = config.home / _INCOMPLETE_FOLDER
-    if place.exists():
-        shutil.rmtree(place)  # left from an interrupted upload
-    private_files.create_folder(place)
-    return place
+    folder = config.home / _INCOMPLETE_FOLDER
+    if folder.exists():
+        shutil.rmtree(folder)  # An interrupted upload left it behind.
+    private_files.create_folder(folder)
+    return folder
 
 
 def confirm_incoming_home(config: Config) -> None:
@@ -77,18 +77,18 @@ def install_incoming_home(config: Config) -> None:
         private_files.sync_folder(home)
 
 
-def create_fresh_home(config: Config, new: Path, fact: Callable[[str], bytes | None]) -> None:
+def create_fresh_home(config: Config, new: Path, load_fact: Callable[[str], bytes | None]) -> None:
     """Fill the empty folder `new` as a replacement for the data folder, with no councils and no node keys yet.
 
     The settings, the people's keys, the certificate and the port numbers are copied from the current data folder.
 
-    fact: returns the value that the current database stores under a name.
+    load_fact: returns the value that the current database stores under a name.
     """
     for path in (path for pattern in _KEPT_FILES for path in config.home.glob(pattern)):
-        place = new / path.relative_to(config.home)
-        private_files.create_folder(place.parent)
-        shutil.copy2(path, place)
+        target = new / path.relative_to(config.home)
+        private_files.create_folder(target.parent)
+        shutil.copy2(path, target)
     with closing(Store(new / config.database_path.name)) as store:
         for name in SAVED_PORT_NAMES:
-            if (port := fact(name)) is not None:
-                store.save_fact(name, port)  # browsers know the pages by their port
+            if (port := load_fact(name)) is not None:
+                store.save_fact(name, port)  # Browsers identify the pages by their port.

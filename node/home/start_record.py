@@ -56,17 +56,17 @@ class ShutdownRecord:
         self._config = config
         self._path = config.home / _SHUTDOWN_FILE
         try:
-            noted = self._path.read_bytes().split() if self._path.is_file() else []
-        except PermissionError as fault:
-            raise private_files.build_access_error(self._path) from fault
-        self._starts = int(noted[0]) if len(noted) == 3 and noted[0].isdigit() else 0
-        if not noted or noted[1:] == self._get_file_mark():
+            fields = self._path.read_bytes().split() if self._path.is_file() else []
+        except PermissionError as error:
+            raise private_files.build_access_error(self._path) from error
+        self._starts = int(fields[0]) if len(fields) == 3 and fields[0].isdigit() else 0
+        if not fields or fields[1:] == self._get_file_identity():
             self._found = ShutdownKind.ENDED
         else:
-            self._found = ShutdownKind.CUT_OFF if noted == [_RUNNING] else ShutdownKind.COPIED
+            self._found = ShutdownKind.CUT_OFF if fields == [_RUNNING] else ShutdownKind.COPIED
         # The database may change from here on. Signs of a copy are kept until they are recorded elsewhere.
-        self._settled = self._found is ShutdownKind.ENDED
-        if self._settled:
+        self._is_handled = self._found is ShutdownKind.ENDED
+        if self._is_handled:
             self._mark_running()
 
     def classify(self, config: Config, store: Store) -> ShutdownKind:
@@ -74,13 +74,13 @@ class ShutdownRecord:
         if is_database_restored(config, store):
             return ShutdownKind.COPIED
         if self._found is ShutdownKind.COPIED and _count_starts(config, store)[0] > self._starts:
-            return ShutdownKind.CUT_OFF  # an older program ran since, and it does not record an end
+            return ShutdownKind.CUT_OFF  # An older version has run since, and those record no shutdown.
         return self._found
 
     def mark_handled(self) -> None:
         """Record that the node has dealt with a crash or a replaced database, so the next start does not report it."""
-        if not self._settled:
-            self._settled = True
+        if not self._is_handled:
+            self._is_handled = True
             self._mark_running()
 
     def _mark_running(self) -> None:
@@ -91,18 +91,20 @@ class ShutdownRecord:
 
         The next start compares the file with this record, to detect that it was replaced or changed.
         """
-        if not self._settled:
+        if not self._is_handled:
             return
         try:
-            private_files.give_to_owner(self._config.database_path)  # this changes its ctime
-            starts = b"%d" % _read_start_count(self._config)  # an older program that runs in between continues to count
-            private_files.write(self._path, b" ".join([starts, *self._get_file_mark()]))
-        except (OSError, Refused) as fault:  # the file was removed, or the disk is full; the next start will ask why
-            log.warning("The state of the database at shutdown could not be saved: %s", fault)
+            private_files.give_to_owner(self._config.database_path)  # This changes its ctime, so it comes first.
+            # Older versions also count their starts, so this number reveals if one runs before the next start.
+            starts = b"%d" % _read_start_count(self._config)
+            private_files.write(self._path, b" ".join([starts, *self._get_file_identity()]))
+        except (OSError, Refused) as error:
+            # The file was removed, or the disk is full. The next start will then find no normal shutdown.
+            log.warning("The state of the database at shutdown could not be saved: %s", error)
 
-    def _get_file_mark(self) -> list[bytes]:
-        seen = self._config.database_path.stat()
-        return [b"%d" % seen.st_ino, b"%d" % seen.st_ctime_ns]
+    def _get_file_identity(self) -> list[bytes]:
+        stat = self._config.database_path.stat()
+        return [b"%d" % stat.st_ino, b"%d" % stat.st_ctime_ns]
 
 
 def check_database_present(config: Config) -> Refused | None:
@@ -111,8 +113,8 @@ def check_database_present(config: Config) -> Refused | None:
     The database is created before the keys, so a new data folder never looks like this.
     """
     path = config.database_path
-    before = config.node_key_path.exists() or (config.home / _STARTS_NAME).exists()
-    if not before or not is_blank(path):
+    has_run = config.node_key_path.exists() or (config.home / _STARTS_NAME).exists()
+    if not has_run or not is_blank(path):
         return None
     return Refused(
         "store-lost",
@@ -132,10 +134,10 @@ def check_node_keys(config: Config) -> Refused | None:
     return None
 
 
-def _build_lost_keys_error(what: str) -> Refused:
+def _build_lost_keys_error(problem: str) -> Refused:
     return Refused(
         "node-key-lost",
-        f"{what}, although Folkmoot has run here before. Restore its keys from a backup with 'moot restore FILE'. Without one, 'moot repair --anew' turns this into a new node, which your councils have to add again.",
+        f"{problem}, although Folkmoot has run here before. Restore its keys from a backup with 'moot restore FILE'. Without one, 'moot repair --anew' turns this into a new node, which your councils have to add again.",
     )
 
 
@@ -144,8 +146,8 @@ def load_node_keys(config: Config, store: Store) -> NodeKeys:
 
     Raises `Refused` if they were lost, or belong to another node.
     """
-    if (gone := check_node_keys(config)) is not None:
-        raise gone
+    if (problem := check_node_keys(config)) is not None:
+        raise problem
     keys = NodeKeys.load_or_create(config.node_key_path)
     if store.load_fact(_NODE_FACT) not in (None, derive_public_key(keys.host_seed)):
         raise _build_lost_keys_error(f"{config.node_key_path} belongs to another node")
@@ -167,11 +169,11 @@ def find_node_key(config: Config) -> bytes | None:
 
     Returns None if it is unknown.
     """
-    noted = None
+    saved = None
     if not is_blank(config.database_path) and not is_unsalvageable(config.database_path):
         with closing(Store(config.database_path)) as store:
-            noted = store.load_fact(_NODE_FACT)
-    return noted or read_node_key(config.node_key_path)
+            saved = store.load_fact(_NODE_FACT)
+    return saved or read_node_key(config.node_key_path)
 
 
 def renew_node_keys(config: Config) -> bool:
@@ -199,8 +201,8 @@ def is_database_restored(config: Config, store: Store) -> bool:
     The database and a file beside it both count the starts, which shows a database that is older than that file. If the
     whole data folder was restored or moved, the database has another inode than before.
     """
-    in_store, beside = _count_starts(config, store)
-    return beside > in_store or store.load_fact(FILE_FACT) not in (None, _get_inode(config))
+    in_store, in_file = _count_starts(config, store)
+    return in_file > in_store or store.load_fact(FILE_FACT) not in (None, _get_inode(config))
 
 
 def record_start(config: Config, store: Store, node: bytes) -> None:
@@ -209,11 +211,11 @@ def record_start(config: Config, store: Store, node: bytes) -> None:
     Also save the node's public key (`node`) and the database's inode. Later starts use these to detect a database or
     keys that were replaced.
 
-    After this call, `is_database_restored` no longer reports a restored database. So let the teller record first
-    whether the database was restored.
+    After this call, `is_database_restored` no longer reports a restored database. The teller therefore has to
+    record first whether the database was restored.
     """
     starts = max(_count_starts(config, store)) + 1
-    # The store comes first: if this is interrupted, the database has the higher number, which means nothing.
+    # Write the database first. If this is interrupted, it has the higher number, which is not taken for a restore.
     store.save_facts({FILE_FACT: _get_inode(config), _NODE_FACT: node, _STARTS_NAME: b"%d" % starts})
     private_files.write(config.home / _STARTS_NAME, b"%d" % starts)
 
@@ -225,8 +227,8 @@ def read_backup_time(fact: bytes | None, now: int) -> int | None:
 
     fact: the value that the database stores under the name `RESTORE_FACT`.
     """
-    made, _, at = (fact or b"").partition(b" ")
-    return int(made) if at and now - int(at) < _RECENT_RESTORE else None
+    backup_time, _, restore_time = (fact or b"").partition(b" ")
+    return int(backup_time) if restore_time and now - int(restore_time) < _RECENT_RESTORE else None
 
 
 def _count_starts(config: Config, store: Store) -> tuple[int, int]:
@@ -237,8 +239,8 @@ def _count_starts(config: Config, store: Store) -> tuple[int, int]:
 def _read_start_count(config: Config) -> int:
     try:
         return int((config.home / _STARTS_NAME).read_bytes())
-    except PermissionError as fault:
-        raise private_files.build_access_error(config.home / _STARTS_NAME) from fault
+    except PermissionError as error:
+        raise private_files.build_access_error(config.home / _STARTS_NAME) from error
     except (FileNotFoundError, IsADirectoryError, ValueError):
         return 0
 
