@@ -29,7 +29,7 @@ _CLOCK_ANSWER_MS: Final = 600_000
 """The longest time, in ms, between showing the clock to an administrator and the confirmation that it is right."""
 _CHECK_SECONDS: Final = 60.0
 _CONFIRMED_FACT: Final = "host restore confirmed"
-_RESTORED: Final = (
+_RESTORED_MESSAGE: Final = (
     "This server was restored from a backup. No council opens until its administrator confirms that the old server is "
     "off: moot gate restored"
 )
@@ -64,7 +64,7 @@ class HostAdministration:
         self._link = StartLink(node.store)
         self.is_start_secret: Final = self._link.matches
         if node.teller.restored_at not in (None, node.store.load_fact(_CONFIRMED_FACT)):
-            rooms.paused = _RESTORED
+            rooms.paused = _RESTORED_MESSAGE
 
     async def run(self) -> None:
         """Regularly save the current time and delete expired hosted councils, until cancelled.
@@ -98,10 +98,10 @@ class HostAdministration:
 
     def find_problems(self) -> list[str]:
         """Return the problems that the administrator has to solve, one sentence for each."""
-        why = self._rooms.shared_user
+        reason = self._rooms.shared_user
         shared = (
-            [f"All councils run as the same user, so a fault in one could expose the files of the others: {why}."]
-            if why
+            [f"All councils run as the same user, so a fault in one could expose the files of the others: {reason}."]
+            if reason
             else []
         )
         return [*self.find_alarms(), *shared]
@@ -114,7 +114,7 @@ class HostAdministration:
         config, registry, now = self._node.config, self._rooms.registry, self._node.clock() / 1000
         late = len(self._rooms.list_overdue())
         doubt = self._node.clock.find_doubt()
-        found = [
+        problems = [
             self._rooms.paused,
             registry.error,
             find_certificate_problem(config.home / CERTIFICATE_FOLDER, now),
@@ -123,16 +123,16 @@ class HostAdministration:
             find_disk_problem(config.home),
             find_backup_problem(config, registry, now),
         ]
-        return [problem for problem in found if problem]
+        return [problem for problem in problems if problem]
 
     def list_councils(self) -> list[HostedCouncilStatus]:
         """Return the status of each hosted council, the oldest first."""
-        return [self._describe(label) for label in self._rooms.registry.by_label]
+        return [self._build_status(label) for label in self._rooms.registry.by_label]
 
     async def close_council(self, name: str, reason: str) -> HostedCouncilStatus:
         """Close a council. Its members can still read the reason and download everything."""
         label = self._parse_name(name)
-        self._rooms.registry.close_room(label, _check_reason(reason), self._count_seconds(_CLOSED_SECONDS))
+        self._rooms.registry.close_room(label, _check_reason(reason), self._compute_deadline(_CLOSED_SECONDS))
         return await self._restart(label)
 
     async def block_council(self, name: str, reason: str) -> HostedCouncilStatus:
@@ -141,7 +141,7 @@ class HostAdministration:
         reason: why the council is blocked.
         """
         label = self._parse_name(name)
-        self._rooms.registry.block_room(label, _check_reason(reason), self._count_seconds(_BLOCKED_SECONDS))
+        self._rooms.registry.block_room(label, _check_reason(reason), self._compute_deadline(_BLOCKED_SECONDS))
         return await self._restart(label)
 
     async def reopen_council(self, name: str) -> HostedCouncilStatus:
@@ -187,7 +187,7 @@ class HostAdministration:
                 "host-clock", "That took too long, and the clock may show something else by now. Type it again."
             )
         self._node.clock.accept_time()
-        for label in self._rooms.awake:  # the others ask for the host's time when they wake
+        for label in self._rooms.awake:  # The other councils get the host's time when they start.
             await self._rooms.end_room(label)
 
     async def _restart(self, label: str) -> HostedCouncilStatus:
@@ -196,16 +196,16 @@ class HostAdministration:
         label: the council's subdomain.
         """
         await self._rooms.end_room(label)
-        return self._describe(label)
+        return self._build_status(label)
 
-    def _count_seconds(self, seconds: int) -> int:
+    def _compute_deadline(self, seconds: int) -> int:
         return self._node.clock() // 1000 + seconds
 
     def _parse_name(self, name: str) -> str:
         """Return the label (subdomain) of a hosted council from its web address, or from a part of that address."""
         return name.strip().lower().removeprefix("https://").partition("/")[0].partition(".")[0]
 
-    def _describe(self, label: str) -> HostedCouncilStatus:
+    def _build_status(self, label: str) -> HostedCouncilStatus:
         room = self._rooms.registry.by_label[label]
         return HostedCouncilStatus(
             self._rooms.get_address(label),

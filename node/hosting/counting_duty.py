@@ -1,8 +1,8 @@
 """Serve a hosted council's pages only while this server counts its votes.
 
 Once the members have moved the council to a computer of their own, phones must reach only that computer: votes
-submitted here could arrive there too late. So this process stops answering phones in the same step in which it stores
-the decision. It asks the host to forward them as soon as the other computer has the whole log.
+submitted here could arrive there too late. This process therefore stops answering phones in the same step in which it
+stores the decision. It asks the host to forward them as soon as the other computer has the whole log.
 """
 
 from collections.abc import Awaitable, Callable
@@ -41,15 +41,17 @@ class CountingDuty:
         """
         if self.is_counting:
             return False
-        lost = [one for one in self._node.service.councils.values() if self._is_replaced_in(one)]
-        if any(teller.node == self._node.service.node for one in lost for teller in one.head.former):
+        moved = [council for council in self._node.service.councils.values() if self._is_replaced_in(council)]
+        if any(teller.node == self._node.service.node for council in moved for teller in council.head.former):
             return False
-        if not all([await self._exchange.hand_over(one, teller) for one in lost for teller in one.head.tellers]):
+        if not all(
+            [await self._exchange.hand_over(council, teller) for council in moved for teller in council.head.tellers]
+        ):
             return False
-        groups = [one for one in self._node.service.councils.values() if one.charter.chooses]
-        tellers = [teller for one in lost for teller in one.head.tellers]
-        coming = [(group, teller) for group in groups for teller in tellers if teller.node in group.head.listed()]
-        return all([await self._exchange.hand_over_group(group, teller) for group, teller in coming])
+        groups = [council for council in self._node.service.councils.values() if council.charter.chooses]
+        tellers = [teller for council in moved for teller in council.head.tellers]
+        handovers = [(group, teller) for group in groups for teller in tellers if teller.node in group.head.listed()]
+        return all([await self._exchange.hand_over_group(group, teller) for group, teller in handovers])
 
     async def serve(self, answer: Callable[[], Awaitable[None]], refuse: Callable[[], Awaitable[None]]) -> None:
         """Serve the hosted council's pages only while this server counts its votes. Run until cancelled.

@@ -35,7 +35,7 @@ def find_certificate_problem(folder: Path, now: float) -> str:
 
     now: in s since 1970.
     """
-    from node.gateway.tls_certificate import get_expiry_time  # slow to import
+    from node.gateway.tls_certificate import get_expiry_time  # This module is slow to import.
 
     try:
         days = int((get_expiry_time(folder) - now) // _DAY)
@@ -55,9 +55,9 @@ def find_backup_problem(config: Config, registry: RoomRegistry, now: float) -> s
 
     now: in s since 1970.
     """
-    made = find_last_copy_time(config)
-    first = min((room.since for room in registry.by_label.values() if room.people), default=now)
-    days = int((now - (first if made is None else made / 1000)) // _DAY)
+    backup_time = find_last_copy_time(config)
+    oldest = min((room.since for room in registry.by_label.values() if room.people), default=now)
+    days = int((now - (oldest if backup_time is None else backup_time / 1000)) // _DAY)
     if days < _MAX_BACKUP_DAYS:
         return ""
-    return "There is no backup." if made is None else f"The last backup is {days} days old."
+    return "There is no backup." if backup_time is None else f"The last backup is {days} days old."

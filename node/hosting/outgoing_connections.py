@@ -1,7 +1,7 @@
 """Open a hosted council's connections to other computers.
 
-Members list the addresses of their own computers, and anyone can found a council on a host. So the server connects only
-to public addresses, and not to its own services or to others in its network.
+Members list the addresses of their own computers, and anyone can found a council on a host. The server therefore
+connects only to public addresses, and not to its own services or to others in its network.
 """
 
 import socket
@@ -48,15 +48,15 @@ class OutgoingConnections:
         entrance = self._entrance
         if host.lower().endswith(f".{entrance.domain}"):
             return await trio.open_tcp_stream(*self._find_entrance())
-        found = await trio.socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
-        fault = OSError("the address is not public")
-        for ip in dict.fromkeys(str(address[4][0]) for address in found):
+        addresses = await trio.socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+        last_error = OSError("the address is not public")
+        for ip in dict.fromkeys(str(address[4][0]) for address in addresses):
             if is_allowed_target(ip, local=self._entrance.is_local):
                 try:
                     return await trio.open_tcp_stream(ip, port)
                 except OSError as error:
-                    fault = error
-        raise fault
+                    last_error = error
+        raise last_error
 
     def _find_entrance(self) -> tuple[str, int]:
         ip = ip_address(self._entrance.ip)

@@ -28,7 +28,7 @@ _CONTACT_SECONDS: Final = 20.0
 """The time, in seconds, in which other computers have to answer. After that, the process ends and tries again later."""
 _MAX_SYNC_SECONDS: Final = 300.0
 """The time, in seconds, for which the process keeps running during a data transfer that brings nothing new."""
-_VISIT_SECONDS: Final = 6 * 3600.0
+_SYNC_INTERVAL_SECONDS: Final = 6 * 3600.0
 """The time, in seconds, after which the process connects to other computers even if there is nothing new.
 
 A computer with an older version of the program cannot connect to a hosted council by itself.
@@ -49,14 +49,14 @@ class PeerExchange:
         until cancelled.
         """
         for council in self._connections.resting.list_equal():
-            self._node.carrier.handle_synced(council)  # this process has the latest operations already
+            self._node.carrier.handle_synced(council)  # This process already has the latest operations.
         async for event in self._node.host.events():
             if isinstance(event, Connected):
                 try:
                     async with await self._node.host.open(event.peer, REST_PROTOCOL) as stream:
                         await stream.finish()
                 except HostError:
-                    continue  # it is gone, or has an older program, which cannot connect to this one anyway
+                    continue  # The peer is gone, or runs an older version that cannot connect to this node anyway.
 
     async def hand_over(self, council: Council, teller: Teller) -> bool:
         """Sync a council with the teller that has replaced this server.
@@ -123,18 +123,18 @@ class PeerExchange:
                 await host.dial(f"{address}/p2p/{format_node_key(node)}")
         return node in host.list_connected_peers()
 
-    def is_busy(self, quiet: float) -> bool:
+    def is_busy(self, idle_seconds: float) -> bool:
         """Return whether this hosted council's process has to keep running in order to sync with other computers.
 
         As a side effect, this contacts the computers that may be out of sync.
 
-        quiet: the seconds since a new operation was last stored here.
+        idle_seconds: the seconds since a new operation was last stored here.
         """
-        if quiet < _SETTLE_SECONDS:
+        if idle_seconds < _SETTLE_SECONDS:
             return True
         if self._node.syncer.is_active:
-            return quiet < _MAX_SYNC_SECONDS
-        return quiet < _CONTACT_SECONDS and self._contact_all()
+            return idle_seconds < _MAX_SYNC_SECONDS
+        return idle_seconds < _CONTACT_SECONDS and self._contact_all()
 
     def _contact_all(self) -> bool:
         """Start a sync with, or connect to, each computer whose operations may differ from this hosted council's.
@@ -158,7 +158,7 @@ class PeerExchange:
         """
         resting = self._connections.resting
         resting.save()
-        waits = [resting.compute_interval(peer) for peer in self._connections.list_unequal_peers()]
-        if not (waits or self._connections.has_wanted_peers()):
+        intervals = [resting.compute_interval(peer) for peer in self._connections.list_unequal_peers()]
+        if not (intervals or self._connections.has_wanted_peers()):
             return None
-        return now + round(1000 * min([_VISIT_SECONDS, *(max(wait, 60.0) for wait in waits)]))
+        return now + round(1000 * min([_SYNC_INTERVAL_SECONDS, *(max(interval, 60.0) for interval in intervals)]))

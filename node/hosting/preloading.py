@@ -25,7 +25,7 @@ from node.tls import create_unverified_context
 from node.transport.libp2p_import import import_libp2p
 from node.web.app import build_litestar_app
 
-_LATER: Final = (
+_LAZY_MODULES: Final = (
     *(f"node.transport.{name}" for name in ("connections", "gossipsub", "yamux", "incoming_streams", "swarm")),
     "hypercorn.protocol.h11",
     "hypercorn.trio.worker_context",
@@ -33,7 +33,7 @@ _LATER: Final = (
     "node.web.notifications.web_push",
 )
 """The modules that a node usually imports only when it needs them, and that are loaded here in advance."""
-_NAME: Final = "rehearsal.invalid"
+_REHEARSAL_HOST: Final = "rehearsal.invalid"
 
 
 def preload_modules() -> None:
@@ -43,7 +43,7 @@ def preload_modules() -> None:
     """
     with paused_gc():
         import_libp2p()
-        for name in _LATER:
+        for name in _LAZY_MODULES:
             import_module(name)
         for part in ("pages", "pending", "queries", "messages", "calendar"):
             features.feature_modules(part)
@@ -62,43 +62,44 @@ def rehearse_room(certificate: ssl.SSLContext | None) -> None:
 
     folder = Path(tempfile.mkdtemp(prefix="folkmoot-rehearsal-"))
     ours, theirs = create_socket_pair()
-    visitor = threading.Thread(target=_visit, args=(ours, certificate is not None))
+    visitor = threading.Thread(target=_open_first_page, args=(ours, certificate is not None))
     visitor.start()
     try:
-        about = HostedRoom(f"https://{_NAME}", HostNotice(""))
+        about = HostedRoom(f"https://{_REHEARSAL_HOST}", HostNotice(""))
         run_room(folder / "home", StartRoom("", about, int(time.time()), 0), certificate, theirs)
     finally:
         theirs.close()
         visitor.join()
         shutil.rmtree(folder, ignore_errors=True)
-    while threading.active_count() > 1:  # trio keeps its threads for some seconds, and a fork would not have them
+    # Trio keeps its worker threads for some seconds, and a forked process would lack them.
+    while threading.active_count() > 1:
         time.sleep(0.1)
     gc.collect()
     gc.freeze()
 
 
-def _visit(line: socket.socket, is_safe: bool) -> None:
+def _open_first_page(channel: socket.socket, has_certificate: bool) -> None:
     """Open the first page of the temporary hosted council as a phone would, and then let its process end.
 
-    line: the socket to the process.
-    is_safe: whether there is a certificate; without one, no page is opened.
+    channel: the socket to the process.
+    has_certificate: whether there is a certificate; without one, no page is opened.
     """
     phone, accepted = socket.socketpair()
-    with line, phone, accepted:
-        if is_safe:
-            trust = create_unverified_context()  # it is our own
+    with channel, phone, accepted:
+        if has_certificate:
+            context = create_unverified_context()  # The certificate is this server's own.
             phone.setblocking(False)
-            safe = trust.wrap_socket(phone, server_hostname=_NAME, do_handshake_on_connect=False)
+            tls = context.wrap_socket(phone, server_hostname=_REHEARSAL_HOST, do_handshake_on_connect=False)
             with suppress(ssl.SSLWantReadError):
-                safe.do_handshake()
+                tls.do_handshake()
             hello = accepted.recv(MAX_MESSAGE_BYTES)
-            socket.send_fds(line, [b"0" * TOKEN_LENGTH + hello], [accepted.fileno()])
+            socket.send_fds(channel, [b"0" * TOKEN_LENGTH + hello], [accepted.fileno()])
             accepted.close()
-            safe.setblocking(True)
-            with safe:
-                safe.do_handshake()
-                safe.sendall(f"GET / HTTP/1.1\r\nhost: {_NAME}\r\naccept: text/html\r\n\r\n".encode())
-                safe.recv(1)
-        line.shutdown(socket.SHUT_WR)
-        while line.recv(MAX_MESSAGE_BYTES):
+            tls.setblocking(True)
+            with tls:
+                tls.do_handshake()
+                tls.sendall(f"GET / HTTP/1.1\r\nhost: {_REHEARSAL_HOST}\r\naccept: text/html\r\n\r\n".encode())
+                tls.recv(1)
+        channel.shutdown(socket.SHUT_WR)
+        while channel.recv(MAX_MESSAGE_BYTES):
             pass

@@ -32,7 +32,7 @@ If one is missing, all hosted councils run as the server's own user.
 """
 
 _KEEP_CAPABILITIES, _NO_NEW_PRIVILEGES = 8, 38
-_VERSION: Final = 0x20080522
+_CAPSET_VERSION: Final = 0x20080522
 """The version number of the structures that the system call `capset` takes (capabilities(7))."""
 _USER_RANGES: Final = (0x7000_0000, 30_000)
 """The first user id of each range that hosted councils can use, the preferred range first.
@@ -53,9 +53,9 @@ def find_host_user() -> int:
 
 def list_capabilities() -> set[Capability]:
     """Return which of the capabilities in `Capability` this process has."""
-    found = next(line for line in Path("/proc/self/status").read_text().splitlines() if line.startswith("CapPrm:"))
-    bits = int(found.split()[1], 16)
-    return {one for one in Capability if bits >> one & 1}
+    row = next(line for line in Path("/proc/self/status").read_text().splitlines() if line.startswith("CapPrm:"))
+    bits = int(row.split()[1], 16)
+    return {capability for capability in Capability if bits >> capability & 1}
 
 
 def find_separation_problem(home: Path) -> str:
@@ -65,18 +65,18 @@ def find_separation_problem(home: Path) -> str:
     """
     if not list_capabilities() >= SEPARATING:
         return "the node was not started as root"
-    process = os.fork()
-    if process == 0:
+    pid = os.fork()
+    if pid == 0:
         code = 1
         try:
             become_user(choose_room_user([]))
-            for number, needed in enumerate((Path(os.__file__), Path(__file__), home), 2):
+            for number, path in enumerate((Path(os.__file__), Path(__file__), home), 2):
                 code = number
-                needed.stat()
+                path.stat()
             code = 0
         finally:
             os._exit(code)
-    match os.waitstatus_to_exitcode(os.waitpid(process, 0)[1]):
+    match os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]):
         case 0:
             return ""
         case 2 | 3:
@@ -92,16 +92,16 @@ def become_user(user: int, keep: Collection[Capability] = ()) -> None:
 
     Raise `OSError` if that fails.
     """
-    library = ctypes.CDLL(None, use_errno=True)
-    kept = sum(1 << one for one in list_capabilities() & set(keep))
-    _check(library.prctl(_KEEP_CAPABILITIES, 1, 0, 0, 0))
+    libc = ctypes.CDLL(None, use_errno=True)
+    mask = sum(1 << capability for capability in list_capabilities() & set(keep))
+    _check(libc.prctl(_KEEP_CAPABILITIES, 1, 0, 0, 0))
     os.setgroups([])
     os.setresgid(user, user, user)
     os.setresuid(user, user, user)
-    # An ordinary user who becomes another one keeps all rights until this.
-    header, sets = struct.pack("Ii", _VERSION, 0), struct.pack("6I", kept, kept, 0, 0, 0, 0)
-    _check(library.capset(header, sets))
-    _check(library.prctl(_NO_NEW_PRIVILEGES, 1, 0, 0, 0))
+    # A process that changes its user keeps its capabilities until they are dropped here.
+    header, sets = struct.pack("Ii", _CAPSET_VERSION, 0), struct.pack("6I", mask, mask, 0, 0, 0, 0)
+    _check(libc.capset(header, sets))
+    _check(libc.prctl(_NO_NEW_PRIVILEGES, 1, 0, 0, 0))
 
 
 def _check(result: int) -> None:

@@ -23,27 +23,27 @@ class RoomCertificate:
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
-        self._seen: tuple[int, int] | None = None
+        self._file_times: tuple[int, int] | None = None
         self.context: ssl.SSLContext | None = None
         """The TLS context, or None if there is no certificate yet."""
         self.refresh()
 
     def refresh(self) -> None:
         """Load the certificate if its files have changed."""
-        seen = find_certificate_times(self._folder)
-        if seen in (None, self._seen):
+        file_times = find_certificate_times(self._folder)
+        if file_times in (None, self._file_times):
             return
-        self._seen = seen
+        self._file_times = file_times
         try:
             if self.context is not None:
                 apply_certificate(self.context, self._folder)
             elif (context := load_certificate(self._folder)) is not None:
-                # By HTTP/2, a browser would send requests for one room on its connection to another, since the
+                # With HTTP/2, a browser would send requests for one room on its connection to another, since the
                 # certificate is valid for both.
                 context.set_alpn_protocols(["http/1.1"])
                 self.context = context
-        except Refused as damaged:
-            log.error("%s", damaged.message)
+        except Refused as error:
+            log.error("%s", error.message)
 
     async def wait_until_present(self) -> None:
         """Wait until there is a certificate."""

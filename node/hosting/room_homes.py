@@ -10,9 +10,9 @@ from node import private_files
 from node.hosting.privileges import choose_room_user, find_host_user, find_separation_problem, is_room_user
 from node.hosting.room_registry import is_room_label
 
-_PASSABLE = 0o711
+_TRAVERSE_ONLY_MODE = 0o711
 """The mode of folders through which the users of hosted councils can reach files, but which they cannot list."""
-_OTHERS = 0o077
+_GROUP_AND_OTHER_BITS = 0o077
 
 
 class RoomHomes:
@@ -42,8 +42,8 @@ class RoomHomes:
             if owner == 0:
                 owner = find_host_user()
                 self._give_host_files(owner)
-            for passed in (self._host, self._folder):
-                passed.chmod(_PASSABLE)
+            for folder in (self._host, self._folder):
+                folder.chmod(_TRAVERSE_ONLY_MODE)
         return owner
 
     def _give_host_files(self, owner: int) -> None:
@@ -62,9 +62,9 @@ class RoomHomes:
             return
         with os.scandir(self._host) as entries:
             for entry in entries:
-                with suppress(FileNotFoundError):  # the node that runs there may delete it meanwhile
+                with suppress(FileNotFoundError):  # The running node may delete the file in the meantime.
                     mode = entry.stat(follow_symlinks=False).st_mode
-                    if mode & _OTHERS and not entry.is_symlink() and entry.name != self._folder.name:
+                    if mode & _GROUP_AND_OTHER_BITS and not entry.is_symlink() and entry.name != self._folder.name:
                         os.chmod(entry.path, mode & 0o7700)
 
     def get_path(self, label: str) -> Path:
@@ -74,7 +74,7 @@ class RoomHomes:
 
     def list_labels(self) -> Iterator[str]:
         """Yield the labels (subdomains) of all hosted councils."""
-        yield from (place.name for place in self._folder.iterdir() if is_room_label(place.name))
+        yield from (path.name for path in self._folder.iterdir() if is_room_label(path.name))
 
     def create(self, label: str) -> int:
         """Create the data folder of a hosted council. Return the id of its Unix user, or 0 if it has none of its own.

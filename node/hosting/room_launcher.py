@@ -52,11 +52,11 @@ If memory runs out, Linux then kills such processes before the host.
 class RoomLauncher:
     """Starts and ends the processes of hosted councils.
 
-    asked: the socket on which the requests of the gateway process arrive.
+    requests: the socket on which the requests of the gateway process arrive.
     """
 
-    def __init__(self, asked: socket.socket, homes: RoomHomes, certificate: RoomCertificate) -> None:
-        self._asked = asked
+    def __init__(self, requests: socket.socket, homes: RoomHomes, certificate: RoomCertificate) -> None:
+        self._requests = requests
         self._homes = homes
         self._certificate = certificate
         self._running: dict[int, str] = {}
@@ -66,33 +66,33 @@ class RoomLauncher:
 
     def serve(self) -> None:
         """Answer requests until the gateway process has ended, and then wait for all hosted councils to end."""
-        woken, waking = socket.socketpair()
-        waking.setblocking(False)
-        signal.set_wakeup_fd(waking.fileno(), warn_on_full_buffer=False)
+        wakeup_reader, wakeup_writer = socket.socketpair()
+        wakeup_writer.setblocking(False)
+        signal.set_wakeup_fd(wakeup_writer.fileno(), warn_on_full_buffer=False)
         signal.signal(signal.SIGCHLD, lambda *_: None)
         with selectors.DefaultSelector() as selector:
-            selector.register(self._asked, selectors.EVENT_READ)
-            selector.register(woken, selectors.EVENT_READ)
-            until: float | None = None
-            while until is None or (self._running and time.monotonic() < until):
-                for key, _ in selector.select(None if until is None else 1.0):
-                    if key.fileobj is woken:
-                        woken.recv(1000)
+            selector.register(self._requests, selectors.EVENT_READ)
+            selector.register(wakeup_reader, selectors.EVENT_READ)
+            deadline: float | None = None
+            while deadline is None or (self._running and time.monotonic() < deadline):
+                for key, _ in selector.select(None if deadline is None else 1.0):
+                    if key.fileobj is wakeup_reader:
+                        wakeup_reader.recv(1000)
                         self._reap()
-                    elif not self._answer():
-                        until = time.monotonic() + _END_SECONDS
-                        selector.unregister(self._asked)
-        for process in self._running:
-            os.kill(process, signal.SIGKILL)
+                    elif not self._handle_request():
+                        deadline = time.monotonic() + _END_SECONDS
+                        selector.unregister(self._requests)
+        for pid in self._running:
+            os.kill(pid, signal.SIGKILL)
 
-    def _answer(self) -> bool:
+    def _handle_request(self) -> bool:
         """Answer one request of the gateway process, such as to start a hosted council.
 
         Return False if the gateway process has ended.
         """
         try:
-            data, files, _, _ = socket.recv_fds(self._asked, MAX_MESSAGE_BYTES, 1)
-        except ConnectionResetError:  # it has ended without reading the last reports
+            data, files, _, _ = socket.recv_fds(self._requests, MAX_MESSAGE_BYTES, 1)
+        except ConnectionResetError:  # The gateway has ended without reading the last reports.
             return False
         if not data:
             return False
@@ -105,31 +105,31 @@ class RoomLauncher:
             case CreateRoom(label):
                 try:
                     self._report(RoomCreated(label, self._homes.create(label)))
-                except OSError as fault:
-                    self._report(RoomCreated(label, error=str(fault.strerror)))
+                except OSError as error:
+                    self._report(RoomCreated(label, error=str(error.strerror)))
             case RemoveRoom(label):
                 try:
                     self._homes.remove(label)
                     self._report(RoomRemoved(label))
-                except OSError as fault:
-                    self._report(RoomRemoved(label, str(fault.strerror)))
+                except OSError as error:
+                    self._report(RoomRemoved(label, str(error.strerror)))
             case KillRoom(label):
-                for process in [process for process, room in self._running.items() if room == label]:
-                    os.kill(process, signal.SIGKILL)
+                for pid in [pid for pid, room in self._running.items() if room == label]:
+                    os.kill(pid, signal.SIGKILL)
             case ListRooms():
                 for label in self._homes.list_labels():
                     try:
                         user = self._homes.assign_user(label)
-                    except OSError as fault:  # the others still wake
-                        log.error("The room %s cannot be used: %s", label, fault)
+                    except OSError as error:  # The other councils can still start.
+                        log.error("The room %s cannot be used: %s", label, error)
                         continue
                     self._report(RoomFound(label, load_wake_record(self._homes.get_path(label)), user))
                 self._report(AllFound(self._homes.problem))
         return True
 
     def _report(self, report: LauncherReport) -> None:
-        with contextlib.suppress(BrokenPipeError, ConnectionResetError):  # the gateway has ended
-            self._asked.sendall(msgspec.json.encode(report))
+        with contextlib.suppress(BrokenPipeError, ConnectionResetError):  # The gateway has ended.
+            self._requests.sendall(msgspec.json.encode(report))
 
     def _reap(self) -> None:
         """Report the hosted councils whose processes have ended.
@@ -137,10 +137,10 @@ class RoomLauncher:
         If a new process was requested for one of them meanwhile, start it.
         """
         while self._running:
-            process, _ = os.waitpid(-1, os.WNOHANG)
-            if not process:
+            pid, _ = os.waitpid(-1, os.WNOHANG)
+            if not pid:
                 return
-            label = self._running.pop(process)
+            label = self._running.pop(pid)
             self._report(RoomEnded(label, load_wake_record(self._homes.get_path(label))))
             if label in self._waiting:
                 self._start(label)
@@ -150,51 +150,51 @@ class RoomLauncher:
 
         label: the council's subdomain.
         """
-        request, line = self._waiting.pop(label)
-        with line:
+        request, channel = self._waiting.pop(label)
+        with channel:
             try:
                 self._homes.close_other_files()
                 user = self._homes.assign_user(label)
-            except OSError as fault:
-                log.error("The room %s cannot start: %s", label, fault)
+            except OSError as error:
+                log.error("The room %s cannot start: %s", label, error)
                 self._report(RoomEnded(label, None))
                 return
             self._certificate.refresh()
-            process = os.fork()
-            if process == 0:
-                self._run_room_and_exit(request, line, user)
-            self._running[process] = label
+            pid = os.fork()
+            if pid == 0:
+                self._run_room_and_exit(request, channel, user)
+            self._running[pid] = label
 
-    def _run_room_and_exit(self, request: StartRoom, line: socket.socket, user: int) -> NoReturn:
+    def _run_room_and_exit(self, request: StartRoom, channel: socket.socket, user: int) -> NoReturn:
         """Run a hosted council in this process, which was just forked, and then exit.
 
-        line: the socket to the gateway process.
+        channel: the socket to the gateway process.
         user: the id of the council's Unix user.
         """
         code = 1
         try:
             signal.set_wakeup_fd(-1)
             signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-            _close_other_files(line)
-            with contextlib.suppress(OSError):  # a container may not allow it
+            _close_other_files(channel)
+            with contextlib.suppress(OSError):  # A container may not allow this.
                 Path("/proc/self/oom_score_adj").write_bytes(_OOM_SCORE)
             if user:
                 become_user(user)
             from node.hosting.room_process import run_room
 
-            code = run_room(self._homes.get_path(request.label), request, self._certificate.context, line)
-        except BaseException:  # noqa: BLE001  # as Python does at its top
+            code = run_room(self._homes.get_path(request.label), request, self._certificate.context, channel)
+        except BaseException:  # noqa: BLE001  # Print any error, as the interpreter would.
             traceback.print_exc()
         finally:
             os._exit(code)
 
 
-def _close_other_files(line: socket.socket) -> None:
-    """Close all files that a new process has inherited, except its standard streams and `line`."""
+def _close_other_files(channel: socket.socket) -> None:
+    """Close all files that a new process has inherited, except its standard streams and `channel`."""
     for name in os.listdir("/proc/self/fd"):
-        if (file := int(name)) > 2 and file != line.fileno():
-            with contextlib.suppress(OSError):  # the one that listed them
-                os.close(file)
+        if (descriptor := int(name)) > 2 and descriptor != channel.fileno():
+            with contextlib.suppress(OSError):  # The descriptor that `listdir` used is closed already.
+                os.close(descriptor)
 
 
 def start_launcher(homes: RoomHomes, certificate: RoomCertificate) -> socket.socket:
@@ -215,12 +215,13 @@ def start_launcher(homes: RoomHomes, certificate: RoomCertificate) -> socket.soc
     try:
         ours.close()
         os.umask(0o077)
-        os.setsid()  # Ctrl-C is for the gateway, which ends the rooms
-        signal.signal(signal.SIGTERM, signal.SIG_IGN)  # systemd sends it to all processes; this one is the last to end
-        with contextlib.suppress(OSError):  # without it, rooms only start more slowly
+        os.setsid()  # Ctrl-C must reach only the gateway, which then ends the hosted councils.
+        # systemd sends SIGTERM to all processes, but this one has to end last.
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)
+        with contextlib.suppress(OSError):  # If this fails, hosted councils only start more slowly.
             rehearse_room(certificate.context)
         RoomLauncher(theirs, homes, certificate).serve()
-    except BaseException:  # noqa: BLE001  # as Python does at its top
+    except BaseException:  # noqa: BLE001  # Print any error, as the interpreter would.
         traceback.print_exc()
     finally:
         os._exit(0)

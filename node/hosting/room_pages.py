@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from trio_typing import TaskStatus
 
 _MAX_CONNECTIONS: Final = 256
-"""The highest number of connections at a time.
+"""The maximum number of connections at a time.
 
 Phones that share a client token, which stands for their IP address, can have three quarters of them.
 """
@@ -56,8 +56,8 @@ class RoomPages:
     """The web server for the pages of one hosted council, which records when someone last used them."""
 
     def __init__(self, node: Node, room: HostedRoom) -> None:
-        place, links = HallAddress(room.address.removeprefix("https://")), SignInLinks()
-        links.outside = place.origin
+        address, links = HallAddress(room.address.removeprefix("https://")), SignInLinks()
+        links.outside = address.origin
         local = NodeContext(
             node.service,
             node.peer_connections,
@@ -71,7 +71,7 @@ class RoomPages:
             node.arrival_counts,
             links,
         )
-        self.hall: Final = Hall(local, place, links)
+        self.hall: Final = Hall(local, address, links)
         self._sessions_path = node.config.hall_path / "sessions.json"
         self._faults = node.arrival_counts.faults
         self._app = build_application(self.hall)
@@ -98,15 +98,20 @@ class RoomPages:
         certificate: the TLS certificate. If it is None, phones are disconnected without an answer.
         """
         async with trio.open_nursery() as nursery:
-            ward = IsolatedNursery(nursery, "hall", self._faults)
-            ward.keep_running(self._fill_caches)
-            ward.keep_running(keep_sending_push_messages, self.hall)
-            ward.keep_running(keep_posting, self.hall)
+            tasks = IsolatedNursery(nursery, "hall", self._faults)
+            tasks.keep_running(self._fill_caches)
+            tasks.keep_running(keep_sending_push_messages, self.hall)
+            tasks.keep_running(keep_posting, self.hall)
             limits = ConnectionLimits(
                 _MAX_CONNECTIONS, _MAX_CONNECTIONS * 3 // 4, _MEMBER_CONNECTIONS, _SPARE_CONNECTIONS
             )
             await serve_http(
-                self._answer, phones, self._faults, certificate=certificate, limits=limits, task_status=task_status
+                self._handle_request,
+                phones,
+                self._faults,
+                certificate=certificate,
+                limits=limits,
+                task_status=task_status,
             )
 
     def load_sessions(self) -> None:
@@ -132,12 +137,12 @@ class RoomPages:
         """
         async with trio.open_nursery() as nursery:
             nursery.cancel_scope.deadline = trio.current_time() + 1
-            ward = IsolatedNursery(nursery, "hall", self._faults)
+            tasks = IsolatedNursery(nursery, "hall", self._faults)
             for send in list(self._streams):
                 body = b"retry: %d\n\n" % _RECONNECT_MS
-                ward.start_isolated(send, {"type": "http.response.body", "body": body, "more_body": True})
+                tasks.start_isolated(send, {"type": "http.response.body", "body": body, "more_body": True})
 
-    async def _answer(self, scope: Scope, receive: Receive, send: Send) -> None:
+    async def _handle_request(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Pass a request to the web application, and record the activity, so that the process ends only when idle.
 
         Event streams are not recorded. Requests for `_BACKGROUND_PATHS` count only while they are being answered.
@@ -145,9 +150,9 @@ class RoomPages:
         if scope["type"] != "http":
             return await self._app(scope, receive, send)
         if scope["path"].endswith("/events"):
-            return await self._answer_listener(scope, receive, send)
-        counts = not scope["path"].startswith(_BACKGROUND_PATHS)
-        if counts:
+            return await self._serve_event_stream(scope, receive, send)
+        is_visit = not scope["path"].startswith(_BACKGROUND_PATHS)
+        if is_visit:
             self._visited.set()
             self.last_request = trio.current_time()
             if self.hall.is_signed_in(scope):
@@ -157,26 +162,26 @@ class RoomPages:
             await self._app(scope, receive, send)
         finally:
             self.open_requests -= 1
-            if counts:
+            if is_visit:
                 self.last_request = trio.current_time()
         return None
 
-    async def _answer_listener(self, scope: Scope, receive: Receive, send: Send) -> None:
+    async def _serve_event_stream(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Serve the event stream through which an open page learns of changes.
 
         While the stream is open, it is kept in `_streams`, so that `postpone_listening` can write to it.
         """
 
-        async def begin(message: Any) -> None:
+        async def send_and_register(message: Any) -> None:
             await send(message)
             if message["type"] == "http.response.start" and message["status"] == 200:
                 self._streams.add(send)
 
         try:
-            await self._app(scope, receive, begin)
+            await self._app(scope, receive, send_and_register)
         finally:
             self._streams.discard(send)
 
     async def _fill_caches(self) -> None:
-        await self._visited.wait()  # a room that only counts a vote needs none
+        await self._visited.wait()  # A process that only counts a vote needs no caches.
         await keep_caches_warm(self.hall.service, self.hall.search_index)

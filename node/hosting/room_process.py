@@ -54,7 +54,7 @@ _UNVISITED_SECONDS: Final = 5.0
 
 It was then started only for a task, such as counting a vote. If memory is short, it ends as soon as the task is done.
 """
-_SHORT_SECONDS: Final = 2.0
+_LOW_MEMORY_SECONDS: Final = 2.0
 """If someone has opened the pages, but other councils are waiting for memory, the process ends after this many seconds.
 
 They are counted from the last request.
@@ -80,9 +80,9 @@ If it was killed, it can count votes again without first asking other nodes what
 class PhoneLine(trio.abc.Listener[PhoneConnection]):
     """The socket over which the host hands connections of phones and nodes to this process, and sends requests."""
 
-    def __init__(self, line: socket.socket) -> None:
-        line.setblocking(False)
-        self._line = line
+    def __init__(self, channel: socket.socket) -> None:
+        channel.setblocking(False)
+        self._channel = channel
         self.accept_node: Callable[[trio.SocketStream], None] = lambda stream: stream.socket.close()
         """Takes over the connection of another node."""
         self.phones = 0
@@ -103,9 +103,9 @@ class PhoneLine(trio.abc.Listener[PhoneConnection]):
         `accept_node`.
         """
         while True:
-            await trio.lowlevel.wait_readable(self._line.fileno())
+            await trio.lowlevel.wait_readable(self._channel.fileno())
             try:
-                data, files, _, _ = socket.recv_fds(self._line, MAX_MESSAGE_BYTES, 1)
+                data, files, _, _ = socket.recv_fds(self._channel, MAX_MESSAGE_BYTES, 1)
             except BlockingIOError:
                 continue
             if not data:
@@ -138,9 +138,9 @@ class PhoneLine(trio.abc.Listener[PhoneConnection]):
 
         If that process is gone, tell this one to exit.
         """
-        await trio.lowlevel.wait_writable(self._line.fileno())
+        await trio.lowlevel.wait_writable(self._channel.fileno())
         try:
-            self._line.send(msgspec.json.encode(report))
+            self._channel.send(msgspec.json.encode(report))
         except (BrokenPipeError, ConnectionResetError):
             self.end()
 
@@ -160,7 +160,7 @@ class WakeObserver:
 
     def __init__(self, home: Path, tasks: RoomTasks, duty: CountingDuty) -> None:
         self._home, self._tasks, self._duty = home, tasks, duty
-        self._saved: int | None = None
+        self._saved_end: int | None = None
         self.last_saved = 0.0
         """When something new was last stored (s, trio's clock)."""
 
@@ -169,10 +169,10 @@ class WakeObserver:
         self._duty.update()
         self._tasks.handle_saved(arrivals)
         self.last_saved = trio.current_time()
-        count = self._tasks.find_next_end()
-        if count != self._saved:
-            save_wake_record(self._home, WakeRecord(running=True, count=count))
-            self._saved = count
+        next_end = self._tasks.find_next_end()
+        if next_end != self._saved_end:
+            save_wake_record(self._home, WakeRecord(running=True, count=next_end))
+            self._saved_end = next_end
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
         """Ignore a report of missing operations or attachments, since only saved operations change a vote's end."""
@@ -193,12 +193,12 @@ def load_room_config(home: Path, room: HostedRoom) -> Config:
     home: its data folder.
     room: its description.
     """
-    own = load_config(home).settings
+    saved = load_config(home).settings
     name = room.address.removeprefix("https://")
     host, _, port = name.partition(":")
     announce = () if room.closed else (f"/dns/{host}/tcp/{port or 443}",)
     settings = msgspec.structs.replace(
-        own,
+        saved,
         listen=(),
         announce=announce,
         peers=(),
@@ -213,20 +213,20 @@ def load_room_config(home: Path, room: HostedRoom) -> Config:
     return Config(home, settings)
 
 
-def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, line: socket.socket) -> int:
+def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, channel: socket.socket) -> int:
     """Run the node of a hosted council until it has nothing to do, and return the exit code.
 
     home: its data folder.
     certificate: the server's, or None if it has none yet; then phones get no answer.
-    line: the socket to the host.
+    channel: the socket to the host.
     start: the host's request to start this process.
     """
-    save_wake_record(home, WakeRecord(running=True))  # first, since everything else may fail
+    save_wake_record(home, WakeRecord(running=True))  # This comes first, since everything else may fail.
     save_hosted_room(home, start.about)
     config = load_room_config(home, start.about)
     with logging_to(config, crashes=True):
         try:
-            record: WakeRecord = trio.run(_run, config, start, certificate, line)
+            record: WakeRecord = trio.run(_run, config, start, certificate, channel)
             save_wake_record(home, record)
         except BaseException:
             log.exception("The room stops because of an internal error.")
@@ -234,8 +234,10 @@ def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, l
     return 0
 
 
-async def _run(config: Config, start: StartRoom, certificate: ssl.SSLContext | None, line: socket.socket) -> WakeRecord:
-    phones = PhoneLine(line)
+async def _run(
+    config: Config, start: StartRoom, certificate: ssl.SSLContext | None, channel: socket.socket
+) -> WakeRecord:
+    phones = PhoneLine(channel)
     connect = _refuse_connection if start.entrance is None else OutgoingConnections(start.entrance).connect
     with trio.open_signal_receiver(signal.SIGTERM) as signals:
         async with (
@@ -253,13 +255,13 @@ async def _run(config: Config, start: StartRoom, certificate: ssl.SSLContext | N
             observer = WakeObserver(config.home, tasks, duty)
             observer.handle_saved(())
             node.service.observe(observer)
-            ward = IsolatedNursery(nursery, "hall")
-            ward.start_isolated(_end_on_signal, signals, phones)
+            background = IsolatedNursery(nursery, "hall")
+            background.start_isolated(_end_on_signal, signals, phones)
             if not start.about.closed:
-                phones.accept_node = partial(ward.start_isolated, node.host.accept_from_gateway)
-                ward.keep_running(exchange.run)
+                phones.accept_node = partial(background.start_isolated, node.host.accept_from_gateway)
+                background.keep_running(exchange.run)
             answer, refuse = partial(pages.serve, phones, certificate), partial(_refuse_phones, phones)
-            ward.keep_running(duty.serve, answer, refuse)
+            background.keep_running(duty.serve, answer, refuse)
             if await _wait_until_unneeded(phones, pages, tasks, exchange, observer, duty):
                 await pages.postpone_listening()
             pages.save_sessions()
@@ -316,7 +318,7 @@ async def _wait_until_unneeded(
     observer: has the time at which the last operation arrived.
     duty: reports whether the council has moved to another computer.
     """
-    begun, state, has_asked = trio.current_time(), None, False
+    started, state, has_asked = trio.current_time(), None, False
     while not phones.is_ended:
         tasks.used = max(tasks.used, pages.used)
         people, day, moved = tasks.count_people(), tasks.used // 86_400, await duty.has_moved()
@@ -326,14 +328,16 @@ async def _wait_until_unneeded(
         if tasks.is_removable() or (phones.gives_way and people <= 1):
             await phones.report(RemovalRequest())
         phones.gives_way = False
-        patience = _VISITED_SECONDS if pages.last_request else _UNVISITED_SECONDS
+        idle_limit = _VISITED_SECONDS if pages.last_request else _UNVISITED_SECONDS
         if phones.is_memory_short:
-            patience = _SHORT_SECONDS if pages.last_request else 0.0
-        quiet = trio.current_time() - max(begun, pages.last_request)
-        is_waiting = quiet < _ERRAND_SECONDS and not phones.is_memory_short and tasks.has_errands()
-        has_asked = quiet >= patience and not (pages.open_requests or is_waiting or tasks.is_counting(_SOON_MS))
+            idle_limit = _LOW_MEMORY_SECONDS if pages.last_request else 0.0
+        idle_seconds = trio.current_time() - max(started, pages.last_request)
+        is_waiting = idle_seconds < _ERRAND_SECONDS and not phones.is_memory_short and tasks.has_errands()
+        has_asked = idle_seconds >= idle_limit and not (
+            pages.open_requests or is_waiting or tasks.is_counting(_SOON_MS)
+        )
         if has_asked and not phones.is_memory_short:
-            has_asked = not exchange.is_busy(trio.current_time() - max(begun, observer.last_saved))
+            has_asked = not exchange.is_busy(trio.current_time() - max(started, observer.last_saved))
         if has_asked:
             await phones.report(RestRequest(phones.phones))
         with trio.move_on_after(_CHECK_SECONDS):

@@ -59,20 +59,20 @@ class RoomRegistry:
     It is stored in a file of the server's data folder and in the database.
     """
 
-    def __init__(self, path: Path, notes: NodeMetadata, now: Callable[[], float] = time.time) -> None:
+    def __init__(self, path: Path, metadata: NodeMetadata, now: Callable[[], float] = time.time) -> None:
         self._path = path
-        self._kept: Final = DatabaseBackedFile(path, notes, "rooms", dict[str, RegisteredRoom])
+        self._saved: Final = DatabaseBackedFile(path, metadata, "rooms", dict[str, RegisteredRoom])
         self._now = now
 
     @property
     def by_label(self) -> Mapping[str, RegisteredRoom]:
         """All hosted councils by label (the part of its name before the domain), the oldest first."""
-        return self._kept.value or {}
+        return self._saved.value or {}
 
     @property
     def error(self) -> str:
         """Why the list of hosted councils cannot be read, as a sentence to show. Empty if there is no problem."""
-        if not self._kept.is_unreadable:
+        if not self._saved.is_unreadable:
             return ""
         return (
             f"{self._path} is damaged, so it is not known which councils are closed. All stay closed. Stop the node, and "
@@ -82,7 +82,7 @@ class RoomRegistry:
     def choose_label(self) -> str:
         """Return a random, unguessable label for a new hosted council. It becomes the council's subdomain."""
         while (label := "".join(secrets.choice(_LETTERS) for _ in range(10))) in self.by_label:
-            pass  # it never happens
+            pass  # A collision is extremely unlikely.
         return label
 
     def add_room(self, label: str, user: int) -> None:
@@ -93,9 +93,9 @@ class RoomRegistry:
         """
         assert is_room_label(label)
         now = int(self._now())
-        known = self.by_label.get(label, RegisteredRoom(now, _get_day(now)))
-        if label not in self.by_label or known.user != user:
-            self._save_room(label, msgspec.structs.replace(known, user=user))
+        room = self.by_label.get(label, RegisteredRoom(now, _get_day(now)))
+        if label not in self.by_label or room.user != user:
+            self._save_room(label, msgspec.structs.replace(room, user=user))
 
     def record_use(self, label: str, people: int, used: int) -> None:
         """Record how many members a hosted council has, and when one of them last used it (s since 1970).
@@ -103,9 +103,9 @@ class RoomRegistry:
         label: the council's subdomain.
         """
         room = self._get_room(label)
-        new = msgspec.structs.replace(room, people=min(people, 2), used=max(room.used, _get_day(used)))
-        if new != room:
-            self._save_room(label, new)
+        updated = msgspec.structs.replace(room, people=min(people, 2), used=max(room.used, _get_day(used)))
+        if updated != room:
+            self._save_room(label, updated)
 
     def close_room(self, label: str, reason: str, until: int) -> None:
         """Mark a hosted council as closed, so that its members can only read `reason` and download their data.
@@ -151,7 +151,7 @@ class RoomRegistry:
         label: the council's subdomain.
         """
         self._check_readable()
-        self._kept.save({other: room for other, room in self.by_label.items() if other != label})
+        self._saved.save({other: room for other, room in self.by_label.items() if other != label})
 
     def _get_room(self, label: str) -> RegisteredRoom:
         self._check_readable()
@@ -164,7 +164,7 @@ class RoomRegistry:
 
     def _save_room(self, label: str, room: RegisteredRoom) -> None:
         self._check_readable()
-        self._kept.save({**self.by_label, label: room})
+        self._saved.save({**self.by_label, label: room})
 
     def _check_readable(self) -> None:
         if self.error:
@@ -176,9 +176,9 @@ def is_room_label(text: str) -> bool:
     return _LABEL.fullmatch(text) is not None
 
 
-def _get_day(at: int) -> int:
+def _get_day(timestamp: int) -> int:
     """Return the beginning of the day (UTC) in which a time lies, both in s since 1970.
 
     The registry stores only days, since a host need not know at which time people meet.
     """
-    return at - at % 86_400
+    return timestamp - timestamp % 86_400

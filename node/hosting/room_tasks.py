@@ -1,7 +1,7 @@
-"""Tasks of the process of a hosted council, also when no one opens its pages: counting votes, notifying phones, and
-deleting the council if it is no longer used.
+"""The tasks of a hosted council's process, which are due even if no one opens its pages.
 
-Tasks other than counting are called errands.
+They are counting votes, notifying phones, and deleting the council if it is no longer used. Tasks other than counting
+are called errands.
 """
 
 from collections.abc import Iterator, Sequence
@@ -38,7 +38,7 @@ class RoomTasks:
         This server may count the votes of such a council although no one opens its pages here.
         """
         service = self._node.service
-        for council in {one.council for one in arrivals if one.source is not None}:
+        for council in {arrival.council for arrival in arrivals if arrival.source is not None}:
             head = service.councils[council].head
             if head.seats and any(teller.node == service.node for teller in head.tellers):
                 self.used = service.clock() // 1000
@@ -65,10 +65,10 @@ class RoomTasks:
         """
         return self.find_removal_time() <= self._node.clock.get_certain_time()
 
-    def is_counting(self, soon: int) -> bool:
-        """Return whether a vote is being counted now, or ends within `soon` ms."""
+    def is_counting(self, within_ms: int) -> bool:
+        """Return whether a vote is being counted now, or ends within `within_ms`."""
         now = self._node.service.clock()
-        return any(at <= now + soon for at in self._list_counts())
+        return any(at <= now + within_ms for at in self._list_count_times())
 
     def has_errands(self) -> bool:
         """Return whether a task other than counting votes is due now, such as a notification."""
@@ -82,7 +82,7 @@ class RoomTasks:
 
         exchange: when to sync with other computers (ms since 1970), or None if there are none.
         """
-        now, counts = self._node.service.clock(), self._list_counts()
+        now, counts = self._node.service.clock(), self._list_count_times()
         others = [*self._list_errands(), *self._list_missed_ends(now), self.find_removal_time()]
         if exchange is not None:
             others.append(exchange)
@@ -100,12 +100,14 @@ class RoomTasks:
         now: in ms since 1970.
         """
         for council in self._node.service.councils.values():
-            yield from (one.current.deadline for one in council.box.running.values() if one.current.deadline <= now)
+            yield from (
+                ballot.current.deadline for ballot in council.box.running.values() if ballot.current.deadline <= now
+            )
 
-    def _list_counts(self) -> list[int]:
+    def _list_count_times(self) -> list[int]:
         return [at for at in (self._node.teller.next_wake, self.find_next_end()) if at is not None]
 
     def _list_errands(self) -> list[int]:
         messages = (find_next_message_time(self._hall), find_next_chat_time(self._hall))
-        returns = [one.at for one in list_scheduled_returns(self._node.service)]
+        returns = [scheduled.at for scheduled in list_scheduled_returns(self._node.service)]
         return [*returns, *(at for at in messages if at is not None)]

@@ -53,7 +53,7 @@ if TYPE_CHECKING:
 
 log: Final = logging.getLogger("folkmoot.hosting")
 _MAX_LONELY: Final = 50
-"""The highest number of hosted councils with at most one person. A new one replaces the oldest."""
+"""The maximum number of hosted councils with at most one person. A new one replaces the oldest."""
 _ROOM_BYTES: Final = 60_000_000
 """The free memory, in bytes, that is needed to start the process of another hosted council."""
 _MEMORY_CHECK_SECONDS: Final = 1.0
@@ -92,23 +92,23 @@ class AwakeRoom:
     sending: trio.Lock = field(default_factory=trio.Lock)
     is_ending: bool = False
 
-    async def hand_over(self, phone: trio.SocketStream, first: bytes) -> None:
+    async def hand_over(self, phone: trio.SocketStream, first_bytes: bytes) -> None:
         """Pass a phone's socket to the hosted council's process.
 
-        first: the phone's client token (a text that stands for its IP address), followed by the bytes that were already
-            read from the connection.
+        first_bytes: the phone's client token (a text that stands for its IP address), followed by the bytes that were
+            already read from the connection.
         """
-        async with self.sending:  # only one task can wait for a socket
+        async with self.sending:  # Only one task at a time can wait for a socket.
             while True:
                 with contextlib.suppress(BlockingIOError):
-                    socket.send_fds(self.line, [first], [phone.socket.fileno()])
+                    socket.send_fds(self.line, [first_bytes], [phone.socket.fileno()])
                     return
                 await trio.lowlevel.wait_writable(self.line.fileno())
 
     def end(self) -> None:
         """Ask the hosted council's process to exit, and hand it no more connections from phones."""
         self.is_ending = True
-        with contextlib.suppress(OSError):  # it has just ended
+        with contextlib.suppress(OSError):  # The process has just ended.
             self.line.shutdown(socket.SHUT_WR)
 
 
@@ -117,7 +117,7 @@ class Rooms:
 
     launcher: the socket to the process that starts them.
     entrance: where the server's gateway accepts connections.
-    most: how many councils there can be.
+    max_rooms: the maximum number of councils.
     """
 
     def __init__(
@@ -128,7 +128,7 @@ class Rooms:
         entrance: HostEntrance,
         build_start_page: "Callable[[Rooms], StartPage]",
         notice: HostNotice,
-        most: int,
+        max_rooms: int,
         faults: FaultCounter,
         now: Callable[[], float] = time.time,
     ) -> None:
@@ -138,13 +138,13 @@ class Rooms:
         self.shared_user = ""
         """Why all hosted councils use the same Unix user, as a clause to show. Empty if each has its own."""
         launcher.setblocking(False)
-        self._launcher, self._home, self._notice, self._most, self._now = launcher, home, notice, most, now
+        self._launcher, self._home, self._notice, self._max_rooms, self._now = launcher, home, notice, max_rooms, now
         self._domain, self._port = entrance.domain, "" if entrance.port == 443 else f":{entrance.port}"
         self._entrance = entrance
         self._faults = faults
         self._awake: dict[str, AwakeRoom] = {}
         self._schedule = WakeSchedule()
-        self._found: set[str] = set()
+        self._existing_labels: set[str] = set()
         """The labels of the hosted councils whose homes existed when the host started."""
         self._changed = trio.Event()
         self._ended = trio.Event()
@@ -188,11 +188,11 @@ class Rooms:
     async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Start each hosted council when it has something to do, until cancelled. Then end all of them."""
         async with trio.open_nursery() as nursery:
-            self._ward = IsolatedNursery(nursery, "gate", self._faults)
+            self._tasks = IsolatedNursery(nursery, "gate", self._faults)
             nursery.start_soon(self._follow_launcher)
-            self._ward.keep_running(self._wake_in_time)
-            self._ward.keep_running(self._start_page.serve)
-            self._ward.keep_running(self._start_page.administration.run)
+            self._tasks.keep_running(self._wake_in_time)
+            self._tasks.keep_running(self._start_page.serve)
+            self._tasks.keep_running(self._start_page.administration.run)
             await self._send(ListRooms())
             task_status.started()
             try:
@@ -207,8 +207,8 @@ class Rooms:
 
     def has_moved(self, name: str) -> bool:
         """Return whether the council with this host name has moved from this server to another computer."""
-        known = self.registry.by_label.get(self._find_label(name))
-        return known is not None and bool(known.moved)
+        record = self.registry.by_label.get(self._find_label(name))
+        return record is not None and bool(record.moved)
 
     def _find_label(self, name: str) -> str:
         """Return the label (subdomain) of the hosted council with this host name. Empty if there is none."""
@@ -222,22 +222,22 @@ class Rooms:
         """
         return f"https://{label}.{self._domain}{self._port}"
 
-    async def accept_phone(self, name: str, phone: trio.SocketStream, mark: str, said: bytes) -> None:
+    async def accept_phone(self, name: str, phone: trio.SocketStream, token: str, received: bytes) -> None:
         """Hand a phone's connection to the hosted council with the host name `name`, or to the start page.
 
-        mark: the phone's client token (a text that stands for its IP address).
-        said: the bytes that were already read from its connection.
+        token: the phone's client token (a text that stands for its IP address).
+        received: the bytes that were already read from its connection.
         """
         label = self._find_label(name)
         for _ in range(_MAX_ATTEMPTS):
-            known = self.registry.by_label.get(label)
-            if known is None or known.blocked or known.moved or self.paused or self.registry.error:
-                return await self._start_page.accept_phone(phone, mark, said)
+            record = self.registry.by_label.get(label)
+            if record is None or record.blocked or record.moved or self.paused or self.registry.error:
+                return await self._start_page.accept_phone(phone, token, received)
             room = await self._wake(label)
             room.phones += 1
             room.last_phone = trio.current_time()
             try:
-                return await room.hand_over(phone, mark.encode() + said)
+                return await room.hand_over(phone, token.encode() + received)
             except (BrokenPipeError, ConnectionResetError, trio.ClosedResourceError):
                 await room.ended.wait()
         return None
@@ -251,10 +251,10 @@ class Rooms:
             raise Refused("host-closed", self.paused)
         if measure_disk_use(self._home) >= FULL_DISK:
             raise Refused("host-full", "This server has no room for another council: its disk is nearly full.")
-        async with self._creating:  # otherwise, several new councils would take the place of the same old one
+        async with self._creating:  # Otherwise several new councils would replace the same old one.
             await self._replace_lonely_rooms()
-            if len(self.registry.by_label) >= self._most:
-                raise Refused("host-full", f"This server already has {self._most} councils, which is its limit.")
+            if len(self.registry.by_label) >= self._max_rooms:
+                raise Refused("host-full", f"This server already has {self._max_rooms} councils, which is its limit.")
             label = self.registry.choose_label()
             created = await self._ask(CreateRoom(label), RoomCreated)
             if created.error:
@@ -271,9 +271,9 @@ class Rooms:
         if room is None:
             return
         room.end()
-        with trio.move_on_after(_END_SECONDS) as waiting:
+        with trio.move_on_after(_END_SECONDS) as timeout:
             await room.ended.wait()
-        if waiting.cancelled_caught:
+        if timeout.cancelled_caught:
             await self._send(KillRoom(label))
             await room.ended.wait()
 
@@ -284,7 +284,7 @@ class Rooms:
         """
         async with self._removing:
             if label not in self.registry.by_label:
-                return  # its own request to be deleted was faster
+                return  # The council has already been deleted at its own request.
             await self.end_room(label)
             self._schedule.remove_room(label)
             removed = await self._ask(RemoveRoom(label), RoomRemoved)
@@ -295,24 +295,24 @@ class Rooms:
     async def _replace_lonely_rooms(self) -> None:
         """Delete the oldest hosted councils with at most one member, if there are too many or the server is full.
 
-        Councils that were never founded go first. So someone who keeps pressing "Start" displaces their own councils,
+        Councils that were never founded go first. Someone who keeps pressing "Start" thus displaces their own councils,
         and not that of a group that is about to begin.
         """
         rooms = self.registry.by_label
         lonely = sorted((label for label in rooms if rooms[label].people <= 1), key=lambda label: rooms[label].people)
-        surplus = max(len(lonely) + 1 - _MAX_LONELY, len(rooms) + 1 - self._most, 0)
+        surplus = max(len(lonely) + 1 - _MAX_LONELY, len(rooms) + 1 - self._max_rooms, 0)
         for label in lonely[:surplus]:
             if label not in self.registry.by_label:
-                continue  # it was deleted while others were
+                continue  # It has been deleted in the meantime.
             if label not in self._awake and not rooms[label].people:
-                await self.remove_room(label)  # nobody has founded a council there
+                await self.remove_room(label)  # No council was founded there.
                 continue
             room = await self._wake(label)
-            with contextlib.suppress(OSError):  # it has just ended
+            with contextlib.suppress(OSError):  # The process has just ended.
                 room.line.send(GIVE_WAY)
             with trio.move_on_after(_END_SECONDS):
                 await room.ended.wait()
-            async with self._removing:  # until its home is deleted
+            async with self._removing:  # Wait until its data folder is deleted.
                 pass
 
     async def _wake(self, label: str) -> AwakeRoom:
@@ -330,20 +330,20 @@ class Rooms:
         return room
 
     async def _start(self, label: str) -> None:
-        known = self.registry.by_label[label]
+        record = self.registry.by_label[label]
         ours, theirs = create_socket_pair()
         ours.setblocking(False)
         room = self._awake[label] = AwakeRoom(ours)
         self._schedule.remove_room(label)
         with theirs:
-            trusted = self._start_page.administration.is_clock_right()
-            about = self._describe(label, known)
-            start = StartRoom(label, about, known.since, known.used, trusted, self._entrance)
+            is_clock_right = self._start_page.administration.is_clock_right()
+            about = self._describe(label, record)
+            start = StartRoom(label, about, record.since, record.used, is_clock_right, self._entrance)
             await self._send(start, theirs)
-        self._ward.start_isolated(self._follow_room, label, room)
+        self._tasks.start_isolated(self._follow_room, label, room)
 
-    def _describe(self, label: str, known: RegisteredRoom) -> HostedRoom:
-        return HostedRoom(self.get_address(label), self._notice, known.closed, known.closed_until, known.move)
+    def _describe(self, label: str, record: RegisteredRoom) -> HostedRoom:
+        return HostedRoom(self.get_address(label), self._notice, record.closed, record.closed_until, record.move)
 
     async def _free_memory(self) -> None:
         """If memory is short, ask idle processes of hosted councils to exit, and wait until enough memory is free.
@@ -354,7 +354,7 @@ class Rooms:
             while self._is_memory_short():
                 others = sorted(self._awake.values(), key=lambda room: room.last_phone)
                 for room in others[: 1 + len(others) // 4]:
-                    with contextlib.suppress(OSError):  # it has just ended, or is busy
+                    with contextlib.suppress(OSError):  # The process has just ended, or is busy.
                         room.line.send(REST)
                 with trio.move_on_after(_MEMORY_CHECK_SECONDS):
                     await self._ended.wait()
@@ -377,7 +377,7 @@ class Rooms:
             for label in [] if self.paused else self._schedule.list_due(self._now()):
                 await self._starts.acquire()
                 self._schedule.remove_room(label)
-                self._ward.start_isolated(self._wake_for_task, label)
+                self._tasks.start_isolated(self._wake_for_task, label)
             with trio.move_on_after(min(max(0.0, self._schedule.find_next_time() - self._now()), _CHECK_SECONDS)):
                 await changed.wait()
 
@@ -389,8 +389,8 @@ class Rooms:
         label: the council's subdomain.
         """
         try:
-            known = self.registry.by_label[label]
-            if not (known.blocked or known.moved):
+            record = self.registry.by_label[label]
+            if not (record.blocked or record.moved):
                 room = await self._wake(label)
                 with trio.move_on_after(_START_SECONDS):
                     await room.answered.wait()
@@ -408,7 +408,7 @@ class Rooms:
                 report: RoomReport = msgspec.json.decode(data, type=RoomReport)
                 match report:
                     case RoomState(people, used, moved):
-                        with self._ward.isolate("the use of a room"):  # a full disk must not end the room
+                        with self._tasks.isolate("the use of a room"):  # A full disk must not end the process.
                             self.registry.record_use(label, people, used)
                             if moved:
                                 self.registry.record_move(label)
@@ -417,7 +417,7 @@ class Rooms:
                         room.end()
                     case RemovalRequest() if not room.is_ending:
                         room.end()
-                        self._ward.start_isolated(self.remove_room, label)
+                        self._tasks.start_isolated(self.remove_room, label)
             await room.ended.wait()
         finally:
             room.answered.set()
@@ -435,20 +435,21 @@ class Rooms:
         report: LauncherReport = msgspec.json.decode(data, type=LauncherReport)
         match report:
             case RoomFound(label, wake, user):
-                self._found.add(label)
-                self.registry.add_room(label, user)  # after a restore from a backup it may be new, or have another user
-                self._plan(label, wake)
+                self._existing_labels.add(label)
+                # After a restore from a backup, the council may be unregistered or have another user.
+                self.registry.add_room(label, user)
+                self._schedule_wake(label, wake)
             case RoomEnded(label, wake):
                 if (room := self._awake.pop(label, None)) is not None:
                     room.is_ending = True
                     room.ended.set()
                     self._ended.set()
                     self._ended = trio.Event()
-                self._plan(label, wake)
+                self._schedule_wake(label, wake)
             case AllFound(problem):
                 self.shared_user = problem
-                for label in self.registry.by_label.keys() - self._found:
-                    if not self.registry.by_label[label].people:  # a backup leaves out rooms without a council
+                for label in self.registry.by_label.keys() - self._existing_labels:
+                    if not self.registry.by_label[label].people:  # A backup leaves out rooms without a council.
                         self.registry.remove_room(label)
                 if problem:
                     log.warning(
@@ -460,7 +461,7 @@ class Rooms:
                 self._answered.set()
                 self._answered = trio.Event()
 
-    def _plan(self, label: str, wake: WakeRecord | None) -> None:
+    def _schedule_wake(self, label: str, wake: WakeRecord | None) -> None:
         """Plan when to start a hosted council whose process is not running.
 
         label: the council's subdomain.
@@ -484,7 +485,7 @@ class Rooms:
             while True:
                 await trio.lowlevel.wait_writable(self._launcher.fileno())
                 with contextlib.suppress(BlockingIOError):
-                    socket.send_fds(self._launcher, [msgspec.json.encode(request)], [one.fileno() for one in files])
+                    socket.send_fds(self._launcher, [msgspec.json.encode(request)], [file.fileno() for file in files])
                     return
 
     async def _end_all(self) -> None:
@@ -498,12 +499,12 @@ class Rooms:
             await self._send(KillRoom(label))
 
 
-async def _receive(line: socket.socket) -> bytes:
+async def _receive(channel: socket.socket) -> bytes:
     """Return the next message from a socket, or no bytes if the process at the other end has ended."""
     while True:
-        await trio.lowlevel.wait_readable(line.fileno())
+        await trio.lowlevel.wait_readable(channel.fileno())
         try:
-            return line.recv(MAX_MESSAGE_BYTES)
+            return channel.recv(MAX_MESSAGE_BYTES)
         except BlockingIOError:
             continue
         except ConnectionResetError:

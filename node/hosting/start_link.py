@@ -21,9 +21,9 @@ class StartLink:
     It is stored in the database, so that a restored server has the same link.
     """
 
-    def __init__(self, notes: NodeMetadata) -> None:
-        self._notes = notes
-        self._secret = (notes.load_fact(_FACT) or b"").decode() or self.replace()
+    def __init__(self, metadata: NodeMetadata) -> None:
+        self._metadata = metadata
+        self._secret = (metadata.load_fact(_FACT) or b"").decode() or self.replace()
 
     @property
     def path(self) -> str:
@@ -37,5 +37,5 @@ class StartLink:
     def replace(self) -> str:
         """Make a new link, and return its secret part. The old link stops working."""
         self._secret = "".join(secrets.choice(_LETTERS) for _ in range(_LENGTH))
-        self._notes.save_fact(_FACT, self._secret.encode())
+        self._metadata.save_fact(_FACT, self._secret.encode())
         return self._secret

@@ -52,16 +52,18 @@ class StartPage:
     ) -> None:
         self.administration: Final = administration
         self._application, self._certificate, self._faults = application, certificate, faults
-        self._come, self._phones = trio.open_memory_channel[PhoneConnection](0)
+        self._phone_sender, self._phones = trio.open_memory_channel[PhoneConnection](0)
 
-    async def accept_phone(self, phone: trio.SocketStream, mark: str, said: bytes) -> None:
+    async def accept_phone(self, phone: trio.SocketStream, token: str, received: bytes) -> None:
         """Take over a phone's connection, and queue it for the web server of the start page.
 
-        mark: the phone's client token (a text that stands for its IP address).
-        said: the bytes that were already read from its connection.
+        token: the phone's client token (a text that stands for its IP address).
+        received: the bytes that were already read from its connection.
         """
-        own = socket.socket(fileno=os.dup(phone.socket.fileno()))  # the gateway closes the other one
-        await self._come.send(PhoneConnection(trio.SocketStream(trio.socket.from_stdlib_socket(own)), mark, said))
+        duplicate = socket.socket(fileno=os.dup(phone.socket.fileno()))  # The gateway closes the original.
+        await self._phone_sender.send(
+            PhoneConnection(trio.SocketStream(trio.socket.from_stdlib_socket(duplicate)), token, received)
+        )
 
     async def serve(self) -> None:
         """Serve the page on which people start a council to the connections from `accept_phone`, until cancelled.
