@@ -1,7 +1,7 @@
-"""Tasks that each deal with one thing (a peer, a record, a connection, a file): a fault ends only that task.
+"""Run tasks that each handle one peer, record, connection or file, so that an error ends only that task.
 
-In one of trio's own nurseries, an exception in any task ends all of them, and so the node. Here only `FATAL_ERRORS` and
-cancellation are passed on. Everything else is logged once and counted; `keep_running` then tries again, less and less often.
+In a plain trio nursery, an exception in any task ends all of them, and with them the node. Here only `FATAL_ERRORS` and
+cancellation propagate. Other errors are logged once and counted, and `keep_running` retries with a growing delay.
 """
 
 import logging
@@ -42,10 +42,10 @@ PART_DESCRIPTIONS: Final = {
     "teller": "counted or confirmed a decision",
 }
 """What each part of the node was doing when an error occurred in it, as words for a sentence."""
-_SORTS: Final = 256  # kinds of errors that are remembered as logged; strangers may cause more
+_MAX_LOGGED_KINDS: Final = 256  # Remote peers could otherwise make the set of logged errors grow without limit.
 
 _Task = Callable[..., Awaitable[Any]]
-_Sort = tuple[str, ...]
+_FaultKey = tuple[str, ...]
 _T = TypeVar("_T")
 _R = TypeVar("_R")
 
@@ -68,7 +68,7 @@ class FaultCounter:
         """Part of the node -> the number of errors there."""
         self.latest: dict[str, str] = {}
         """Part of the node -> the last error there, on one line."""
-        self._named: set[_Sort] = set()
+        self._named: set[_FaultKey] = set()
 
     def record_fault(self, part: str, about: str, error: Exception) -> None:
         """Count an exception that the node survived, and log it. Each kind is logged with its traceback only once.
@@ -78,11 +78,11 @@ class FaultCounter:
         """
         self.counts[part] += 1
         self.latest[part] = " ".join(f"{about}: {_format_fault(error)}".split())[:300]
-        sort = (part, *_identify_fault(error))
-        if sort in self._named or len(self._named) >= _SORTS:
+        key = (part, *_identify_fault(error))
+        if key in self._named or len(self._named) >= _MAX_LOGGED_KINDS:
             log.debug("An error ended one task again (%s): %s", part, self.latest[part])
             return
-        self._named.add(sort)
+        self._named.add(key)
         log.error("An error ended one task, and the node continues (%s): %s", part, self.latest[part], exc_info=error)
 
     def build_each(self, part: str, about: str, items: Iterable[_T], build: Callable[[_T], _R]) -> list[_R]:
@@ -91,11 +91,11 @@ class FaultCounter:
         part: the subsystem that does the work, such as `features`.
         about: what is being processed, such as `a pending item`, for the log.
         """
-        found = list[_R]()
+        results = list[_R]()
         for item in items:
             with self.isolate(part, about):
-                found.append(build(item))
-        return found
+                results.append(build(item))
+        return results
 
     @contextmanager
     def isolate(self, part: str, about: str, expected: tuple[type[Exception], ...] = ()) -> Iterator[IsolationResult]:
@@ -107,23 +107,23 @@ class FaultCounter:
         about: what is being processed, such as `a pending item`, for the log.
         expected: exceptions that the caller handles. They are raised, and not counted.
         """
-        trial = IsolationResult()
+        result = IsolationResult()
         try:
-            yield trial
+            yield result
         except expected:
             raise
         except BaseExceptionGroup as errors:
-            # A group may contain errors beside a cancellation, or beside a fatal error.
-            ground, faults = errors.split(_is_fatal)
+            # A group may contain ordinary errors together with a cancellation or a fatal error.
+            fatal, faults = errors.split(_is_fatal)
             if isinstance(faults, ExceptionGroup):
-                trial.fault = faults
+                result.fault = faults
                 self.record_fault(part, about, faults)
-            if ground is not None:
-                raise ground from None
+            if fatal is not None:
+                raise fatal from None
         except FATAL_ERRORS:
             raise
-        except Exception as error:  # noqa: BLE001  # that is what this is for
-            trial.fault = error
+        except Exception as error:  # noqa: BLE001  # Catching every error is the purpose of this method.
+            result.fault = error
             self.record_fault(part, about, error)
 
 
@@ -175,21 +175,21 @@ class IsolatedNursery:
             await task(*args)
 
     async def _keep(self, task: _Task, args: tuple[Any, ...], within: trio.CancelScope | None) -> None:
-        wait = self.FIRST_DELAY
+        delay = self.FIRST_DELAY
         with within or nullcontext():
             while True:
-                begun = trio.current_time()
-                with self.isolate(_get_task_name(task)) as trial:
+                started_at = trio.current_time()
+                with self.isolate(_get_task_name(task)) as result:
                     await task(*args)
-                if trial.fault is None:
+                if result.fault is None:
                     return
-                if trio.current_time() - begun > self.MAX_DELAY:
-                    wait = self.FIRST_DELAY
-                await trio.sleep(wait)
-                wait = min(self.MAX_DELAY, 2 * wait)
+                if trio.current_time() - started_at > self.MAX_DELAY:
+                    delay = self.FIRST_DELAY
+                await trio.sleep(delay)
+                delay = min(self.MAX_DELAY, 2 * delay)
 
     async def _start(self, task: _Task, args: tuple[Any, ...], task_status: "TaskStatus[Any]") -> None:
-        status = _Status(task_status)
+        status = _TrackedStatus(task_status)
         try:
             await task(*args, task_status=status)
         except Exception as error:
@@ -199,7 +199,7 @@ class IsolatedNursery:
                 raise error from None
 
 
-class _Status:
+class _TrackedStatus:
     """A `TaskStatus` of trio that also stores, in `begun`, whether the task has started."""
 
     def __init__(self, status: "TaskStatus[Any]") -> None:
@@ -227,16 +227,16 @@ def _format_fault(error: BaseException) -> str:
     return "; ".join(dict.fromkeys(f"{type(leaf).__name__}: {leaf}" for leaf in flatten_exceptions(error)))
 
 
-def _identify_fault(error: BaseException) -> _Sort:
+def _identify_fault(error: BaseException) -> _FaultKey:
     """Return a key by which repeats of an error are recognised: the type and source line of each exception in it."""
-    sort = []
+    origins = []
     for leaf in flatten_exceptions(error):
-        place = leaf.__traceback__
-        while place is not None and place.tb_next is not None:
-            place = place.tb_next
-        where = "" if place is None else f"{place.tb_frame.f_code.co_filename}:{place.tb_lineno}"
-        sort.append(f"{type(leaf).__name__} {where}")
-    return tuple(sorted(set(sort)))
+        traceback = leaf.__traceback__
+        while traceback is not None and traceback.tb_next is not None:
+            traceback = traceback.tb_next
+        location = "" if traceback is None else f"{traceback.tb_frame.f_code.co_filename}:{traceback.tb_lineno}"
+        origins.append(f"{type(leaf).__name__} {location}")
+    return tuple(sorted(set(origins)))
 
 
 def flatten_exceptions(error: BaseException) -> list[BaseException]:

@@ -1,4 +1,4 @@
-"""Find the things that a typed name can mean: the same way for councils, people, texts, ballots and options."""
+"""Find the items that a typed name can refer to: councils, people, texts, ballots and options."""
 
 import re
 import unicodedata
@@ -13,7 +13,7 @@ _ID_PREFIXES: Final = ("bafyrei", "did:key:", "z6Mk")
 """The prefixes of ids and keys."""
 _PUNCTUATION: Final = str.maketrans("\u2018\u2019\u02bc\u201c\u201d\u201e\u2010\u2011\u2013\u2014", "'''\"\"\"----")
 """Characters that phones and word processors use in place of those on the keyboard."""
-_PAIRS: Final = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue", "ø": "oe", "å": "aa"})
+_DIGRAPHS: Final = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue", "ø": "oe", "å": "aa"})
 _MAX_CACHED_LENGTH: Final = 100
 """The longest text whose normalized form is cached, in characters. Most titles are shorter."""
 _PLAIN_LETTERS: Final = str.maketrans({"ø": "o", "ł": "l", "đ": "d", "ı": "i", "æ": "ae", "œ": "oe"})
@@ -55,11 +55,11 @@ def split_words(text: str) -> list[str]:
     """Return the words and numbers of a text, without the characters between them."""
     if text.isascii():
         return re.findall(r"[^\W_]+", text)
-    found, inside = list[str](), False
+    chars, is_in_word = list[str](), False
     for letter in text:
-        inside = letter.isalnum() or (inside and is_vowel_sign(letter))
-        found.append(letter if inside else " ")
-    return "".join(found).split()
+        is_in_word = letter.isalnum() or (is_in_word and is_vowel_sign(letter))
+        chars.append(letter if is_in_word else " ")
+    return "".join(chars).split()
 
 
 def list_spellings(text: str) -> frozenset[str]:
@@ -67,83 +67,87 @@ def list_spellings(text: str) -> frozenset[str]:
 
     For example, `Tür "grün"?` is typed as `tur grun` or `tuer gruen`.
     """
-    called = normalized_name(text)
+    normalized = normalized_name(text)
     return frozenset(
-        " ".join(split_words(re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFKD", letters))))
-        for letters in (called.translate(_PLAIN_LETTERS), called.translate(_PAIRS).translate(_PLAIN_LETTERS))
+        " ".join(split_words(re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFKD", variant))))
+        for variant in (normalized.translate(_PLAIN_LETTERS), normalized.translate(_DIGRAPHS).translate(_PLAIN_LETTERS))
     )
 
 
-def is_copied_id(given: str) -> bool:
+def is_copied_id(query: str) -> bool:
     """Return whether a typed text looks like an id or a key: it begins with `bafyrei`, `did:key:` or `z6Mk`.
 
     It also needs more than seven characters. Such a text is looked up as an id, even if a member has chosen it as a
     name.
     """
-    return len(given) > len(_ID_PREFIXES[0]) and given.startswith(_ID_PREFIXES)
+    return len(query) > len(_ID_PREFIXES[0]) and query.startswith(_ID_PREFIXES)
 
 
-def match_whole_names(things: Sequence[_T], given: str, names: Callable[[_T], Iterable[str | None]]) -> list[_T]:
-    """Return the things that have exactly the name `given`.
+def match_whole_names(items: Sequence[_T], query: str, names: Callable[[_T], Iterable[str | None]]) -> list[_T]:
+    """Return the items that have exactly the name `query`.
 
     A match on a more important name hides matches on less important ones. A match letter for letter, including
     capitals, hides those that only match after normalization.
 
-    names: returns all names of a thing, the most important first.
+    names: returns all names of an item, the most important first.
     """
-    wanted = normalized_name(given)
-    known = [(thing, [normalized_name(name or "") for name in names(thing)]) for thing in things]
-    for place in range(max((len(called) for _, called in known), default=0)):
-        found = [thing for thing, called in known if wanted and called[place : place + 1] == [wanted]]
-        letters = unicodedata.normalize("NFC", given).strip()
+    wanted = normalized_name(query)
+    candidates = [(item, [normalized_name(name or "") for name in names(item)]) for item in items]
+    for rank in range(max((len(item_names) for _, item_names in candidates), default=0)):
+        matches = [item for item, item_names in candidates if wanted and item_names[rank : rank + 1] == [wanted]]
+        literal = unicodedata.normalize("NFC", query).strip()
         exact = [
-            thing for thing in found if unicodedata.normalize("NFC", list(names(thing))[place] or "").strip() == letters
+            item for item in matches if unicodedata.normalize("NFC", list(names(item))[rank] or "").strip() == literal
         ]
-        if found:
-            return exact or found
+        if matches:
+            return exact or matches
     return []
 
 
 def find_by_name(
-    things: Sequence[_T],
-    given: str,
+    items: Sequence[_T],
+    query: str,
     names: Callable[[_T], Iterable[str | None]],
     ids: Callable[[_T], Iterable[str]] = lambda _: (),
 ) -> list[_T]:
-    """Return the `things` that the typed text `given` can mean: one, several that match equally well, or none.
+    """Return the `items` that the typed text `query` can mean: one, several that match equally well, or none.
 
     A copied id or key has priority. Otherwise someone could take another's place by using it as a name. Next come whole
     names, beginnings of names, beginnings of words in names, and ids without the prefix that all ids share. Names with
     another spelling come last.
 
-    names, ids: functions that return the names and the ids of a thing.
+    names, ids: functions that return the names and the ids of an item.
     """
-    if is_copied_id(given):
-        return [thing for thing in things if any(_has_id_prefix(id, given) for id in ids(thing))]
-    wanted = normalized_name(given)
+    if is_copied_id(query):
+        return [item for item in items if any(_has_id_prefix(id, query) for id in ids(item))]
+    wanted = normalized_name(query)
     if not wanted:
         return []
-    called = [(thing, [normalized_name(name) for name in names(thing) if name]) for thing in things]
-    if same := [thing for thing, known in called if wanted in known]:
-        return match_whole_names(same, given, names)
+    candidates = [(item, [normalized_name(name) for name in names(item) if name]) for item in items]
+    if exact := [item for item, item_names in candidates if wanted in item_names]:
+        return match_whole_names(exact, query, names)
     return (
-        [thing for thing, known in called if any(name.startswith(wanted) for name in known)]
-        or [thing for thing, known in called if any(f" {wanted}" in f" {name}" for name in known)]
-        or [thing for thing in things if any(_has_id_prefix(id, given.strip()) for id in ids(thing))]
-        or [thing for thing, known in called if any(_is_spelled_alike(name, wanted) for name in known)]
+        [item for item, item_names in candidates if any(name.startswith(wanted) for name in item_names)]
+        or [item for item, item_names in candidates if any(f" {wanted}" in f" {name}" for name in item_names)]
+        or [item for item in items if any(_has_id_prefix(id, query.strip()) for id in ids(item))]
+        or [item for item, item_names in candidates if any(_is_spelled_alike(name, wanted) for name in item_names)]
     )
 
 
-def _is_spelled_alike(name: str, given: str) -> bool:
-    """Return whether `name`, or a word in it, begins with `given` when accents and punctuation are disregarded.
+def _is_spelled_alike(name: str, query: str) -> bool:
+    """Return whether `name`, or a word in it, begins with `query` when accents and punctuation are disregarded.
 
     For example, both `mul` and `muel` match `Anna Müller`.
     """
-    return any(part and f" {part}" in f" {known}" for part in list_spellings(given) for known in list_spellings(name))
+    return any(
+        query_form and f" {query_form}" in f" {name_form}"
+        for query_form in list_spellings(query)
+        for name_form in list_spellings(name)
+    )
 
 
-def _has_id_prefix(id: str, given: str) -> bool:
-    """Return whether the typed text `given` is the beginning of `id`, an id or a public key.
+def _has_id_prefix(id: str, query: str) -> bool:
+    """Return whether the typed text `query` is the beginning of `id`, an id or a public key.
 
     It may leave out the `bafyrei` with which ids begin, or the `did:key:` of keys. For a key it needs more than four
     characters.
@@ -151,5 +155,5 @@ def _has_id_prefix(id: str, given: str) -> bool:
     bare = id.removeprefix("did:key:")
     if bare != id or id.startswith("z6Mk"):
         # Nearly all keys begin alike, so these few letters identify no one.
-        return len(given) > len("z6Mk") and (id.startswith(given) or bare.startswith(given))
-    return id.startswith(given) or id.removeprefix("bafyrei").startswith(given)
+        return len(query) > len("z6Mk") and (id.startswith(query) or bare.startswith(query))
+    return id.startswith(query) or id.removeprefix("bafyrei").startswith(query)

@@ -17,10 +17,10 @@ from protocol.ids import format_node_key, parse_node_key
 PeerKey = bytes
 """A node's Ed25519 public key, 32 bytes. Its PeerId is derived from this key."""
 
-_NAMES = ("dns", "dns4", "dns6")
-_LONGEST = 512
-# Networks without IPv4 reach it through these addresses, which end with the IPv4 address (RFC 6052).
-_TRANSLATED = IPv6Network("64:ff9b::/96")
+_DNS_KINDS = ("dns", "dns4", "dns6")
+_MAX_LENGTH = 512
+# IPv6-only networks reach IPv4 hosts through these addresses, which end with the IPv4 address (RFC 6052).
+_NAT64_PREFIX = IPv6Network("64:ff9b::/96")
 # The name of a network interface, after an address that is valid only on its network.
 _ZONE = re.compile("[A-Za-z0-9_.-]*")
 
@@ -35,13 +35,13 @@ class Address:
     peer: PeerKey | None
 
     def __str__(self) -> str:
-        end = f"/p2p/{format_node_key(self.peer)}" if self.peer is not None else ""
-        return f"/{self.kind}/{self.host}/tcp/{self.port}{end}"
+        suffix = f"/p2p/{format_node_key(self.peer)}" if self.peer is not None else ""
+        return f"/{self.kind}/{self.host}/tcp/{self.port}{suffix}"
 
 
 def resolve_name(name: str) -> list[str]:
     """Return the IP addresses of a host name. Raise `OSError` if there are none. This blocks."""
-    return sorted({str(found[4][0]) for found in socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)})
+    return sorted({str(info[4][0]) for info in socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)})
 
 
 def find_local_ip(addresses: Iterable[str]) -> str:
@@ -49,7 +49,7 @@ def find_local_ip(addresses: Iterable[str]) -> str:
 
     addresses: the node's own multiaddrs.
     """
-    ips = [ip_address(parse_address(one).host) for one in addresses if one.startswith("/ip4/")]
+    ips = [ip_address(parse_address(address).host) for address in addresses if address.startswith("/ip4/")]
     return next((str(ip) for ip in ips if ip.is_private and not ip.is_loopback and not ip.is_unspecified), "")
 
 
@@ -60,7 +60,7 @@ def is_public_ip(text: str) -> bool:
     """
     ip = ip_address(text.partition("%")[0])
     if isinstance(ip, IPv6Address):
-        inner = ip.ipv4_mapped or ip.sixtofour or (IPv4Address(ip.packed[-4:]) if ip in _TRANSLATED else None)
+        inner = ip.ipv4_mapped or ip.sixtofour or (IPv4Address(ip.packed[-4:]) if ip in _NAT64_PREFIX else None)
         ip = inner or ip
     return ip.is_global and not ip.is_multicast
 
@@ -71,8 +71,8 @@ def is_own_ip(ip: str) -> bool:
     with socket.socket(family, socket.SOCK_STREAM) as probe:
         try:
             probe.bind((ip, 0))
-        except OSError as fault:
-            return fault.errno != errno.EADDRNOTAVAIL
+        except OSError as error:
+            return error.errno != errno.EADDRNOTAVAIL
     return True
 
 
@@ -84,7 +84,7 @@ def peer_id_text(key: PeerKey) -> str:
 def parse_address(text: str) -> Address:
     """Parse `/ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT[/p2p/PEERID]`. Raise `Malformed` with the reason if it is wrong."""
     parts = text.split("/")
-    if len(text) > _LONGEST or len(parts) not in (5, 7) or parts[0] or parts[3] != "tcp":
+    if len(text) > _MAX_LENGTH or len(parts) not in (5, 7) or parts[0] or parts[3] != "tcp":
         raise _build_error(text, "an address looks like /ip4/192.0.2.7/tcp/4001/p2p/12D3KooW...")
     kind, host, port_text = parts[1], parts[2], parts[4]
     if not (port_text.isascii() and port_text.isdigit() and len(port_text) <= 5 and int(port_text) <= 65535):
@@ -96,9 +96,9 @@ def parse_address(text: str) -> Address:
             host = str(IPv6Address(host))
             if not _ZONE.fullmatch(host.partition("%")[2]):
                 raise ValueError(host)
-        elif kind not in _NAMES:
+        elif kind not in _DNS_KINDS:
             raise _build_error(text, f"it has to start with /ip4, /ip6 or /dns, not /{kind[:20]}")
-        elif not _is_name(host):
+        elif not _is_host_name(host):
             raise _build_error(text, f"{host[:60]!r} is not a valid host name")
     except ValueError:
         raise _build_error(text, f"{host[:60]!r} is not an {kind} address") from None
@@ -110,12 +110,12 @@ def parse_address(text: str) -> Address:
     return Address(kind, host, int(port_text), peer)
 
 
-def _is_name(host: str) -> bool:
+def _is_host_name(host: str) -> bool:
     labels = host.removesuffix(".").split(".")
     return len(host) <= 253 and all(
         label.isascii() and label.replace("-", "a").replace("_", "a").isalnum() and len(label) <= 63 for label in labels
     )
 
 
-def _build_error(text: str, why: str) -> Malformed:
-    return Malformed("address", f"{text[:80]!r} is not a node's address: {why}.")
+def _build_error(text: str, reason: str) -> Malformed:
+    return Malformed("address", f"{text[:80]!r} is not a node's address: {reason}.")

@@ -57,18 +57,18 @@ def load_wake_record(home: Path) -> WakeRecord | None:
     has, so it follows no symbolic link.
     """
     try:
-        folder = os.open(home, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+        folder_fd = os.open(home, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
         try:
-            file = os.open(_FILE, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=folder)
+            fd = os.open(_FILE, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=folder_fd)
         finally:
-            os.close(folder)
+            os.close(folder_fd)
     except OSError:
         return None
-    with open(file, "rb") as opened:
-        found = os.fstat(file)
-        if not stat.S_ISREG(found.st_mode) or found.st_uid != home.stat().st_uid:
+    with open(fd, "rb") as stream:
+        status = os.fstat(fd)
+        if not stat.S_ISREG(status.st_mode) or status.st_uid != home.stat().st_uid:
             return None
         try:
-            return msgspec.json.decode(opened.read(_MAX_BYTES), type=WakeRecord)
+            return msgspec.json.decode(stream.read(_MAX_BYTES), type=WakeRecord)
         except msgspec.MsgspecError:
             return None

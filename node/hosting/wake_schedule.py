@@ -42,14 +42,14 @@ class WakeSchedule:
         label: the council's subdomain.
         record: when it has something to do.
         """
-        count = float("inf") if record is None or record.count is None else record.count / 1000
+        vote_end = float("inf") if record is None or record.count is None else record.count / 1000
         if record is not None and not record.running:
             self._failures.pop(label, None)
-            self._plans[label] = _Plan(count, float("inf") if record.later is None else record.later / 1000)
+            self._plans[label] = _Plan(vote_end, float("inf") if record.later is None else record.later / 1000)
             return
         failures = self._failures[label] = self._failures.get(label, 0) + 1
         pause = 0.0 if failures == 1 else min(2.0**failures, _MAX_PAUSE_SECONDS)
-        self._plans[label] = _Plan(count, now + pause)
+        self._plans[label] = _Plan(vote_end, now + pause)
 
     def remove_room(self, label: str) -> None:
         """Forget the plan for a hosted council that is running or was deleted.
@@ -77,7 +77,7 @@ class WakeSchedule:
         """
         starts = {label: plan.not_before for label, plan in self._plans.items()}
         latest = float("inf")
-        for label, plan in sorted(self._plans.items(), key=lambda one: -one[1].awake_by):
+        for label, plan in sorted(self._plans.items(), key=lambda item: -item[1].awake_by):
             latest = min(plan.awake_by - _MARGIN_SECONDS, latest - _START_SECONDS)
             starts[label] = min(starts[label], max(latest, plan.awake_by - MAX_LEAD_SECONDS))
         return sorted((at, label) for label, at in starts.items())

@@ -22,26 +22,26 @@ def load_catalogue(file: Path) -> tuple["Translations", str]:
     from babel import __version__
     from babel.support import Translations
 
-    source, there = file.read_bytes(), file.parent / "__pycache__" / f"{file.stem}.mo"
-    way, made = __version__.encode() + source, b""
+    source, cache_path = file.read_bytes(), file.parent / "__pycache__" / f"{file.stem}.mo"
+    cache_key, compiled = __version__.encode() + source, b""
     with suppress(OSError):
-        kept = there.read_bytes()
-        if kept[:_DIGEST_SIZE] == sha256(way + kept[_DIGEST_SIZE:]).digest():
-            made = kept[_DIGEST_SIZE:]
-    if not made:
-        made = _compile_catalogue(source, file.stem)
-        _save_compiled(there, sha256(way + made).digest() + made)
-    found = Translations(BytesIO(made))
-    return found, str(found.info().get("language-team", ""))
+        cached = cache_path.read_bytes()
+        if cached[:_DIGEST_SIZE] == sha256(cache_key + cached[_DIGEST_SIZE:]).digest():
+            compiled = cached[_DIGEST_SIZE:]
+    if not compiled:
+        compiled = _compile_catalogue(source, file.stem)
+        _save_compiled(cache_path, sha256(cache_key + compiled).digest() + compiled)
+    translations = Translations(BytesIO(compiled))
+    return translations, str(translations.info().get("language-team", ""))
 
 
 def _compile_catalogue(source: bytes, code: str) -> bytes:
     from babel.messages.mofile import write_mo
     from babel.messages.pofile import read_po
 
-    made = BytesIO()
-    write_mo(made, read_po(BytesIO(source), locale=code))
-    return made.getvalue()
+    buffer = BytesIO()
+    write_mo(buffer, read_po(BytesIO(source), locale=code))
+    return buffer.getvalue()
 
 
 def _save_compiled(path: Path, data: bytes) -> None:
@@ -50,8 +50,8 @@ def _save_compiled(path: Path, data: bytes) -> None:
     Do nothing if `path` is not writable, or if Python is set not to write bytecode.
     """
     if not sys.dont_write_bytecode:
-        part = path.with_suffix(f".{getpid()}")
+        temporary = path.with_suffix(f".{getpid()}")
         with suppress(OSError):
             path.parent.mkdir(exist_ok=True)
-            part.write_bytes(data)
-            part.replace(path)
+            temporary.write_bytes(data)
+            temporary.replace(path)

@@ -11,8 +11,8 @@ from node.calendar_time import to_datetime
 
 SOURCE_LANGUAGE: Final = "en"
 _NOON: Final = 12
-_EVENING: Final = 18
-_WEEK: Final = 7
+_EVENING_HOUR: Final = 18
+_DAYS_PER_WEEK: Final = 7
 _ISOLATE_START: Final = "\u2068"
 _ISOLATE_END: Final = "\u2069"
 """The invisible character that ends a part of a text with its own reading direction.
@@ -105,7 +105,7 @@ class Language:
     def gettext(self, message: str, /, **values: object) -> str:
         """Translate a text. `values` replace its placeholders, such as `%(title)s`."""
         return self.mark_direction(
-            _fill_in(self.adapt_to_values(self._translate(message), values), self.isolate_values(values))
+            _interpolate(self.adapt_to_values(self._translate(message), values), self.isolate_values(values))
         )
 
     def ngettext(self, one: str, many: str, number: int, /, **values: object) -> str:
@@ -114,7 +114,7 @@ class Language:
         The text need not contain the number. `values` replace its placeholders.
         """
         return self.mark_direction(
-            _fill_in(
+            _interpolate(
                 self.adapt_to_values(self._translate_plural(one, many, number), values), self.isolate_values(values)
             )
         )
@@ -140,16 +140,16 @@ class Language:
         """
         return f"{_DIRECTION_MARKS[self.direction]}{text}" if text.startswith(_ISOLATE_START) else text
 
-    def _isolate(self, words: str) -> str:
-        if (self.direction == "ltr" and words.isascii()) or "://" in words:
-            return words  # programs that detect addresses in a mail would include the marks
-        others, within = _RTL_LETTERS if self.direction == "ltr" else _LTR_LETTERS, 0
-        for one in words:
+    def _isolate(self, text: str) -> str:
+        if (self.direction == "ltr" and text.isascii()) or "://" in text:
+            return text  # Programs that detect URLs in a mail would treat the marks as part of the URL.
+        opposite_classes, depth = _RTL_LETTERS if self.direction == "ltr" else _LTR_LETTERS, 0
+        for char in text:
             # Words that are isolated already, such as a name in a list, do not affect the direction.
-            within += (one == _ISOLATE_START) - (one == _ISOLATE_END)
-            if not within and unicodedata.bidirectional(one) in others:
-                return f"{_ISOLATE_START}{words}{_ISOLATE_END}"
-        return words
+            depth += (char == _ISOLATE_START) - (char == _ISOLATE_END)
+            if not depth and unicodedata.bidirectional(char) in opposite_classes:
+                return f"{_ISOLATE_START}{text}{_ISOLATE_END}"
+        return text
 
     def _translate(self, message: str) -> str:
         return message
@@ -205,9 +205,9 @@ class Language:
 
         amount: in the smallest unit of the currency.
         """
-        minus, figure = "-" if amount < 0 else "", f"{to_decimal(abs(amount), unit):,f}"
-        sign = next((sign for sign, of in CURRENCY_SIGNS.items() if of == unit), None)
-        return f"{minus}{unit}\u00a0{figure}" if sign is None else f"{minus}{sign}{figure}"
+        minus, digits = "-" if amount < 0 else "", f"{to_decimal(abs(amount), unit):,f}"
+        sign = next((sign for sign, currency in CURRENCY_SIGNS.items() if currency == unit), None)
+        return f"{minus}{unit}\u00a0{digits}" if sign is None else f"{minus}{sign}{digits}"
 
     # Dates and times
 
@@ -225,7 +225,7 @@ class Language:
         hour = midnight or self._format_hour(end)
         if days == 1:
             return self.gettext("until %(hour)s tomorrow", hour=hour)
-        if 1 < days < _WEEK:
+        if 1 < days < _DAYS_PER_WEEK:
             return self.gettext(_UNTIL_WEEKDAY[end.weekday()], hour=hour)
         return self.until_date(at, now)
 
@@ -263,7 +263,7 @@ class Language:
         hour = self._format_hour(end, of_day=True)
         if end.hour < _NOON:
             return self.gettext("until %(hour)s this morning", hour=hour)
-        if end.hour < _EVENING:
+        if end.hour < _EVENING_HOUR:
             return self.gettext("until %(hour)s this afternoon", hour=hour)
         return self.gettext("until %(hour)s this evening", hour=hour)
 
@@ -279,7 +279,7 @@ class Language:
             return self.gettext("today")
         if days == 1:
             return self.gettext("yesterday")
-        if 1 < days < _WEEK:
+        if 1 < days < _DAYS_PER_WEEK:
             return self.gettext(_ON_WEEKDAY[then.weekday()])
         return self.gettext("on %(date)s", date=self._format_date(then, today))
 
@@ -330,8 +330,9 @@ class Language:
         return MONTHS[month - 1]
 
     def format_weekday_date(self, day: str, now: int) -> str:
-        """Format a calendar day such as `2027-03-01` with its weekday: `Monday 1 March`, with the year unless it is the
-        current one.
+        """Format a calendar day such as `2027-03-01` with its weekday: `Monday 1 March`.
+
+        The year is added unless it is the current one.
 
         now: the current time, in ms since 1970.
         """
@@ -366,13 +367,13 @@ class _TerminalEnglish(Language):
     def _translate_plural(self, one: str, many: str, number: int) -> str:
         return self._translate(super()._translate_plural(one, many, number))
 
-    def _isolate(self, words: str) -> str:
-        return words
+    def _isolate(self, text: str) -> str:
+        return text
 
 
 TERMINAL_LANGUAGE: Final = _TerminalEnglish()
 """The language in which the API describes results, whatever language its reader uses."""
 
 
-def _fill_in(text: str, values: dict[str, Any]) -> str:
+def _interpolate(text: str, values: dict[str, Any]) -> str:
     return text % values if values else text

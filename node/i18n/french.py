@@ -18,7 +18,7 @@ def fix_spaces(text: str) -> str:
 
 def elide_vowels(text: str, values: Mapping[str, object]) -> str:
     """Replace `de %(name)s` with `d’%(name)s` if the value of that placeholder begins with a vowel."""
-    return _ELIDABLE.sub(lambda word: f"{word[1]}’" if _begins_with_vowel(values.get(word[2])) else word[0], text)
+    return _ELIDABLE.sub(lambda match: f"{match[1]}’" if _begins_with_vowel(values.get(match[2])) else match[0], text)
 
 
 def _begins_with_vowel(value: object) -> bool:

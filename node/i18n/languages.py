@@ -83,8 +83,8 @@ class TranslatedLanguage(Language):
         from babel.numbers import format_decimal
 
         exact = Fraction(value)
-        whole = exact.denominator == 1
-        figure, pattern = (exact.numerator, None) if whole else (float(exact), "#,##0.00")
+        is_whole = exact.denominator == 1
+        figure, pattern = (exact.numerator, None) if is_whole else (float(exact), "#,##0.00")
         return str(format_decimal(figure, pattern, locale=self._locale))
 
     def money(self, amount: int, unit: str) -> str:
@@ -185,18 +185,18 @@ def load_language(code: str = SOURCE_LANGUAGE, zone: tzinfo | None = None) -> La
 def parse_accept_language(header: str) -> str:
     """Return the code of the available language that a browser prefers, from its `Accept-Language` header."""
     ranked = []
-    for place, part in enumerate(header.split(",")):
+    for index, part in enumerate(header.split(",")):
         name, _, weight = part.partition(";")
         try:
-            worth = float(weight.strip().removeprefix("q=") or 1)
+            quality = float(weight.strip().removeprefix("q=") or 1)
         except ValueError:
             continue
-        if 0 < worth <= 1:
-            ranked.append((-worth, place, name.strip().replace("-", "_")))
+        if 0 < quality <= 1:
+            ranked.append((-quality, index, name.strip().replace("-", "_")))
     codes = {code.casefold(): code for code in list_languages()}
     for *_, name in sorted(ranked):
         parts = name.casefold().split("_")
         for length in range(len(parts), 0, -1):
-            if (found := codes.get("_".join(parts[:length]))) is not None:
-                return found
+            if (match := codes.get("_".join(parts[:length]))) is not None:
+                return match
     return SOURCE_LANGUAGE

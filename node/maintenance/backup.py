@@ -108,10 +108,10 @@ class Backup:
         return ", ".join(parts[:-1]) + " and " + parts[-1] if len(parts) > 1 else "".join(parts) or "only settings"
 
 
-def create_backup(config: Config, file: Path, now: int, waits: Callable[[], None] = lambda: None) -> Backup:
+def create_backup(config: Config, file: Path, now: int, on_wait: Callable[[], None] = lambda: None) -> Backup:
     """Write a backup of a node's data folder to `file`, completely or not at all. The node may be running.
 
-    If the backup that is there was made before the database was repaired, it is kept beside the new one, since it may
+    If the existing backup was made before the database was repaired, it is kept beside the new one, since it may
     be all that is left of the lost data. Backups to the same folder run one at a time. Otherwise the older state could
     replace the newer one.
 
@@ -119,56 +119,56 @@ def create_backup(config: Config, file: Path, now: int, waits: Callable[[], None
     not a backup of this node.
 
     now: in ms since 1970.
-    waits: called before waiting for another backup to finish.
+    on_wait: called before waiting for another backup to finish.
     """
     with contextlib.ExitStack() as stack:
-        with contextlib.suppress(OSError):  # errors about the folder are reported below
-            stack.enter_context(private_files.lock_folder(file.absolute().parent, waits))
+        with contextlib.suppress(OSError):  # `_write_backup` reports errors about the folder.
+            stack.enter_context(private_files.lock_folder(file.absolute().parent, on_wait))
         return _write_backup(config, file, now)
 
 
 def _write_backup(config: Config, file: Path, now: int) -> Backup:
-    keyless, keystore = check_node_keys(config), Keystore(config.keys_dir)
-    damaged = [trouble for trouble in (keyless, *keystore.list_problems()) if trouble is not None]
+    key_problem, keystore = check_node_keys(config), Keystore(config.keys_dir)
+    damaged = [problem for problem in (key_problem, *keystore.list_problems()) if problem is not None]
     if (
-        gone := check_database_present(config) or (damaged[0] if damaged and os.path.exists(file) else None)
+        refusal := check_database_present(config) or (damaged[0] if damaged and os.path.exists(file) else None)
     ) is not None:
-        raise gone  # an older backup in its place is worth more than a new one without the lost data
-    names = [path for path in (config.node_key_path, config.settings_path) if path.exists()]
-    if keyless is not None:
-        names = [path for path in names if path != config.node_key_path]
-    names += keystore.files()
-    if not config.node_key_path.exists() and not config.database_path.exists() and not names:
+        raise refusal  # An existing backup is worth more than a new one that lacks the lost data.
+    paths = [path for path in (config.node_key_path, config.settings_path) if path.exists()]
+    if key_problem is not None:
+        paths = [path for path in paths if path != config.node_key_path]
+    paths += keystore.files()
+    if not config.node_key_path.exists() and not config.database_path.exists() and not paths:
         raise Refused("backup-nothing", f"There is nothing to back up in {config.home} yet.")
-    found = {
-        str(path.relative_to(config.home)): private_files.read(path) for path in names if path != config.settings_path
+    small_files = {
+        str(path.relative_to(config.home)): private_files.read(path) for path in paths if path != config.settings_path
     }
     if config.settings_path.exists():
-        found["settings.toml"] = config.settings_path.read_bytes()
+        small_files["settings.toml"] = config.settings_path.read_bytes()
     receipts = _list_receipts(config)
     for name in GATE_FILES:
-        with contextlib.suppress(FileNotFoundError, Refused):  # what cannot be read is in the database too
-            found[name] = private_files.read(config.home / name)
-    digests = {name: sha256(data).hexdigest() for name, data in found.items()}
+        with contextlib.suppress(FileNotFoundError, Refused):  # The database has a copy of these files' data.
+            small_files[name] = private_files.read(config.home / name)
+    digests = {name: sha256(data).hexdigest() for name, data in small_files.items()}
     digests |= {name: hash_file(config.home / name) for name in receipts}
-    there = _check_place(config, file, digests.get(NODE_KEY_FILE))
+    previous_made = _check_destination(config, file, digests.get(NODE_KEY_FILE))
     with _open_folder_beside(file) as folder, _detect_removed_disk(folder, file):
         copy = folder / DATABASE_FILE
-        councils = operations = mended = 0
+        councils = operations = repaired_at = 0
         if config.database_path.exists():
             councils, operations = copy_database(config.database_path, copy)
             with contextlib.closing(Store(copy)) as store:
-                mended = int(store.load_fact(REPAIR_FACT) or b"0")
+                repaired_at = int(store.load_fact(REPAIR_FACT) or b"0")
             digests[DATABASE_FILE] = hash_file(copy)
         manifest = Manifest("folkmoot backup", choose_format_version(digests), now, digests)
-        earlier = _find_repair_backup_path(file, mended) if there < mended else None
+        earlier = _find_repair_backup_path(file, repaired_at) if previous_made < repaired_at else None
         try:
-            large = {DATABASE_FILE: copy} if copy.exists() else {}
-            large |= {name: config.home / name for name in receipts}
-            size = write_archive(folder / "new", file, manifest, found, large, earlier)
-        except OSError as fault:
-            raise _unwritable(file, fault) from fault
-    people = _people(digests)
+            large_files = {DATABASE_FILE: copy} if copy.exists() else {}
+            large_files |= {name: config.home / name for name in receipts}
+            size = write_archive(folder / "new", file, manifest, small_files, large_files, earlier)
+        except OSError as error:
+            raise _make_unwritable_refusal(file, error) from error
+    people = _list_people(digests)
     return Backup(
         now, size, NODE_KEY_FILE in digests, people, councils, operations, earlier=earlier, receipts=len(receipts)
     )
@@ -176,9 +176,9 @@ def _write_backup(config: Config, file: Path, now: int) -> Backup:
 
 def _list_receipts(config: Config) -> list[str]:
     """Return the paths of the stored copies of receipts for payments, relative to the data folder."""
-    found = sorted(config.receipts_path.glob("*/*"))
+    paths = sorted(config.receipts_path.glob("*/*"))
     return [
-        name for path in found if ALLOWED_NAME.fullmatch(name := str(path.relative_to(config.home))) and path.is_file()
+        name for path in paths if ALLOWED_NAME.fullmatch(name := str(path.relative_to(config.home))) and path.is_file()
     ]
 
 
@@ -190,17 +190,17 @@ def _find_repair_backup_path(file: Path, repaired_at: int) -> Path | None:
     file: the path of the usual backup.
     repaired_at: in ms since 1970.
     """
-    place = file.with_name(f"{file.name}.before-repair-{datetime.fromtimestamp(repaired_at / 1000, UTC):%Y-%m-%d}")
-    return None if place.exists() else place
+    path = file.with_name(f"{file.name}.before-repair-{datetime.fromtimestamp(repaired_at / 1000, UTC):%Y-%m-%d}")
+    return None if path.exists() else path
 
 
-def _check_place(config: Config, file: Path, node: str | None) -> float:
+def _check_destination(config: Config, file: Path, key_digest: str | None) -> float:
     """Raise `Refused` if `file` is inside the data folder, or would replace anything but a backup of this node.
 
     Return when the existing backup at `file` was made, in ms since 1970, or infinity if there is none or it is
     incomplete.
 
-    node: the digest of this node's key file.
+    key_digest: the digest of this node's key file.
     """
     if file.resolve().is_relative_to(config.home.resolve()):
         raise Refused(
@@ -210,29 +210,29 @@ def _check_place(config: Config, file: Path, node: str | None) -> float:
     try:
         if not file.exists() or not file.stat().st_size:
             return inf
-    except OSError as fault:  # its folder is closed to us
-        raise _unwritable(file, fault) from fault
+    except OSError as error:  # The folder is not accessible.
+        raise _make_unwritable_refusal(file, error) from error
     made = inf
     try:
         with tarfile.open(file, "r:") as tar:
             manifest = read_manifest(tar.next(), tar, file)
-        made, of_this = manifest.made, manifest.files.get(NODE_KEY_FILE) in (None, node)
+        made, is_own_backup = manifest.made, manifest.files.get(NODE_KEY_FILE) in (None, key_digest)
     except Refused as refused:
-        of_this = refused.rule == "backup-damaged"
+        is_own_backup = refused.rule == "backup-damaged"
     except (tarfile.TarError, OSError):
-        of_this = False
-    if not of_this:
+        is_own_backup = False
+    if not is_own_backup:
         raise Refused(
             "backup-other", f"{file} already exists, and is not a backup of this computer's data. Choose another name."
         )
     return made
 
 
-def _unwritable(file: Path, fault: OSError) -> Refused:
-    if isinstance(fault, FileNotFoundError):
-        words = f"There is no folder {file.absolute().parent}, so nothing was written. If it is on a USB stick, check that the stick is plugged in, and what its folder is called."
-        return Refused("file", words)
-    return Refused("file", f"{file} cannot be written ({fault.strerror}). Nothing was changed.")
+def _make_unwritable_refusal(file: Path, error: OSError) -> Refused:
+    if isinstance(error, FileNotFoundError):
+        message = f"There is no folder {file.absolute().parent}, so nothing was written. If it is on a USB stick, check that the stick is plugged in, and what its folder is called."
+        return Refused("file", message)
+    return Refused("file", f"{file} cannot be written ({error.strerror}). Nothing was changed.")
 
 
 @contextlib.contextmanager
@@ -241,8 +241,8 @@ def _open_folder_beside(file: Path) -> Iterator[Path]:
     with contextlib.ExitStack() as stack:
         try:
             folder = stack.enter_context(private_files.open_temporary_folder(file.absolute().parent))
-        except OSError as fault:
-            raise _unwritable(file, fault) from fault
+        except OSError as error:
+            raise _make_unwritable_refusal(file, error) from error
         yield folder
 
 
@@ -251,20 +251,20 @@ def _detect_removed_disk(folder: Path, file: Path) -> Iterator[None]:
     """If something fails in this context because the disk of `folder` was removed, raise an error that says so."""
     try:
         yield
-    except (OSError, Refused, StoreFailed) as fault:
+    except (OSError, Refused, StoreFailed) as error:
         try:
             (folder / "there").touch()
-        except OSError as gone:
-            if gone.errno in (errno.ENOSPC, errno.EDQUOT):
-                raise fault from None
+        except OSError as probe_error:
+            if probe_error.errno in (errno.ENOSPC, errno.EDQUOT):
+                raise error from None
             raise Refused(
                 "backup-gone",
-                f"{file} is not complete, because its disk or USB stick was removed ({gone.strerror}). Connect it again, and type this again.",
-            ) from fault
+                f"{file} is not complete, because its disk or USB stick was removed ({probe_error.strerror}). Connect it again, and type this again.",
+            ) from error
         raise
 
 
-def _people(names: dict[str, str]) -> tuple[str, ...]:
+def _list_people(names: dict[str, str]) -> tuple[str, ...]:
     return tuple(sorted(Path(name).stem for name in names if name.startswith("people/")))
 
 
@@ -280,8 +280,10 @@ def restore_backup(config: Config, file: Path) -> Backup:
     config.prepare()
     with lock_home(config):
         unused = is_unused_home(config)
-        own = not unused and (check_database_present(config) is not None or is_unsalvageable(config.database_path))
-        there = (
+        has_lost_database = not unused and (
+            check_database_present(config) is not None or is_unsalvageable(config.database_path)
+        )
+        existing_files = (
             []
             if unused
             else [
@@ -292,18 +294,20 @@ def restore_backup(config: Config, file: Path) -> Backup:
         )
         with _open_folder_beside(config.home / "restore") as folder:
             try:
-                size, manifest = unpack_archive(file, folder, partial(_check_backup, config, file, there, own))
-            except OSError as fault:
-                if fault.errno in (errno.ENOSPC, errno.EDQUOT):
-                    words = f"There is not enough space in {config.home} for what is in {file}, so nothing was changed. Free some space, and try again."
-                    raise Refused("restore-room", words) from fault
-                if isinstance(fault, FileNotFoundError):
-                    words = f"There is no file {file}. Check its name, and whether the USB stick is plugged in."
-                    raise Refused("file", words) from fault
-                raise Refused("file", f"{file} cannot be read ({fault.strerror}).") from fault
-            except tarfile.TarError as fault:
-                raise make_damaged_refusal(file) from fault
-            if there and not own:
+                size, manifest = unpack_archive(
+                    file, folder, partial(_check_backup, config, file, existing_files, has_lost_database)
+                )
+            except OSError as error:
+                if error.errno in (errno.ENOSPC, errno.EDQUOT):
+                    message = f"There is not enough space in {config.home} for what is in {file}, so nothing was changed. Free some space, and try again."
+                    raise Refused("restore-room", message) from error
+                if isinstance(error, FileNotFoundError):
+                    message = f"There is no file {file}. Check its name, and whether the USB stick is plugged in."
+                    raise Refused("file", message) from error
+                raise Refused("file", f"{file} cannot be read ({error.strerror}).") from error
+            except tarfile.TarError as error:
+                raise make_damaged_refusal(file) from error
+            if existing_files and not has_lost_database:
                 merged = merge_databases(folder / DATABASE_FILE, config.database_path, folder)
                 move_bundles(folder, config.home)
                 keys = [
@@ -311,10 +315,10 @@ def restore_backup(config: Config, file: Path) -> Backup:
                     for name in manifest.files
                     if name.endswith((".key", *GATE_FILES)) and _needs_restoring(config, name)
                 ]
-                gone = [name for name in manifest.files if is_receipt(name) and _needs_restoring(config, name)]
-                _restore_files(config, folder, [*keys, *gone])
-                people = _people(manifest.files)
-                return Backup(manifest.made, size, True, people, *merged, keys=tuple(keys), receipts=len(gone))
+                receipt_names = [name for name in manifest.files if is_receipt(name) and _needs_restoring(config, name)]
+                _restore_files(config, folder, [*keys, *receipt_names])
+                people = _list_people(manifest.files)
+                return Backup(manifest.made, size, True, people, *merged, keys=tuple(keys), receipts=len(receipt_names))
             councils = operations = 0
             if DATABASE_FILE in manifest.files:
                 store = Store(folder / DATABASE_FILE)
@@ -327,12 +331,12 @@ def restore_backup(config: Config, file: Path) -> Backup:
                     store.close()
             if unused:
                 _set_aside_unused_files(config)
-            # Restore the database last. If this is interrupted earlier, the home does not count as one with its own
-            # node.
-            lacking = [name for name in manifest.files if name == DATABASE_FILE or _needs_restoring(config, name)]
-            _restore_files(config, folder, sorted(lacking, key=lambda name: name == DATABASE_FILE))
+            # Restore the database last. If the restore is interrupted before that, the data folder does not yet count
+            # as having a node of its own.
+            missing = [name for name in manifest.files if name == DATABASE_FILE or _needs_restoring(config, name)]
+            _restore_files(config, folder, sorted(missing, key=lambda name: name == DATABASE_FILE))
     receipts = sum(map(is_receipt, manifest.files))
-    people = _people(manifest.files)
+    people = _list_people(manifest.files)
     return Backup(manifest.made, size, NODE_KEY_FILE in manifest.files, people, councils, operations, receipts=receipts)
 
 
@@ -349,7 +353,7 @@ def _set_aside_unused_files(config: Config) -> None:
     folder = private_files.find_unused_path(config.home, "unused-*")
     private_files.create_folder(folder)
     database = config.database_path
-    # Move the key first, since a home that lacks only its database counts as one that lost it.
+    # Move the key first, since a data folder with a key but no database counts as having lost its database.
     for path in (
         config.node_key_path,
         *(database.with_name(database.name + ending) for ending in ("-wal", "-shm", "")),
@@ -412,16 +416,16 @@ def _check_backup(
     unpacked: the folder with the backup's small files, such as the node's key.
     manifest: the backup's list of files.
     """
-    node = find_node_key(config)
-    of_this = DATABASE_FILE in manifest.files and (
-        has_lost_database if node is None else node == read_node_key(unpacked / NODE_KEY_FILE)
+    node_key = find_node_key(config)
+    is_own_backup = DATABASE_FILE in manifest.files and (
+        has_lost_database if node_key is None else node_key == read_node_key(unpacked / NODE_KEY_FILE)
     )
-    if has_lost_database and not of_this:
+    if has_lost_database and not is_own_backup:
         raise Refused(
             "restore-other",
             f"{file} is not a backup of the node whose keys are in {config.home}. Use a backup of that node, or set MOOT_HOME to an empty folder.",
         )
-    if existing_files and not has_lost_database and not of_this:
+    if existing_files and not has_lost_database and not is_own_backup:
         raise Refused(
             "restore-home",
             f"{config.home} already contains Folkmoot's data ({existing_files[0].name}), so nothing was changed. Move that folder away, or set MOOT_HOME to an empty one.",

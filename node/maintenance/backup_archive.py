@@ -18,8 +18,8 @@ from node import private_files
 from node.errors import Refused
 
 MANIFEST: Final = "backup.json"
-_MOST_MANIFEST: Final = 1 << 24  # bytes, enough for 60,000 receipts
-_MOST_SMALL: Final = 1 << 20  # bytes of any file except the database and receipts
+_MAX_MANIFEST_BYTES: Final = 1 << 24  # Enough for 60,000 receipts.
+_MAX_SMALL_FILE_BYTES: Final = 1 << 20  # Applies to every file except the database and receipts.
 DATABASE_FILE: Final = "folkmoot.db"
 NODE_KEY_FILE: Final = "node.key"
 ALLOWED_NAME: Final = re.compile(
@@ -27,15 +27,15 @@ ALLOWED_NAME: Final = re.compile(
     r"|receipts/[a-z2-7]{50,70}/\d{4}-\d\d-\d\d [a-z2-7]{50,70}-\d{1,9}(?:\.[a-z]{3,4})?",
     re.ASCII,
 )
-_RECEIPTS: Final = "receipts/"
-_MOST_RECEIPT: Final = 1 << 25  # bytes; an attachment has at most half as many
+_RECEIPTS_PREFIX: Final = "receipts/"
+_MAX_RECEIPT_BYTES: Final = 1 << 25  # An attachment is at most half this size.
 GATE_FILES: Final = ("gate/names.json", "hall/gate.json")
 """The files with the names that a gate lends to halls, and with the gate through which this hall's phones connect.
 
 Without them, a gate would lend its names to others again, and a hall would not find its phones. A gate is a public
 server through which phones reach halls, the web servers of groups.
 """
-_PIECE: Final = 1 << 20
+_CHUNK_BYTES: Final = 1 << 20
 
 
 class Manifest(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -46,28 +46,33 @@ class Manifest(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 def write_archive(
-    new: Path, file: Path, manifest: Manifest, found: dict[str, bytes], large: dict[str, Path], earlier: Path | None
+    temporary: Path,
+    file: Path,
+    manifest: Manifest,
+    small_files: dict[str, bytes],
+    large_files: dict[str, Path],
+    earlier: Path | None,
 ) -> int:
-    descriptor = os.open(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(descriptor, "wb") as out:
         with tarfile.open(fileobj=out, mode="w", format=tarfile.PAX_FORMAT) as tar:
             seconds = manifest.made // 1000
-            for name, data in {MANIFEST: msgspec.json.encode(manifest), **found}.items():
-                tar.addfile(_entry(name, len(data), seconds), io.BytesIO(data))
-            for name, path in large.items():
+            for name, data in {MANIFEST: msgspec.json.encode(manifest), **small_files}.items():
+                tar.addfile(_make_tar_info(name, len(data), seconds), io.BytesIO(data))
+            for name, path in large_files.items():
                 with path.open("rb") as content:
-                    tar.addfile(_entry(name, path.stat().st_size, seconds), content)
+                    tar.addfile(_make_tar_info(name, path.stat().st_size, seconds), content)
         out.flush()
         os.fsync(out.fileno())
-    size = new.stat().st_size
+    size = temporary.stat().st_size
     if earlier is not None:
         file.rename(earlier)
-    new.replace(file)
+    temporary.replace(file)
     private_files.sync_folder(file.absolute().parent)
     return size
 
 
-def _entry(name: str, size: int, seconds: int) -> tarfile.TarInfo:
+def _make_tar_info(name: str, size: int, seconds: int) -> tarfile.TarInfo:
     entry = tarfile.TarInfo(name)
     entry.size, entry.mode, entry.mtime = size, 0o600, seconds
     return entry
@@ -76,13 +81,13 @@ def _entry(name: str, size: int, seconds: int) -> tarfile.TarInfo:
 def hash_file(path: Path) -> str:
     digest = sha256()
     with path.open("rb") as file:
-        while piece := file.read(_PIECE):
-            digest.update(piece)
+        while chunk := file.read(_CHUNK_BYTES):
+            digest.update(chunk)
     return digest.hexdigest()
 
 
 def is_receipt(name: str) -> bool:
-    return name.startswith(_RECEIPTS)
+    return name.startswith(_RECEIPTS_PREFIX)
 
 
 def unpack_archive(file: Path, folder: Path, check: Callable[[Path, Manifest], None]) -> tuple[int, Manifest]:
@@ -92,17 +97,17 @@ def unpack_archive(file: Path, folder: Path, check: Callable[[Path, Manifest], N
 
     `check` may refuse the backup before its database is unpacked, which may be large, and comes last.
     """
-    with file.open("rb") as begun:
-        if not MANIFEST.encode().startswith(begun.read(len(MANIFEST))):
-            raise _stranger(file)
+    with file.open("rb") as head:
+        if not MANIFEST.encode().startswith(head.read(len(MANIFEST))):
+            raise _make_not_backup_refusal(file)
     with file.open("rb") as opened, tarfile.open(fileobj=opened, mode="r:") as tar:
         manifest = read_manifest(tar.next(), tar, file)
-        left = dict(manifest.files)
+        remaining = dict(manifest.files)
         while (entry := tar.next()) is not None:
-            wanted = left.pop(entry.name, None)
-            most = _MOST_RECEIPT if is_receipt(entry.name) else _MOST_SMALL
-            small = entry.name == DATABASE_FILE or entry.size <= most
-            content = tar.extractfile(entry) if wanted is not None and entry.isreg() and small else None
+            digest = remaining.pop(entry.name, None)
+            max_bytes = _MAX_RECEIPT_BYTES if is_receipt(entry.name) else _MAX_SMALL_FILE_BYTES
+            fits = entry.name == DATABASE_FILE or entry.size <= max_bytes
+            content = tar.extractfile(entry) if digest is not None and entry.isreg() and fits else None
             if content is None:
                 raise make_damaged_refusal(file)
             if entry.name == DATABASE_FILE:
@@ -110,13 +115,13 @@ def unpack_archive(file: Path, folder: Path, check: Callable[[Path, Manifest], N
             private_files.create_folder((folder / entry.name).parent)
             target = folder / entry.name
             with os.fdopen(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as out:
-                while piece := content.read(_PIECE):
-                    out.write(piece)
+                while chunk := content.read(_CHUNK_BYTES):
+                    out.write(chunk)
                 out.flush()
                 os.fsync(out.fileno())
-            if hash_file(target) != wanted:
+            if hash_file(target) != digest:
                 raise make_damaged_refusal(file)
-        if left:
+        if remaining:
             raise make_damaged_refusal(file)
         if DATABASE_FILE not in manifest.files:
             check(folder, manifest)
@@ -124,22 +129,22 @@ def unpack_archive(file: Path, folder: Path, check: Callable[[Path, Manifest], N
 
 
 def read_manifest(entry: tarfile.TarInfo | None, tar: tarfile.TarFile, file: Path) -> Manifest:
-    if entry is None or entry.name != MANIFEST or not entry.isreg() or entry.size > _MOST_MANIFEST:
-        raise _stranger(file)
+    if entry is None or entry.name != MANIFEST or not entry.isreg() or entry.size > _MAX_MANIFEST_BYTES:
+        raise _make_not_backup_refusal(file)
     content = tar.extractfile(entry)
-    assert content is not None  # a regular file
+    assert content is not None  # The entry is a regular file.
     data = content.read()
     try:
-        head = msgspec.json.decode(data)
-        if type(head) is not dict or head.get("format") != "folkmoot backup":
-            raise _stranger(file)
-        if head.get("version") != choose_format_version(head.get("files")):
+        raw = msgspec.json.decode(data)
+        if type(raw) is not dict or raw.get("format") != "folkmoot backup":
+            raise _make_not_backup_refusal(file)
+        if raw.get("version") != choose_format_version(raw.get("files")):
             raise Refused(
                 "backup-version", f"{file} was made by a newer version of Folkmoot. Install that version to restore it."
             )
-        manifest = msgspec.convert(head, Manifest)
-    except (msgspec.MsgspecError, RecursionError) as fault:
-        raise make_damaged_refusal(file) from fault
+        manifest = msgspec.convert(raw, Manifest)
+    except (msgspec.MsgspecError, RecursionError) as error:
+        raise make_damaged_refusal(file) from error
     if not all(ALLOWED_NAME.fullmatch(name) for name in manifest.files):
         raise make_damaged_refusal(file)
     return manifest
@@ -158,7 +163,7 @@ def choose_format_version(files: object) -> int:
     return 3 if any(map(is_receipt, files)) else 2 if any(name in files for name in GATE_FILES) else 1
 
 
-def _stranger(file: Path) -> Refused:
+def _make_not_backup_refusal(file: Path) -> Refused:
     return Refused("backup", f"{file} is not a backup. Backups are made with 'moot backup'.")
 
 

@@ -12,14 +12,14 @@ from node.maintenance.doctor_findings import build_note_finding, build_ok_findin
 from node.maintenance.outdated_nodes import examine_outdated_nodes
 from node.tellers.clock import DOUBT_PREFIX
 
-_MANY: Final = 3  # epochs that may be on their way to another council
+_MAX_EPOCHS_BEHIND: Final = 3  # This many epochs may still be in transit to a parent council.
 
 
-def examine_teller(name: str, teller: TellerAnswer, only: bool) -> Iterator[Finding]:
+def examine_teller(name: str, teller: TellerAnswer, is_only_teller: bool) -> Iterator[Finding]:
     """Yield the problems of a teller, which is a computer that counts votes.
 
     name: the council's name.
-    only: whether the council has no other teller.
+    is_only_teller: whether the council has no other teller.
     """
     if teller.astray:
         yield build_problem_finding("clock", f"{name}: {teller.astray}.", "timedatectl set-ntp true")
@@ -36,14 +36,14 @@ def examine_teller(name: str, teller: TellerAnswer, only: bool) -> Iterator[Find
             "Until then, it does not count. Ask the others to switch on their computers. If you know that nothing has been decided since then, such as after you moved Folkmoot to another computer: moot node resume",
         )
     elif not teller.connected and not teller.here:
-        words = (
+        consequence = (
             " Decisions take effect once it can be."
-            if only
+            if is_only_teller
             else " Votes are counted as long as more than half of the counting computers are on."
         )
-        yield (build_problem_finding if only else build_note_finding)(
+        yield (build_problem_finding if is_only_teller else build_note_finding)(
             "teller",
-            f"{name}: {teller.computer}, a counting computer, cannot be reached.{words}",
+            f"{name}: {teller.computer}, a counting computer, cannot be reached.{consequence}",
             f"Ask {format_administrator(teller)} to type: moot node start. If it has a new address, which 'moot node status' prints there, type here: moot node peers add ADDRESS. If it is gone for good, choose another counting computer: moot council tellers replace OFFER",
         )
 
@@ -56,7 +56,7 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
             request.council == line.council and request.state in ("waiting", "delivered")
             for request in client.get("/v1/joining", list[JoinAnswer])
         ):
-            return  # a person here asks to join it, which has a finding of its own
+            return  # `examine_join_requests` reports the pending request to join.
         yield build_note_finding(
             "council",
             f"{name} is no longer updated here, because none of its members lists this computer.",
@@ -93,9 +93,9 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
         )
     yield from examine_outdated_nodes(client, name, line)
     yield from _examine_parents(client, name, line)
-    troubles = [council.rivals, council.baseless, council.outdated]
-    troubles += [teller.silent or teller.formerly or teller.empty for teller in council.tellers]
-    if not any(troubles):
+    problems = [council.rivals, council.baseless, council.outdated]
+    problems += [teller.silent or teller.formerly or teller.empty for teller in council.tellers]
+    if not any(problems):
         yield build_ok_finding("council", f"{name}: everything is up to date, as far as this computer knows.")
 
 
@@ -156,44 +156,46 @@ def _examine_missing_data(client: Client, name: str, council: CouncilAnswer) -> 
 def _examine_parents(client: Client, name: str, line: CouncilLine) -> Iterator[Finding]:
     """Yield the problems between a council and its parent councils, such as that it is no longer a member there."""
     for parent in client.get(f"/v1/councils/{line.council}/seats", SeatsAnswer).parents:
-        above = " ".join(parent.name.split())
+        parent_name = " ".join(parent.name.split())
         if parent.lost:
             yield build_note_finding(
                 "seats",
-                f"{name} was removed from {above}, and no longer has a seat there.",
+                f"{name} was removed from {parent_name}, and no longer has a seat there.",
                 "To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot seat leave",
             )
         elif not (parent.here or parent.way):
             yield build_note_finding(
                 "seats",
-                f"{name} belongs to {above}, but the addresses of its computers are missing here.",
+                f"{name} belongs to {parent_name}, but the addresses of its computers are missing here.",
                 "Ask a member there for the text that 'moot seat invite' prints, and type here: moot seat join TEXT",
             )
         if parent.unbelieved:
             yield build_problem_finding(
                 "seats",
-                f"The members of {name} have replaced its counting computer, but {above} has not accepted that yet. What {name} has decided since then does not count there.",
+                f"The members of {name} have replaced its counting computer, but {parent_name} has not accepted that yet. What {name} has decided since then does not count there.",
                 f"Ask the members there to type: moot seat believe {line.council[:15]}",
             )
-        elif parent.behind and parent.behind > _MANY:
+        elif parent.behind and parent.behind > _MAX_EPOCHS_BEHIND:
             yield build_note_finding(
                 "seats",
-                f"The latest decisions of {name} have not reached {above} yet.",
-                f"Check whether this computer is connected to one of {above}: moot node peers",
+                f"The latest decisions of {name} have not reached {parent_name} yet.",
+                f"Check whether this computer is connected to one of {parent_name}: moot node peers",
             )
 
 
 def examine_join_requests(client: Client) -> Iterator[Finding]:
     """Yield a finding for each request to join a council that is not granted yet, or was refused."""
     for request in client.get("/v1/joining", list[JoinAnswer]):
-        why = request.message.rstrip(".") if request.message else None
+        reason = request.message.rstrip(".") if request.message else None
         if request.state == "waiting":
-            words = why or "none of its computers could be reached yet"
+            detail = reason or "none of its computers could be reached yet"
             yield build_note_finding(
-                "joining", f"A council has not been copied to this computer yet: {words}.", "See 'peers' above."
+                "joining", f"A council has not been copied to this computer yet: {detail}.", "See 'peers' above."
             )
         elif request.state == "refused":
-            yield build_note_finding("joining", f"A request to join was refused{f': {why}' if why else ''}.", None)
+            yield build_note_finding(
+                "joining", f"A request to join was refused{f': {reason}' if reason else ''}.", None
+            )
         elif request.state == "delivered":
             yield build_note_finding(
                 "joining",

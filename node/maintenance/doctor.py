@@ -43,11 +43,11 @@ from node.storage.database import is_blank
 from node.storage.salvage import SalvageReader
 from node.tellers.clock import read_wall_clock, synchronised
 
-_MIN_FREE_BYTES: Final = 100_000_000  # bytes free, below which the node will stop soon
-_SOME: Final = 1_000_000_000
-_BESIDE: Final = 1 << 16
+_MIN_FREE_BYTES: Final = 100_000_000  # With less free space, the node will soon stop.
+_LOW_FREE_BYTES: Final = 1_000_000_000
+_SQLITE_FREE_BYTES: Final = 1 << 16
 """The free disk space, in bytes, that SQLite needs in order to read a database."""
-_EARLIEST_TIME: Final = 1_767_225_600_000  # 2026; a clock that shows an earlier time is wrong
+_EARLIEST_TIME: Final = 1_767_225_600_000  # A clock that shows a time before 2026 is wrong.
 
 
 def examine_home(home: Path | None = None) -> Iterator[Finding]:
@@ -64,25 +64,25 @@ def examine_home(home: Path | None = None) -> Iterator[Finding]:
     if not config.home.exists():
         yield build_note_finding("home", "That folder is still empty.", "To start: moot key new NAME")
         return
-    yield from _home(config)
-    yield from _keys(config)
-    yield from _disk(config)
-    yield from _clock()
-    client = _client(config)
-    yield from _database(config)
+    yield from _examine_folder(config)
+    yield from _examine_keys(config)
+    yield from _examine_disk(config)
+    yield from _examine_clock()
+    client = _connect_to_node(config)
+    yield from _examine_database(config)
     yield from examine_hall_address(config)
     if client is None:
-        yield from _stopped(config)
+        yield from _examine_stopped_node(config)
         return
     try:
-        yield from _running(config, client)
+        yield from _examine_running_node(config, client)
     except Refused as refused:
         yield build_problem_finding("node", refused.message, None)
 
 
-def _home(config: Config) -> Iterator[Finding]:
+def _examine_folder(config: Config) -> Iterator[Finding]:
     mode = config.home.stat().st_mode
-    if mode & 0o066:  # hosted councils pass through the folder, and cannot list it
+    if mode & 0o066:  # The execute bits are allowed, because hosted councils have to traverse the folder.
         yield build_note_finding(
             "home",
             f"Other users of this computer can open {config.home}, but cannot read the secrets in it.",
@@ -92,32 +92,32 @@ def _home(config: Config) -> Iterator[Finding]:
         probe = config.home / ".doctor"
         probe.touch()
         probe.unlink()
-    except OSError as fault:
-        yield build_problem_finding("home", config.make_write_refusal(fault).message)
+    except OSError as error:
+        yield build_problem_finding("home", config.make_write_refusal(error).message)
     else:
         yield build_ok_finding("home", "Files can be saved in that folder.")
 
 
-def _keys(config: Config) -> Iterator[Finding]:
+def _examine_keys(config: Config) -> Iterator[Finding]:
     keystore = Keystore(config.keys_dir)
     try:
         names = keystore.names()
     except Refused as refused:
         yield build_problem_finding("keys", refused.message)
         return
-    for trouble in keystore.list_problems():
-        yield build_problem_finding("keys", trouble.message)
-    if (gone := check_node_keys(config)) is not None:
-        yield build_problem_finding("keys", gone.message)
+    for problem in keystore.list_problems():
+        yield build_problem_finding("keys", problem.message)
+    if (refusal := check_node_keys(config)) is not None:
+        yield build_problem_finding("keys", refusal.message)
     for path in (config.node_key_path, config.token_path):
         try:
             private_files.read(path)
         except FileNotFoundError:
-            continue  # the node creates it when it starts
-        except (Refused, OSError) as fault:
-            yield build_problem_finding("keys", str(fault))
-    hall = find_shared_unit()
-    if not names and hall is not None and hall.home == config.home:
+            continue  # The node creates the file when it starts.
+        except (Refused, OSError) as error:
+            yield build_problem_finding("keys", str(error))
+    unit = find_shared_unit()
+    if not names and unit is not None and unit.home == config.home:
         yield build_ok_finding("keys", "No one has a key here. A hall's computer does not need one.")
     elif not names:
         yield build_note_finding(
@@ -132,50 +132,50 @@ def _keys(config: Config) -> Iterator[Finding]:
         )
 
 
-def _disk(config: Config) -> Iterator[Finding]:
-    free = shutil.disk_usage(config.home).free
-    words = f"{free / 1e9:.1f} GB are free on the disk."
-    if free < _MIN_FREE_BYTES:
+def _examine_disk(config: Config) -> Iterator[Finding]:
+    free_bytes = shutil.disk_usage(config.home).free
+    message = f"{free_bytes / 1e9:.1f} GB are free on the disk."
+    if free_bytes < _MIN_FREE_BYTES:
         yield build_problem_finding(
             "disk",
-            f"Only {free / 1e6:.0f} MB are free on the disk. The node stops when it is full.",
+            f"Only {free_bytes / 1e6:.0f} MB are free on the disk. The node stops when it is full.",
             "Free some space.",
         )
-    elif free < _SOME:
-        yield build_note_finding("disk", words, "Free some space soon.")
+    elif free_bytes < _LOW_FREE_BYTES:
+        yield build_note_finding("disk", message, "Free some space soon.")
     else:
-        yield build_ok_finding("disk", words)
+        yield build_ok_finding("disk", message)
 
 
-def _clock() -> Iterator[Finding]:
+def _examine_clock() -> Iterator[Finding]:
     now = read_wall_clock()
-    shown = datetime.fromtimestamp(now / 1000, UTC).astimezone().strftime("%Y-%m-%d %H:%M %Z")
+    time_text = datetime.fromtimestamp(now / 1000, UTC).astimezone().strftime("%Y-%m-%d %H:%M %Z")
     if now < _EARLIEST_TIME:
         yield build_problem_finding(
-            "clock", f"This computer's clock shows {shown}.", "To correct it: timedatectl set-ntp true"
+            "clock", f"This computer's clock shows {time_text}.", "To correct it: timedatectl set-ntp true"
         )
     elif synchronised() is False:
         yield build_note_finding(
             "clock",
-            f"This computer's clock shows {shown}, and is not set automatically. The counting computer's clock decides which votes are in time.",
+            f"This computer's clock shows {time_text}, and is not set automatically. The counting computer's clock decides which votes are in time.",
             "To set the clock automatically, as root: timedatectl set-ntp true. Without an internet connection, check the clock from time to time.",
         )
     else:
-        yield build_ok_finding("clock", f"This computer's clock shows {shown}.")
+        yield build_ok_finding("clock", f"This computer's clock shows {time_text}.")
 
 
-def _database(config: Config) -> Iterator[Finding]:
+def _examine_database(config: Config) -> Iterator[Finding]:
     path = config.database_path
-    if (gone := check_database_present(config)) is not None:
-        yield build_problem_finding("database", gone.message)
+    if (refusal := check_database_present(config)) is not None:
+        yield build_problem_finding("database", refusal.message)
     if is_blank(path) or not os.access(config.home, os.W_OK):
         return
-    if process_of(config) is None and shutil.disk_usage(config.home).free < _BESIDE:
+    if process_of(config) is None and shutil.disk_usage(config.home).free < _SQLITE_FREE_BYTES:
         yield build_note_finding("database", "The database can only be checked once there is space on the disk.")
         return
     try:
-        with contextlib.closing(SalvageReader(path, running=True)) as wreck:
-            damage = wreck.damage
+        with contextlib.closing(SalvageReader(path, running=True)) as reader:
+            damage = reader.damage
     except Refused as refused:
         yield build_problem_finding("database", refused.message)
         return
@@ -186,21 +186,21 @@ def _database(config: Config) -> Iterator[Finding]:
         )
     else:
         yield build_ok_finding("database", f"The database is intact ({size / 1e6:.1f} MB).")
-    for kept in sorted(config.home.glob(DAMAGED_FILES)):
+    for leftover in sorted(config.home.glob(DAMAGED_FILES)):
         yield build_note_finding(
             "database",
-            f"{kept} is a damaged database, which 'moot repair' has replaced.",
+            f"{leftover} is a damaged database, which 'moot repair' has replaced.",
             "Delete it once everything works.",
         )
-    for kept in sorted(config.home.glob(BUNDLE_PATTERN)):
+    for leftover in sorted(config.home.glob(BUNDLE_PATTERN)):
         yield build_note_finding(
             "database",
-            f"{kept} contains entries that are waiting for earlier ones. These were lost with a damaged database, or have not been imported yet.",
-            f"Leave the node on, so that it can get them from other members' computers. If no one has them, enter what is in the file again, and then delete it: moot bundle show {shlex.quote(str(kept))}",
+            f"{leftover} contains entries that are waiting for earlier ones. These were lost with a damaged database, or have not been imported yet.",
+            f"Leave the node on, so that it can get them from other members' computers. If no one has them, enter what is in the file again, and then delete it: moot bundle show {shlex.quote(str(leftover))}",
         )
 
 
-def _client(config: Config) -> Client | None:
+def _connect_to_node(config: Config) -> Client | None:
     try:
         client = Client(config)
         client.get("/v1/node", dict[str, Any])
@@ -209,7 +209,7 @@ def _client(config: Config) -> Client | None:
     return client
 
 
-def _stopped(config: Config) -> Iterator[Finding]:
+def _examine_stopped_node(config: Config) -> Iterator[Finding]:
     if process_of(config) is not None:
         yield build_problem_finding(
             "node",
@@ -225,18 +225,18 @@ def _stopped(config: Config) -> Iterator[Finding]:
         )
     else:
         yield build_problem_finding("node", "Folkmoot is not running.", format_start_command(config.home))
-    for what, host, port in _list_ports(config):
-        fault = _test_port(host, port)
-        if fault == errno.EADDRINUSE:
+    for purpose, host, port in _list_ports(config):
+        error_number = _probe_port(host, port)
+        if error_number == errno.EADDRINUSE:
             yield build_problem_finding(
                 "ports",
-                f"Port {port}, for {what}, is used by another program.",
+                f"Port {port}, for {purpose}, is used by another program.",
                 "Stop that program, or choose another port in settings.toml.",
             )
-        elif fault == errno.EADDRNOTAVAIL:
+        elif error_number == errno.EADDRNOTAVAIL:
             yield build_problem_finding(
                 "ports",
-                f"This computer does not have the address {host}, at which {what} should reach this node.",
+                f"This computer does not have the address {host}, at which {purpose} should reach this node.",
                 "In settings.toml, replace it with 0.0.0.0 under 'listen'. That stands for any address that this computer has.",
             )
 
@@ -251,8 +251,8 @@ def _list_ports(config: Config) -> Iterator[tuple[str, str, int]]:
         yield "peers", address.host, address.port
 
 
-def _test_port(host: str, port: int) -> int | None:
-    """Return the errno with which a port cannot be opened, or None if it can."""
+def _probe_port(host: str, port: int) -> int | None:
+    """Try to bind a port. Return the errno if that fails, otherwise None."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     with socket.socket(family, socket.SOCK_STREAM) as probe:
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -260,12 +260,12 @@ def _test_port(host: str, port: int) -> int | None:
             probe.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
         try:
             probe.bind((host, port))
-        except OSError as fault:
-            return fault.errno
+        except OSError as error:
+            return error.errno
     return None
 
 
-def _running(config: Config, client: Client) -> Iterator[Finding]:
+def _examine_running_node(config: Config, client: Client) -> Iterator[Finding]:
     answer = client.get("/v1/node", NodeAnswer)
     if answer.version != get_installed_version():
         yield build_problem_finding(
@@ -289,8 +289,8 @@ def _running(config: Config, client: Client) -> Iterator[Finding]:
             )
     yield from _examine_pages(client)
     gates = client.get("/v1/hall/gate", list[LookAnswer])
-    for seen in gates:
-        yield from examine_gate_connection(seen, find_local_ip(answer.addresses))
+    for status in gates:
+        yield from examine_gate_connection(status, find_local_ip(answer.addresses))
     yield from examine_gate(client.get("/v1/gate", GateAnswer))
     yield from _examine_faults(config, answer)
     if answer.clock is not None:
@@ -311,7 +311,7 @@ def _running(config: Config, client: Client) -> Iterator[Finding]:
             f'Or stop the other program, write listen = ["/ip4/0.0.0.0/tcp/{configs.PORT}"] in settings.toml, and restart the node: {format_start_command(config.home, anew=True)}',
         )
     councils = client.get("/v1/councils", list[CouncilLine])
-    yield from _examine_peers(client, councils, answer.peer, {peer for seen in gates for peer in seen.peers})
+    yield from _examine_peers(client, councils, answer.peer, {peer for status in gates for peer in status.peers})
     for line in councils:
         yield from examine_council(client, line)
     yield from examine_join_requests(client)
@@ -341,12 +341,12 @@ def _examine_pages(client: Client) -> Iterator[Finding]:
 
 def _examine_faults(config: Config, answer: NodeAnswer) -> Iterator[Finding]:
     """Yield a finding for each subsystem in which the running node has logged errors that it survived."""
-    for line in answer.faults:
-        did = PART_DESCRIPTIONS.get(line.part, "worked")
-        often = "once" if line.count == 1 else f"{line.count} times"
+    for fault in answer.faults:
+        activity = PART_DESCRIPTIONS.get(fault.part, "worked")
+        frequency = "once" if fault.count == 1 else f"{fault.count} times"
         yield build_note_finding(
             "faults",
-            f"An error occurred {often} while Folkmoot {did}. That step was skipped, and the node continues. The latest error: {line.latest}.",
+            f"An error occurred {frequency} while Folkmoot {activity}. That step was skipped, and the node continues. The latest error: {fault.latest}.",
             f"Install the latest version. If the error occurs again, report it, with the lines about it in {config.log_path}.",
         )
 
@@ -358,13 +358,13 @@ def _get_program_time() -> float:
     return max(file.stat().st_ctime for part in ("node", "protocol") for file in (program / part).rglob("*.py")) * 1000
 
 
-def _has_member_nodes(client: Client, line: CouncilLine, own: str) -> bool:
+def _has_member_nodes(client: Client, line: CouncilLine, own_key: str) -> bool:
     """Return whether any member of a council has a node other than this one.
 
-    own: this node's key, as text.
+    own_key: this node's key, as text.
     """
     roll = client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer])
-    return any(node != own for member in roll for node in member.nodes)
+    return any(node != own_key for member in roll for node in member.nodes)
 
 
 def _examine_peers(client: Client, councils: list[CouncilLine], own_key: str, gates: set[str]) -> Iterator[Finding]:
@@ -377,20 +377,20 @@ def _examine_peers(client: Client, councils: list[CouncilLine], own_key: str, ga
     for peer in connected:
         if peer.trouble:
             yield build_problem_finding("peers", peer.trouble)
-    away = [peer for peer in peers if peer.kept_away]
-    if away:
+    blocked = [peer for peer in peers if peer.kept_away]
+    if blocked:
         yield build_note_finding(
             "peers",
-            f"{len(away)} of the known computers are blocked.",
+            f"{len(blocked)} of the known computers are blocked.",
             "To list them: moot node peers. To unblock one: moot node peers near PEER",
         )
     if connected:
         yield build_ok_finding("peers", f"{len(connected)} of {len(peers)} known computers are connected.")
-    elif near := [peer for peer in peers if not peer.kept_away]:
-        trouble = next((peer.trouble.rstrip(".") for peer in near if peer.trouble), None)
+    elif allowed := [peer for peer in peers if not peer.kept_away]:
+        trouble = next((peer.trouble.rstrip(".") for peer in allowed if peer.trouble), None)
         yield build_problem_finding(
             "peers",
-            f"None of the {len(near)} known computers can be reached{f': {trouble}' if trouble else ''}.",
+            f"None of the {len(allowed)} known computers can be reached{f': {trouble}' if trouble else ''}.",
             "Check this computer's network, and whether the others are on. If one has a new address, which 'moot node status' prints there, type here: moot node peers add ADDRESS. Without a connection: moot bundle",
         )
     elif not peers and any(_has_member_nodes(client, line, own_key) for line in councils):

@@ -9,72 +9,72 @@ from node.api.schemas.gate import GateAnswer, LookAnswer
 from node.api.schemas.maintenance import Finding
 from node.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
 
-_AGAIN = "This computer tries again automatically."
+_RETRY_NOTE = "This computer tries again automatically."
 
 
-def examine_gate_connection(seen: LookAnswer, ip: str = "") -> Iterator[Finding]:
+def examine_gate_connection(status: LookAnswer, ip: str = "") -> Iterator[Finding]:
     """Yield findings, with advice, on whether phones can reach this node's pages through their public gateway.
 
-    seen: the result of checking how phones reach the pages.
+    status: the result of checking how phones reach the pages.
     ip: this computer's address in the local network, if it has one.
     """
-    if not seen.name:
-        yield build_problem_finding("gate", seen.trouble)
+    if not status.name:
+        yield build_problem_finding("gate", status.trouble)
         return
-    name, away = seen.name, " from elsewhere" if seen.led and seen.indoors else ""
-    if seen.answers == "another":
+    name, qualifier = status.name, " from elsewhere" if status.led and status.indoors else ""
+    if status.answers == "another":
         yield build_problem_finding(
             "gate",
             f"Another computer answers at {name}, and could read and change what phones send. It belongs to the owner of that name or to someone who has broken in there, or this computer's data was restored on it.",
             "Tell everyone not to open the pages. Then ask the gate's administrator. If they cannot explain it, use another gate.",
         )
-    elif seen.answers == "copy":
+    elif status.answers == "copy":
         yield build_problem_finding(
             "gate",
             f"Phones that open {name} are not passed on to this computer, but get an answer with this hall's own key. So another computer seems to have a copy of all data here.",
             "If there is one, switch off one of the two for good: with the same keys, they contradict each other. If this is the only one, leave it on, and ask the gate's administrator where the name leads.",
         )
-    elif not seen.near and seen.line:
+    elif not status.near and status.line:
         yield build_problem_finding(
             "gate",
-            f"The gate does not respond, so phones cannot open the pages{away}.",
-            f"Ask its administrator whether it is running. {_AGAIN}",
+            f"The gate does not respond, so phones cannot open the pages{qualifier}.",
+            f"Ask its administrator whether it is running. {_RETRY_NOTE}",
         )
-    elif not seen.near:
+    elif not status.near:
         yield build_problem_finding(
             "gate",
-            f"This computer has no connection to others, so phones cannot open the pages{away}.",
-            f"Check whether the hall is connected to the internet. If it is, ask the gate's administrator whether the gate is running. {_AGAIN}",
+            f"This computer has no connection to others, so phones cannot open the pages{qualifier}.",
+            f"Check whether the hall is connected to the internet. If it is, ask the gate's administrator whether the gate is running. {_RETRY_NOTE}",
         )
-    elif seen.state == "moved":
+    elif status.state == "moved":
         yield build_problem_finding(
             "gate",
             f"The hall has a new computer at the gate, so phones that open {name} go there, and not here.",
             "If no one has moved the hall, ask the gate's administrator at once.",
         )
-    elif seen.state in ("ended", "none"):
+    elif status.state in ("ended", "none"):
         yield build_problem_finding(
             "gate",
             f"This hall can no longer use {name} at the gate, so phones cannot open the pages.",
             "Ask its administrator why. With a new invitation from them: moot gate use INVITATION",
         )
-    elif seen.answers == "nobody":
+    elif status.answers == "nobody":
         yield build_problem_finding(
             "gate",
             f"The gate is running, but no one answers at {name}.",
             "Ask the gate's administrator whether that name still leads to the gate.",
         )
-    elif seen.answers == "hall":
+    elif status.answers == "hall":
         yield build_ok_finding(
             "gate", f"Phones reach the pages at https://{name} through the gate, which cannot read them."
         )
-    if seen.trouble:
+    if status.trouble:
         yield build_problem_finding(
             "gate",
-            seen.trouble,
+            status.trouble,
             "This computer tries again every hour or two. If the problem lasts for a day, ask the gate's administrator.",
         )
-    yield from _examine_indoor_phones(seen, ip)
+    yield from _examine_indoor_phones(status, ip)
 
 
 def _examine_indoor_phones(status: LookAnswer, ip: str) -> Iterator[Finding]:
@@ -115,5 +115,7 @@ def examine_gate(answer: GateAnswer) -> Iterator[Finding]:
             yield build_problem_finding("gate", problem)
         yield build_ok_finding("gate", f"This computer hosts councils: {len(answer.host.councils)}.")
     halls = [line for line in answer.names if line.state in ("here", "away")]
-    here = sum(line.state == "here" for line in halls)
-    yield build_ok_finding("gate", f"This computer is a gate. Halls that use it: {len(halls)}. Connected now: {here}.")
+    connected = sum(line.state == "here" for line in halls)
+    yield build_ok_finding(
+        "gate", f"This computer is a gate. Halls that use it: {len(halls)}. Connected now: {connected}."
+    )

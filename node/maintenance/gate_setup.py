@@ -12,7 +12,7 @@ from node.home.config import Config
 from node.maintenance.save_settings import save_settings
 from node.maintenance.systemd import UNIT_NAME
 
-_PLACE: Final = Path(f"/etc/systemd/system/{UNIT_NAME}.d/gate.conf")
+_DROP_IN_PATH: Final = Path(f"/etc/systemd/system/{UNIT_NAME}.d/gate.conf")
 _DOMAIN: Final = re.compile(r"(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\.)+[a-z]{2,}")
 
 
@@ -22,7 +22,7 @@ def list_systemd_files() -> dict[Path, str]:
     A gate is a public server through which phones reach halls, the web servers of groups.
     """
     return {
-        _PLACE: "# Phones come on port 443, which is closed to ordinary users, and each needs two open files.\n"
+        _DROP_IN_PATH: "# Phones come on port 443, which is closed to ordinary users, and each needs two open files.\n"
         "[Service]\nCapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE\nLimitNOFILE=16384\n"
     }
 

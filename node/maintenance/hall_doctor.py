@@ -13,7 +13,7 @@ from node.home.config import Config
 from node.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
 from node.peer_addresses import is_own_ip, resolve_name
 
-_RENEWED: Final = 4
+_RENEWAL_DIVISOR: Final = 4
 """The divisor of the certificate's lifetime. If less than a quarter of it is left, the certificate is a problem.
 
 Programs renew a certificate when a third of its lifetime is left, or earlier, so by then the renewal has failed for
@@ -27,62 +27,63 @@ def examine_hall_address(
     resolve: Callable[[str], list[str]] | None = None,
     here: Callable[[str], bool] | None = None,
 ) -> Iterator[Finding]:
-    """Yield findings about the host name and TLS certificate of the members' pages, and whether the names of hosted
-    councils resolve to this computer.
+    """Yield findings about the host name and TLS certificate of the members' pages.
+
+    On a server that hosts councils, also check that their names resolve to this computer.
 
     now: None for the current time.
     resolve: returns the IP addresses of a name, or raises `OSError` if there are none.
     here: returns whether an address is one of this computer's. If these are None, the real network is asked.
     """
     if config.settings.rooms:
-        for name in (config.settings.gate, f"council.{config.settings.gate}"):  # each council has a name like that
-            yield _name(name, resolve or resolve_name, here or is_own_ip)
+        for name in (config.settings.gate, f"council.{config.settings.gate}"):  # Each council has such a subdomain.
+            yield _examine_name(name, resolve or resolve_name, here or is_own_ip)
     if not config.settings.hall:
         return
     name = config.settings.hall.partition(":")[0].lower()
-    yield _certificate(config, name, now or datetime.now(UTC))
-    yield _name(name, resolve or resolve_name, here or is_own_ip)
+    yield _examine_certificate(config, name, now or datetime.now(UTC))
+    yield _examine_name(name, resolve or resolve_name, here or is_own_ip)
 
 
-def _certificate(config: Config, name: str, now: datetime) -> Finding:
+def _examine_certificate(config: Config, name: str, now: datetime) -> Finding:
     from cryptography import x509
 
     path = config.hall_path / "certificate.pem"
     try:
         certificate = x509.load_pem_x509_certificate(path.read_bytes())
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
-        certified = names.get_values_for_type(x509.DNSName)
+        dns_names = names.get_values_for_type(x509.DNSName)
     except FileNotFoundError:
         return build_note_finding(
             "hall",
             f"{name} has no certificate here, so the pages only open on this computer.",
             f"As root: moot service hall {name} --mail ADDRESS",
         )
-    except (OSError, ValueError, x509.ExtensionNotFound) as fault:
+    except (OSError, ValueError, x509.ExtensionNotFound) as error:
         return build_problem_finding(
-            "hall", f"{path} cannot be read as a certificate ({fault}).", "Save the certificate there again."
+            "hall", f"{path} cannot be read as a certificate ({error}).", "Save the certificate there again."
         )
-    if not {name, f"*.{name.partition('.')[2]}"} & {other.lower() for other in certified}:
+    if not {name, f"*.{name.partition('.')[2]}"} & {other.lower() for other in dns_names}:
         return build_problem_finding(
             "hall",
-            f"The certificate is for {', '.join(certified)}, not for {name}, so phones cannot open the pages.",
+            f"The certificate is for {', '.join(dns_names)}, not for {name}, so phones cannot open the pages.",
             "Replace it with one for that name.",
         )
-    end = certificate.not_valid_after_utc
-    if end - now >= (end - certificate.not_valid_before_utc) / _RENEWED:
-        return build_ok_finding("hall", f"The certificate of {name} is valid until {end:%d %B %Y}.")
-    why = f"To see why it was not renewed: journalctl -u folkmoot-hall. If lego has been updated since then, type as root: moot service hall {name} --mail ADDRESS"
-    if end <= now:
+    expiry = certificate.not_valid_after_utc
+    if expiry - now >= (expiry - certificate.not_valid_before_utc) / _RENEWAL_DIVISOR:
+        return build_ok_finding("hall", f"The certificate of {name} is valid until {expiry:%d %B %Y}.")
+    advice = f"To see why it was not renewed: journalctl -u folkmoot-hall. If lego has been updated since then, type as root: moot service hall {name} --mail ADDRESS"
+    if expiry <= now:
         return build_problem_finding(
-            "hall", f"The certificate of {name} expired on {end:%d %B %Y}, so phones cannot open the pages.", why
+            "hall", f"The certificate of {name} expired on {expiry:%d %B %Y}, so phones cannot open the pages.", advice
         )
-    days = (end - now).days
+    days = (expiry - now).days
     return build_problem_finding(
-        "hall", f"The certificate of {name} expires in {days} days. After that, phones cannot open the pages.", why
+        "hall", f"The certificate of {name} expires in {days} days. After that, phones cannot open the pages.", advice
     )
 
 
-def _name(name: str, resolve: Callable[[str], list[str]], here: Callable[[str], bool]) -> Finding:
+def _examine_name(name: str, resolve: Callable[[str], list[str]], is_local: Callable[[str], bool]) -> Finding:
     try:
         ips = resolve(name)
     except OSError:
@@ -91,17 +92,17 @@ def _name(name: str, resolve: Callable[[str], list[str]], here: Callable[[str], 
             f"This computer cannot find the name {name}.",
             "Check whether its DNS record still exists. The router may also be hiding names that lead to the local network: then add this one to its exceptions.",
         )
-    listed = ", ".join(ips)
+    ip_list = ", ".join(ips)
     if all(ip_address(ip.partition("%")[0]).is_loopback for ip in ips):
         return build_note_finding(
             "hall",
-            f"On this computer, {name} leads to {listed}, with which every computer means itself.",
+            f"On this computer, {name} leads to {ip_list}, with which every computer means itself.",
             "Check on a phone whether it can open the pages.",
         )
-    if not any(here(ip) for ip in ips):
+    if not any(is_local(ip) for ip in ips):
         return build_note_finding(
             "hall",
-            f"{name} leads to {listed}, which is not this computer.",
+            f"{name} leads to {ip_list}, which is not this computer.",
             "That is right if a router there passes port 443 on to this computer. Otherwise correct the name's record.",
         )
-    return build_ok_finding("hall", f"{name} leads to this computer ({listed}).")
+    return build_ok_finding("hall", f"{name} leads to this computer ({ip_list}).")

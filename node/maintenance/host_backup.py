@@ -1,8 +1,8 @@
 """Back up a server that hosts councils into one folder, and restore it from there.
 
 The folder has one file for the server's own node, and one for each council. All are ordinary backups (see
-`node.maintenance.backup`), so a group that leaves the host can take its file along. A council that nobody has used
-since the last backup keeps its file. That of a deleted council is kept for a month, in case the deletion was a mistake.
+`node.maintenance.backup`), so a group that leaves the host can take its file along. A council that has not changed
+since the last backup keeps its file. A deleted council's file is kept for a month, in case the deletion was a mistake.
 """
 
 import contextlib
@@ -20,9 +20,9 @@ from node.hosting.room_registry import is_room_label
 from node.maintenance.backup import create_backup, restore_backup
 
 _HOST: Final = "host"
-_ENDING: Final = ".backup"
-_DELETED_ENDING: Final = ".deleted"
-_DELETED_SECONDS: Final = 30 * 86_400
+_SUFFIX: Final = ".backup"
+_DELETED_SUFFIX: Final = ".deleted"
+_KEEP_DELETED_SECONDS: Final = 30 * 86_400
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,23 +47,23 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
     now: in ms since 1970.
     """
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    # The host comes first. It finds a council that is missing in its list, but not one that is missing on the disk.
-    create_backup(config, folder / f"{_HOST}{_ENDING}", now)
+    # Back up the host first. It can find a council that its list lacks, but not one that the disk lacks.
+    create_backup(config, folder / f"{_HOST}{_SUFFIX}", now)
     written, unchanged, failed = 0, 0, dict[str, str]()
     for home in _list_rooms(config):
-        file, changed = folder / f"{home.name}{_ENDING}", _find_last_change(home)
-        if changed is None:
-            continue  # nobody has founded a council there yet
-        if file.exists() and file.stat().st_mtime_ns == changed:
+        file, changed_ns = folder / f"{home.name}{_SUFFIX}", _find_last_change(home)
+        if changed_ns is None:
+            continue  # No council has been founded there yet.
+        if file.exists() and file.stat().st_mtime_ns == changed_ns:
             unchanged += 1
             continue
         try:
             create_backup(load_config(home), file, now)
         except Refused as refused:
-            if home.exists():  # otherwise it was deleted in the meantime
+            if home.exists():  # Otherwise the council was deleted during the backup.
                 failed[home.name] = refused.message
         else:
-            os.utime(file, ns=(changed, changed))
+            os.utime(file, ns=(changed_ns, changed_ns))
             written += 1
     _delete_old_files(folder, {home.name for home in _list_rooms(config)})
     if not failed:
@@ -77,8 +77,8 @@ def restore_host(config: Config, folder: Path) -> int:
     Raise `Refused` as `restore_backup` does. Councils that were restored before the error stay, so this can be
     repeated.
     """
-    restore_backup(config, folder / f"{_HOST}{_ENDING}")
-    files = [file for file in sorted(folder.glob(f"*{_ENDING}")) if is_room_label(file.stem)]
+    restore_backup(config, folder / f"{_HOST}{_SUFFIX}")
+    files = [file for file in sorted(folder.glob(f"*{_SUFFIX}")) if is_room_label(file.stem)]
     for file in files:
         restore_backup(Config(config.home / "rooms" / file.stem), file)
     return len(files)
@@ -86,7 +86,7 @@ def restore_host(config: Config, folder: Path) -> int:
 
 def is_host_backup(folder: Path) -> bool:
     """Return whether `back_up_host` wrote this folder."""
-    return (folder / f"{_HOST}{_ENDING}").is_file()
+    return (folder / f"{_HOST}{_SUFFIX}").is_file()
 
 
 def _list_rooms(config: Config) -> Iterator[Path]:
@@ -100,9 +100,9 @@ def _find_last_change(home: Path) -> int | None:
     times = []
     for path in (database, database.with_name(f"{database.name}-wal")):
         with contextlib.suppress(FileNotFoundError):
-            found = path.stat()
-            if found.st_size:  # a backup leaves an empty log
-                times.append(found.st_mtime_ns)
+            status = path.stat()
+            if status.st_size:  # Taking a backup leaves an empty write-ahead log, which is not a change.
+                times.append(status.st_mtime_ns)
     return max(times, default=None)
 
 
@@ -111,9 +111,9 @@ def _delete_old_files(folder: Path, rooms: set[str]) -> None:
 
     rooms: the labels of the existing councils, which are their host names without the server's domain.
     """
-    for file in folder.glob(f"*{_ENDING}"):
+    for file in folder.glob(f"*{_SUFFIX}"):
         if is_room_label(file.stem) and file.stem not in rooms:
-            file.replace(file.with_suffix(_DELETED_ENDING))  # this sets its ctime
-    for file in folder.glob(f"*{_DELETED_ENDING}"):
-        if is_room_label(file.stem) and time.time() - file.stat().st_ctime > _DELETED_SECONDS:
+            file.replace(file.with_suffix(_DELETED_SUFFIX))  # Renaming sets the ctime, which is checked below.
+    for file in folder.glob(f"*{_DELETED_SUFFIX}"):
+        if is_room_label(file.stem) and time.time() - file.stat().st_ctime > _KEEP_DELETED_SECONDS:
             file.unlink()

@@ -14,8 +14,8 @@ from node.maintenance.lego_certificate_renewal import TOKEN_FILE, LegoCertificat
 from node.maintenance.save_settings import save_settings
 from node.maintenance.systemd import UNIT_NAME, find_shared_unit
 
-_UNIT_PART: Final = Path(f"/etc/systemd/system/{UNIT_NAME}.d/host.conf")
-_PERMISSIONS: Final = "CAP_SETUID CAP_SETGID CAP_CHOWN CAP_FOWNER CAP_DAC_OVERRIDE CAP_KILL"
+_DROP_IN_PATH: Final = Path(f"/etc/systemd/system/{UNIT_NAME}.d/host.conf")
+_CAPABILITIES: Final = "CAP_SETUID CAP_SETGID CAP_CHOWN CAP_FOWNER CAP_DAC_OVERRIDE CAP_KILL"
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,8 +59,8 @@ class HostSetup:
         """Return the files that give the server its permissions and renew its certificate: path -> contents."""
         return {
             **gate_setup.list_systemd_files(),
-            _UNIT_PART: "# Each hosted council runs as a user of its own. If one uses up the memory, the others go on.\n"
-            f"[Service]\nCapabilityBoundingSet={_PERMISSIONS}\nAmbientCapabilities={_PERMISSIONS}\nOOMPolicy=continue\n",
+            _DROP_IN_PATH: "# Each hosted council runs as a user of its own. If one uses up the memory, the others go on.\n"
+            f"[Service]\nCapabilityBoundingSet={_CAPABILITIES}\nAmbientCapabilities={_CAPABILITIES}\nOOMPolicy=continue\n",
             **self.certificate.list_systemd_files(),
         }
 
@@ -102,23 +102,23 @@ def build_host_setup(
     name, address, mail: the name, postal address and email address of the people who run it.
     service: the DNS provider, as `lego dnshelp` calls it.
     """
-    now, unit = config.settings, find_shared_unit()
+    settings, unit = config.settings, find_shared_unit()
     domain = gate_setup.parse_gate_domain(config, domain)
-    mail = now.host_mail if mail is None else mail.strip()
+    mail = settings.host_mail if mail is None else mail.strip()
     certificate = LegoCertificate(
         domain,
         config.home,
         "folkmoot" if unit is None or unit.user is None else unit.user,
-        service or now.host_dns or "desec",
+        service or settings.host_dns or "desec",
         mail,
         wildcard=True,
-        authority="" if now.hall_authority == Settings().hall_authority else now.hall_authority,
+        authority="" if settings.hall_authority == Settings().hall_authority else settings.hall_authority,
     )
     return HostSetup(
         config,
         certificate,
         rooms,
-        " ".join((now.host_name if name is None else name).split()),
-        " ".join((now.host_address if address is None else address).split()),
+        " ".join((settings.host_name if name is None else name).split()),
+        " ".join((settings.host_address if address is None else address).split()),
         mail,
     )

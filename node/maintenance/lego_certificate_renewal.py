@@ -67,34 +67,34 @@ class LegoCertificate:
                 *("--path", _KEPT),
             ]
         )
-        made, to = f"{_KEPT}/certificates/{self.name}", shlex.quote(str(self.folder))
+        source, target = f"{_KEPT}/certificates/{self.name}", shlex.quote(str(self.folder))
         folders = shlex.join([*([str(self.folder.parent)] if self.wildcard else []), str(self.folder)])
-        mine = f"-o {shlex.quote(self.user)} -g {shlex.quote(self.user)}"
+        owner = f"-o {shlex.quote(self.user)} -g {shlex.quote(self.user)}"
         # lego 4 has an account for each mail address, and creates one only with `run`. The computer may have a new
         # administrator by now.
         account = f"{_KEPT}/accounts/*/{shlex.quote(self.mail)}/account.json"
-        four = f'set -- {account}; if [ -e {made}.crt ] && [ -e "$1" ]; then lego {options} renew --days 30; else lego {options} run; fi'
-        # lego 5 does both with `run`, once it has moved the files of lego 4. It asks for permission, and leaves a note
-        # in the folder where it runs.
-        moved = f'set -- {_KEPT}/accounts/*/*/keys; if [ -e "$1" ]; then (cd {_KEPT}; echo | lego migrate --path {_KEPT}); fi'
+        run_v4 = f'set -- {account}; if [ -e {source}.crt ] && [ -e "$1" ]; then lego {options} renew --days 30; else lego {options} run; fi'
+        # lego 5 does both with `run`, once the files of lego 4 have been migrated. The migration asks for
+        # confirmation, and leaves a note in the working directory.
+        migrate = f'set -- {_KEPT}/accounts/*/*/keys; if [ -e "$1" ]; then (cd {_KEPT}; echo | lego migrate --path {_KEPT}); fi'
         return (
             # Debian's lego calls its version "dev", so its commands show which version it is.
-            f"set -e; if lego --help | grep -q '^ *renew '; then {four}; else {moved}; lego run {options}; fi; "
-            f"install -d -m 700 {mine} {folders}; "
+            f"set -e; if lego --help | grep -q '^ *renew '; then {run_v4}; else {migrate}; lego run {options}; fi; "
+            f"install -d -m 700 {owner} {folders}; "
             # On a full disk only half of the files would arrive, and the node does not start with half a certificate.
-            f"install -m 600 {mine} {made}.key {to}/key.new; install -m 600 {mine} {made}.crt {to}/chain.new; sync {to}/*.new; "
-            f"mv {to}/key.new {to}/certificate.key; mv {to}/chain.new {to}/certificate.pem"
+            f"install -m 600 {owner} {source}.key {target}/key.new; install -m 600 {owner} {source}.crt {target}/chain.new; sync {target}/*.new; "
+            f"mv {target}/key.new {target}/certificate.key; mv {target}/chain.new {target}/certificate.pem"
         )
 
     def list_systemd_files(self) -> dict[Path, str]:
         """Return the files with the units and the script for the renewal: path -> contents."""
         quoted = self.script().replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
-        what = "hosted councils" if self.wildcard else "the hall's pages"
+        subject = "hosted councils" if self.wildcard else "the hall's pages"
         files = {
-            _SYSTEM / f"{self.unit}.service": f"[Unit]\nDescription=Certificate of {what}\n"
+            _SYSTEM / f"{self.unit}.service": f"[Unit]\nDescription=Certificate of {subject}\n"
             "Wants=network-online.target\nAfter=network-online.target\n\n"
             f'[Service]\nType=oneshot\nEnvironmentFile={TOKEN_FILE}\nExecStart=/bin/sh -c "{quoted}"\n',
-            _SYSTEM / f"{self.unit}.timer": f"[Unit]\nDescription=Renew the certificate of {what}\n\n"
+            _SYSTEM / f"{self.unit}.timer": f"[Unit]\nDescription=Renew the certificate of {subject}\n\n"
             "[Timer]\nOnCalendar=daily\nRandomizedDelaySec=6h\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n",
         }
         if not self.wildcard:
@@ -135,10 +135,10 @@ def check_hall_name(config: Config, name: str) -> None:
             "hall-name",
             f"This hall is called {config.settings.hall}, and phones store their keys under that name. With another name, everyone has to sign in again. If you want that, change 'hall' in {config.settings_path} yourself, and type this again.",
         )
-    if (lent := _read_leased_name(config)) not in ("", name):
+    if (leased_name := _read_leased_name(config)) not in ("", name):
         raise Refused(
             "hall-name",
-            f"Phones reach this hall at {lent}, through a gate, and store their keys under that name. With another name, everyone would have to sign in again.",
+            f"Phones reach this hall at {leased_name}, through a gate, and store their keys under that name. With another name, everyone would have to sign in again.",
         )
     if not re.fullmatch(r"(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\.)+[a-z]{2,}", name):
         raise Refused(
@@ -149,8 +149,8 @@ def check_hall_name(config: Config, name: str) -> None:
 def _read_leased_name(config: Config) -> str:
     """Return the host name that this web server has leased from a public gateway, without a port. Empty if none."""
     try:
-        kept = msgspec.json.decode((config.hall_path / "gate.json").read_bytes())
-        return str(kept["holds"]["loans"][-1]["name"]).partition(":")[0]
+        record = msgspec.json.decode((config.hall_path / "gate.json").read_bytes())
+        return str(record["holds"]["loans"][-1]["name"]).partition(":")[0]
     except (OSError, msgspec.MsgspecError, LookupError, TypeError):
         return ""
 

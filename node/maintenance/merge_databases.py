@@ -16,8 +16,8 @@ from node.storage.store import Store
 from protocol.errors import Malformed
 from protocol.log.operation import decode_envelope
 
-_ALL: Final = 1 << 62
-_NOTES: Final = ("petnames", "peers", "signed_epochs", "receipts")
+_NO_LIMIT: Final = 1 << 62
+_COPIED_TABLES: Final = ("petnames", "peers", "signed_epochs", "receipts")
 
 
 class MergeResult(NamedTuple):
@@ -41,43 +41,43 @@ def merge_databases(older: Path, newer: Path, folder: Path) -> MergeResult:
     addresses and signatures of the teller are added to `newer` at once. Raise `Refused`, and change nothing, if `newer`
     is damaged.
     """
-    here = _list_complete_operations(newer)
-    with closing(Store(older)) as store:  # this converts a database of an earlier version
-        councils, operations = store.count()
-    left: dict[bytes, list[OrphanedOperation]] = {}
-    wreck = SalvageReader(older)
+    present_ids = _list_complete_operations(newer)
+    with closing(Store(older)) as older_store:  # Opening the store migrates an older schema.
+        councils, operations = older_store.count()
+    orphans: dict[bytes, list[OrphanedOperation]] = {}
+    reader = SalvageReader(older)
     try:
-        for row, _, id, raw in wreck.list_operations():
-            if id in here:
+        for row, _, id, raw in reader.list_operations():
+            if id in present_ids:
                 continue
             try:
                 envelope = decode_envelope(raw)
             except Malformed:
-                continue  # it was damaged when the copy was made
-            left.setdefault(envelope.operation.council or id, []).append(OrphanedOperation(envelope, row))
-        for council, lacking in left.items():
-            write_bundle(folder, council, lacking, wreck)
-        noted = wreck.copy_tables(newer, _NOTES)
+                continue  # The operation was already damaged when the copy was made.
+            orphans.setdefault(envelope.operation.council or id, []).append(OrphanedOperation(envelope, row))
+        for council, missing in orphans.items():
+            write_bundle(folder, council, missing, reader)
+        restored_notes = reader.copy_tables(newer, _COPIED_TABLES)
     finally:
-        wreck.close()
-    with closing(Store(older)) as store, closing(Store(newer)) as home:
-        branch_choice.copy_choices(store, home)
-    return MergeResult(councils, operations, sum(map(len, left.values())), noted)
+        reader.close()
+    with closing(Store(older)) as older_store, closing(Store(newer)) as newer_store:
+        branch_choice.copy_choices(older_store, newer_store)
+    return MergeResult(councils, operations, sum(map(len, orphans.values())), restored_notes)
 
 
 def _list_complete_operations(path: Path) -> set[bytes]:
     """Return the ids of the operations in a database that have all their attachments."""
-    wreck = SalvageReader(path)
+    reader = SalvageReader(path)
     try:
-        if wreck.damage:
+        if reader.damage:
             raise Refused("restore-damaged", f"{path} is damaged. Repair it with 'moot repair', then restore again.")
-        ids = {row: id for row, _, id, _ in wreck.list_operations()}
+        ids = {row: id for row, _, id, _ in reader.list_operations()}
     finally:
-        wreck.close()
+        reader.close()
     store = Store(path)
     try:
         for number in store.load_council_numbers().values():
-            for place in store.list_missing_attachments(number, _ALL):
+            for place in store.list_missing_attachments(number, _NO_LIMIT):
                 ids.pop(place.row, None)
     finally:
         store.close()

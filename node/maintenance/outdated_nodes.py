@@ -9,10 +9,12 @@ from node.api.schemas.maintenance import Finding
 from node.client import Client
 from protocol.council.charter import FLOOR_RULES, NEWEST_RULES, PROMPT_RULES, TURN_RULES
 
-_ALONE: Final = "while others are away, the remaining members can decide alone about members, the charter and the counting computers."
-_TOO_LITTLE: Final = "something that was rejected, or has since been decided otherwise, can still take effect if one more member agrees to an old motion."
-_LONG_AGO: Final = "people who leave still count in open votes, and people who come back before the end cannot vote."
-_OFTEN_OFF: Final = (
+_RISK_FEW_DECIDE: Final = "while others are away, the remaining members can decide alone about members, the charter and the counting computers."
+_RISK_OLD_MOTION: Final = "something that was rejected, or has since been decided otherwise, can still take effect if one more member agrees to an old motion."
+_RISK_STALE_VOTERS: Final = (
+    "people who leave still count in open votes, and people who come back before the end cannot vote."
+)
+_RISK_NO_RESULT: Final = (
     "a vote can end without a result if the counting computer is often off, even if it has confirmed every vote."
 )
 """What can go wrong under older versions of the rules, as a clause to show."""
@@ -30,24 +32,24 @@ def examine_outdated_nodes(client: Client, name: str, line: CouncilLine) -> Iter
     path = f"/v1/councils/{line.council}"
     rules = client.get(f"{path}/charter", CharterAnswer).charter["rules"]
     nodes = client.get(f"{path}/nodes", list[ListedNode])
-    if old := list_outdated_nodes(nodes, rules):
+    if outdated := list_outdated_nodes(nodes, rules):
         yield Finding(
             check="rules",
-            state="bad" if any(node.teller for node in old) else "note",
-            message=f"{name}: {describe_node_owners(old)} cannot follow decisions, because the Folkmoot there is too old for the council's rules.",
+            state="bad" if any(node.teller for node in outdated) else "note",
+            message=f"{name}: {describe_node_owners(outdated)} cannot follow decisions, because the Folkmoot there is too old for the council's rules.",
             advice="Install the latest version there.",
         )
     if NEWEST_RULES in rules or line.members < 2:
         return
-    first = ""
-    if old := list_outdated_nodes(nodes, [NEWEST_RULES]):
-        first = f"install the latest version of Folkmoot on {describe_node_owners(old)}. Then: "
-    elif away := list_unknown_nodes(nodes):
-        first = f"check that {describe_node_owners(away)} has the latest version of Folkmoot too, since it has not been connected lately. Then: "
-    faults = {PROMPT_RULES: _OFTEN_OFF, TURN_RULES: _LONG_AGO, FLOOR_RULES: _TOO_LITTLE}
+    first_step = ""
+    if outdated := list_outdated_nodes(nodes, [NEWEST_RULES]):
+        first_step = f"install the latest version of Folkmoot on {describe_node_owners(outdated)}. Then: "
+    elif unknown := list_unknown_nodes(nodes):
+        first_step = f"check that {describe_node_owners(unknown)} has the latest version of Folkmoot too, since it has not been connected lately. Then: "
+    risks = {PROMPT_RULES: _RISK_NO_RESULT, TURN_RULES: _RISK_STALE_VOTERS, FLOOR_RULES: _RISK_OLD_MOTION}
     yield Finding(
         check="rules",
         state="note",
-        message=f"{name}: {next((fault for version, fault in faults.items() if version in rules), _ALONE)}",
-        advice=f"To change that: {first}moot motion charter --rules {NEWEST_RULES}",
+        message=f"{name}: {next((risk for version, risk in risks.items() if version in rules), _RISK_FEW_DECIDE)}",
+        advice=f"To change that: {first_step}moot motion charter --rules {NEWEST_RULES}",
     )

@@ -36,8 +36,8 @@ REPAIR_FACT: Final = "mended"
 
 A backup from before that time may contain what was lost.
 """
-_AT_ONCE: Final = 500
-_MOST_NODES: Final = 16
+_BATCH_SIZE: Final = 500
+_MAX_NODES: Final = 16
 
 
 @dataclass(slots=True)
@@ -101,33 +101,33 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
         )
     with lock_home(config):
         with private_files.open_temporary_folder(config.home) as folder:
-            new = folder / database.name
+            new_path = folder / database.name
             try:
-                found = _DatabaseRepair(database, new, anew).mend()
-            except StoreFailed as fault:
-                why = str(fault).removeprefix(f"{new}: ")
-                raise Refused("repair-write", f"{database} was not repaired, and has not changed: {why}") from fault
-            if found.damage:
+                result = _DatabaseRepair(database, new_path, anew).mend()
+            except StoreFailed as error:
+                reason = str(error).removeprefix(f"{new_path}: ")
+                raise Refused("repair-write", f"{database} was not repaired, and has not changed: {reason}") from error
+            if result.damage:
                 unplaced.move_bundles(folder, config.home)
-                found.kept = set_aside_database(database)
-                new.replace(database)
+                result.kept = set_aside_database(database)
+                new_path.replace(database)
                 private_files.sync_folder(config.home)
-        found.renewed = anew and renew_node_keys(config)
-    return found
+        result.renewed = anew and renew_node_keys(config)
+    return result
 
 
-def describe_repair(found: RepairResult) -> str:
+def describe_repair(result: RepairResult) -> str:
     """Return a text for the user about the result of a repair."""
-    if not found.damage:
-        unchanged = "" if found.renewed else " Nothing was changed."
+    if not result.damage:
+        unchanged = "" if result.renewed else " Nothing was changed."
         return f"Nothing is damaged: every hash, signature and rule holds.{unchanged}"
-    kept = "" if found.kept is None else f" The damaged file was kept as {found.kept}."
-    done = (
+    kept_note = "" if result.kept is None else f" The damaged file was kept as {result.kept}."
+    outcome = (
         "It has been rebuilt from what was intact"
-        if found.councils
+        if result.councils
         else "Nothing in it could be read, so an empty one was created"
     )
-    return f"The database was damaged ({found.damage[0].rstrip('.')}). {done}.{kept}"
+    return f"The database was damaged ({result.damage[0].rstrip('.')}). {outcome}.{kept_note}"
 
 
 def set_aside_database(database: Path) -> Path | None:
@@ -135,18 +135,18 @@ def set_aside_database(database: Path) -> Path | None:
 
     Return the database's new path, or None if both files are empty or missing.
     """
-    log = database.with_name(f"{database.name}-wal")
-    if not any(path.exists() and path.stat().st_size for path in (database, log)):
+    wal = database.with_name(f"{database.name}-wal")
+    if not any(path.exists() and path.stat().st_size for path in (database, wal)):
         return None
     database.touch()
-    kept = private_files.find_unused_path(database.parent, DAMAGED_FILES)
-    private_files.link(kept, database)
-    for ending in ("-wal", "-shm"):
-        beside = database.with_name(database.name + ending)
+    new_path = private_files.find_unused_path(database.parent, DAMAGED_FILES)
+    private_files.link(new_path, database)
+    for suffix in ("-wal", "-shm"):
+        sidecar = database.with_name(database.name + suffix)
         with contextlib.suppress(FileNotFoundError):
-            # The log beside a file must never be applied to the new file.
-            beside.replace(kept.with_name(kept.name + ending))
-    return kept
+            # The old write-ahead log must never be applied to the new database.
+            sidecar.replace(new_path.with_name(new_path.name + suffix))
+    return new_path
 
 
 def _estimate_time(home: Path) -> int:
@@ -164,25 +164,25 @@ class _DatabaseRepair:
     """
 
     def __init__(self, old: Path, new: Path, anew: bool) -> None:
-        self._found = RepairResult()
+        self._result = RepairResult()
         self._old = old
         self._folder = new.parent
         self._anew = anew
-        log = copy_lone_log(old, new.parent)
-        if log is not None:
-            self._found.damage.append("the file was missing or empty, but not its log")
-        self._wreck = SalvageReader(log or old)
-        with contextlib.ExitStack() as failing:
-            failing.callback(self._wreck.close)
+        wal_copy = copy_lone_log(old, new.parent)
+        if wal_copy is not None:
+            self._result.damage.append("the file was missing or empty, but not its log")
+        self._reader = SalvageReader(wal_copy or old)
+        with contextlib.ExitStack() as cleanup:
+            cleanup.callback(self._reader.close)
             Store(new).close()
-            self._wreck.copy_tables(new)
+            self._reader.copy_tables(new)
             self._store = Store(new)
-            failing.pop_all()
-        self._names: dict[int, bytes] = {
+            cleanup.pop_all()
+        self._council_ids: dict[int, bytes] = {
             number: council for council, number in self._store.load_council_numbers().items()
         }
         self._references: dict[int, tuple[Council, bytes, tuple[ContentRef, ...]]] = {}
-        self._left: dict[bytes, list[OrphanedOperation]] = {}
+        self._orphans: dict[bytes, list[OrphanedOperation]] = {}
         self._batch = StoreBatch()
 
     def mend(self) -> RepairResult:
@@ -191,84 +191,84 @@ class _DatabaseRepair:
         The new file is on disk and closed afterwards.
         """
         try:
-            for row, number, id, raw in self._wreck.list_operations():
-                self._operation(SavedOperation(row, number, id, raw))
-            self._save()
-            self._contents()
-            for council, left in self._left.items():
-                self._found.contents_lost += unplaced.write_bundle(self._folder, council, left, self._wreck)
-            self._rivals()
-            self._save()
+            for row, number, id, raw in self._reader.list_operations():
+                self._salvage_operation(SavedOperation(row, number, id, raw))
+            self._flush_batch()
+            self._salvage_attachments()
+            for council, orphans in self._orphans.items():
+                self._result.contents_lost += unplaced.write_bundle(self._folder, council, orphans, self._reader)
+            self._salvage_rivals()
+            self._flush_batch()
             for council in self._store.load_council_numbers():
-                self._found.councils.setdefault(council, RepairedCouncil(council))
+                self._result.councils.setdefault(council, RepairedCouncil(council))
             self._request_lost_councils()
-            self._note()
+            self._record_outcome()
         finally:
             self._store.close()
-            self._wreck.close()
-        return self._found
+            self._reader.close()
+        return self._result
 
-    def _note(self) -> None:
-        found = self._found
-        found.damage += self._wreck.damage
-        if any(one.lost or one.unplaced for one in found.councils.values()):
-            found.damage.append("operations have changed since they were saved")
-        if found.contents_lost:
-            found.damage.append("attachments differ from what was signed")
-        if found.damage and not found.councils and not self._anew:
+    def _record_outcome(self) -> None:
+        result = self._result
+        result.damage += self._reader.damage
+        if any(council.lost or council.unplaced for council in result.councils.values()):
+            result.damage.append("operations have changed since they were saved")
+        if result.contents_lost:
+            result.damage.append("attachments differ from what was signed")
+        if result.damage and not result.councils and not self._anew:
             raise Refused(
                 "repair-lost",
                 f"Nothing in {self._old} can be read. Restore a backup with 'moot restore FILE'. Without one, 'moot repair --anew' creates an empty database, and your councils are copied from other members' computers.",
             )
-        # Its teller may have signed more than survived.
+        # Record the repair, because the teller may have signed more than what survived.
         self._store.save_facts({FILE_FACT: b"repaired", REPAIR_FACT: b"%d" % _estimate_time(self._old.parent)})
 
-    def _operation(self, saved: SavedOperation) -> None:
+    def _salvage_operation(self, saved: SavedOperation) -> None:
         try:
             envelope = decode_envelope(saved.raw)
             operation = envelope.operation
             if operation.id != saved.id or not operation.signed():
                 raise Malformed("store", "an operation has a wrong hash or signature.")
         except Malformed:
-            council = self._names.get(saved.council)
+            council = self._council_ids.get(saved.council)
             if council is None:
-                self._wreck.damage.append("an operation belongs to an unknown council")
+                self._reader.damage.append("an operation belongs to an unknown council")
             else:
-                self._mended(council).lost += 1
+                self._get_council(council).lost += 1
             return
-        mended = self._mended(operation.council or operation.id)
-        if self._names.setdefault(saved.council, mended.id) != mended.id:
-            mended.lost += 1  # its number is another council's, so the row was damaged
+        repaired = self._get_council(operation.council or operation.id)
+        if self._council_ids.setdefault(saved.council, repaired.id) != repaired.id:
+            repaired.lost += 1  # The row has another council's number, so it is damaged.
             return
-        if mended.council is None and operation.deps:
-            self._keep_orphan(mended, envelope, saved.row)
+        if repaired.council is None and operation.deps:
+            self._keep_orphan(repaired, envelope, saved.row)
             return
         try:
-            if mended.council is None:
-                self._store.save_council_number(mended.id, saved.council)
-                chosen = branch_choice.load_choices(self._store, mended.id)
-                founded = Council.found(envelope, verified=True, choices=chosen)
-                fits = isinstance(founded, Council)
-                mended.council = founded if isinstance(founded, Council) else None
+            if repaired.council is None:
+                self._store.save_council_number(repaired.id, saved.council)
+                choices = branch_choice.load_choices(self._store, repaired.id)
+                founded = Council.found(envelope, verified=True, choices=choices)
+                is_valid = isinstance(founded, Council)
+                repaired.council = founded if isinstance(founded, Council) else None
             else:
-                outcome = mended.council.insert(envelope, verified=True)
-                # Operations of a branch that was left are put beside the log when the node starts.
-                fits = isinstance(outcome, operation_outcomes.InsertedOperation) or bool(mended.council.choices)
-                if not fits and isinstance(outcome, operation_outcomes.WaitingOperation):
-                    self._keep_orphan(mended, envelope, saved.row)
+                outcome = repaired.council.insert(envelope, verified=True)
+                # Operations of an abandoned branch are moved out of the log when the node starts.
+                is_valid = isinstance(outcome, operation_outcomes.InsertedOperation) or bool(repaired.council.choices)
+                if not is_valid and isinstance(outcome, operation_outcomes.WaitingOperation):
+                    self._keep_orphan(repaired, envelope, saved.row)
                     return
         except (Malformed, UnknownRules):
-            fits = False
-        if not fits:
-            mended.lost += 1
+            is_valid = False
+        if not is_valid:
+            repaired.lost += 1
             return
-        mended.operations += 1
+        repaired.operations += 1
         self._batch.operations.append(saved)
         if any(reference.sort == ATTACHMENT for reference in operation.contents):
-            assert mended.council is not None
-            self._references[saved.row] = (mended.council, operation.id, operation.contents)
-        if len(self._batch.operations) >= _AT_ONCE:
-            self._save()
+            assert repaired.council is not None
+            self._references[saved.row] = (repaired.council, operation.id, operation.contents)
+        if len(self._batch.operations) >= _BATCH_SIZE:
+            self._flush_batch()
 
     def _keep_orphan(self, council: RepairedCouncil, envelope: Envelope, row: int) -> None:
         """Keep an intact operation that builds on missing ones, so that it can be added once these are back.
@@ -276,54 +276,58 @@ class _DatabaseRepair:
         row: its row in the old database.
         """
         council.unplaced += 1
-        self._left.setdefault(council.id, []).append(OrphanedOperation(envelope, row))
+        self._orphans.setdefault(council.id, []).append(OrphanedOperation(envelope, row))
 
-    def _mended(self, council: bytes) -> RepairedCouncil:
-        return self._found.councils.setdefault(council, RepairedCouncil(council))
+    def _get_council(self, council: bytes) -> RepairedCouncil:
+        return self._result.councils.setdefault(council, RepairedCouncil(council))
 
-    def _save(self) -> None:
+    def _flush_batch(self) -> None:
         if self._batch:
             self._store.save(self._batch)
         self._batch = StoreBatch()
 
-    def _contents(self) -> None:
-        found, here = self._found, set()
-        for key, salt, data in self._wreck.list_attachments():
+    def _salvage_attachments(self) -> None:
+        result, present_keys = self._result, set()
+        for key, salt, data in self._reader.list_attachments():
             row, index = divmod(key, KEYS_PER_OPERATION)
             place = AttachmentPlace(row, index)
             known = self._references.get(row)
             if known is None:
-                continue  # its operation is gone
+                continue  # The attachment's operation was lost.
             council, operation, references = known
             try:
                 content = verify_content(data, salt, references[index])
             except (IndexError, Malformed):
-                found.contents_lost += 1
+                result.contents_lost += 1
                 continue
             if index in council.erased(operation):
                 continue
-            here.add(key)
-            found.contents += 1
+            present_keys.add(key)
+            result.contents += 1
             self._batch.contents.append(SavedAttachment(place, Content(content.salt, content.data)))
-            if len(self._batch.contents) >= _AT_ONCE:
-                self._save()
+            if len(self._batch.contents) >= _BATCH_SIZE:
+                self._flush_batch()
         numbers = self._store.load_council_numbers()
         for row, (council, operation, references) in self._references.items():
             for index, reference in enumerate(references):
                 place = AttachmentPlace(row, index)
-                if reference.sort == ATTACHMENT and place.key not in here and index not in council.erased(operation):
+                if (
+                    reference.sort == ATTACHMENT
+                    and place.key not in present_keys
+                    and index not in council.erased(operation)
+                ):
                     self._batch.missing.append((place, numbers[council.id]))
-                    self._found.contents_missing += 1
-        self._save()
+                    self._result.contents_missing += 1
+        self._flush_batch()
 
-    def _rivals(self) -> None:
-        for number, id, raw in self._wreck.list_rivals():
+    def _salvage_rivals(self) -> None:
+        for number, id, raw in self._reader.list_rivals():
             try:
                 operation = branch_choice.decode_rival(raw).operation
             except Malformed:
-                self._found.damage.append("entries of another branch have changed since they were saved")
+                self._result.damage.append("entries of another branch have changed since they were saved")
                 continue
-            if operation.id == id and operation.signed() and number in self._names:
+            if operation.id == id and operation.signed() and number in self._council_ids:
                 self._batch.rivals.append((number, id, raw))
 
     def _request_lost_councils(self) -> None:
@@ -332,17 +336,19 @@ class _DatabaseRepair:
         The nodes to ask are those from which a council was fetched before, and those that were connected most recently.
         """
         peers = sorted(self._store.load_peers(), key=lambda peer: -(peer.seen or 0))
-        met = {peer.node: peer.addresses for peer in peers if peer.addresses}
+        known_nodes = {peer.node: peer.addresses for peer in peers if peer.addresses}
         pending = self._store.load_pending_joins()
-        asked = {one.council for one in pending if one.state in OPEN_STATES}
-        for mended in self._found.councils.values():
-            if mended.council is None and mended.id not in asked:
-                named = {node: at for one in pending if one.council == mended.id for node, at in one.nodes}
-                nodes = tuple((named | met).items())[:_MOST_NODES]
-                words = (
+        requested = {join.council for join in pending if join.state in OPEN_STATES}
+        for repaired in self._result.councils.values():
+            if repaired.council is None and repaired.id not in requested:
+                source_nodes = {
+                    node: addresses for join in pending if join.council == repaired.id for node, addresses in join.nodes
+                }
+                nodes = tuple((source_nodes | known_nodes).items())[:_MAX_NODES]
+                message = (
                     "lost with a damaged database, and copied again as soon as a computer that has it is connected"
                     if nodes
                     else "lost with a damaged database, and no other computer is known: moot node follow COUNCIL --from ADDRESS"
                 )
-                self._store.save_pending_join(PendingJoin(mended.id, mended.id, b"", nodes, "waiting", words))
-                mended.fetched = bool(nodes)
+                self._store.save_pending_join(PendingJoin(repaired.id, repaired.id, b"", nodes, "waiting", message))
+                repaired.fetched = bool(nodes)

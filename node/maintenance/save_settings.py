@@ -12,7 +12,7 @@ def save_settings(config: Config, **values: str | int) -> None:
     path = config.settings_path
     text = path.read_text("utf-8-sig").rstrip("\n") + "\n" if path.exists() else ""
     for name, value in values.items():
-        # TOML allows each setting only once, and the node would not start.
+        # Remove the old line, because TOML forbids duplicate keys and the node would not start.
         text = re.sub(rf"""^[ \t]*["']?{name}["']?[ \t]*=.*\n""", "", text, flags=re.MULTILINE)
         text += f"{name} = {json.dumps(value, ensure_ascii=False)}\n"
     private_files.write(path, text.encode())

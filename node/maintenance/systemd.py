@@ -41,7 +41,7 @@ WantedBy=sockets.target
 """
 """The text of the socket unit in Debian's package. The node's unit uses it if it is installed."""
 
-_FOR_ALL: Final = """\
+_COMMON_RESTRICTIONS: Final = """\
 NoNewPrivileges=yes
 RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
 RestrictNamespaces=yes
@@ -54,7 +54,7 @@ SystemCallFilter=@system-service @clock
 SystemCallErrorNumber=EPERM
 UMask=0077
 """
-_FOR_SYSTEM: Final = """\
+_SYSTEM_RESTRICTIONS: Final = """\
 PrivateTmp=yes
 PrivateDevices=yes
 ProtectSystem=strict
@@ -93,7 +93,7 @@ class Unit:
 
     def text(self) -> str:
         """Return the text of the systemd unit file that starts the node, and restarts it after a failure."""
-        system = self.user is not None
+        is_system = self.user is not None
         lines = [
             "[Unit]",
             "Description=Folkmoot node",
@@ -101,26 +101,26 @@ class Unit:
                 (
                     "Wants=network-online.target time-sync.target folkmoot.socket",
                     "After=network-online.target time-sync.target folkmoot.socket",
-                    # If the home's disk is missing, the folder for it is empty, and a new node would start there.
+                    # If the data folder's disk is not mounted, a new node would start in the empty mount point.
                     f"RequiresMountsFor={_quote_word(str(self.home))}",
                 )
-                if system
+                if is_system
                 else ()
             ),
             "",
             "[Service]",
             "Type=notify",
-            *((f"User={self.user}",) if system else ()),
+            *((f"User={self.user}",) if is_system else ()),
             _environment(self.home),
             f"ExecStart={' '.join(_quote_word(word).replace('$', '$$') for word in self.command)}",
             "Restart=on-failure",
             "RestartSec=10",
             "TimeoutStartSec=10min",
-            _FOR_ALL.rstrip(),
-            *((_FOR_SYSTEM.rstrip(), f"ReadWritePaths={_quote_word(str(self.home))}") if system else ()),
+            _COMMON_RESTRICTIONS.rstrip(),
+            *((_SYSTEM_RESTRICTIONS.rstrip(), f"ReadWritePaths={_quote_word(str(self.home))}") if is_system else ()),
             "",
             "[Install]",
-            f"WantedBy={'multi-user.target' if system else 'default.target'}",
+            f"WantedBy={'multi-user.target' if is_system else 'default.target'}",
             "",
         ]
         return "\n".join(lines)
@@ -131,14 +131,14 @@ class Unit:
         Replacing that unit would stop its node, which would not start again.
         """
         try:
-            there = re.search(r'^Environment="?MOOT_HOME=(.*?)"?$', self.path.read_text(), re.MULTILINE)
+            match = re.search(r'^Environment="?MOOT_HOME=(.*?)"?$', self.path.read_text(), re.MULTILINE)
         except OSError:
-            return None  # there is none
-        if there is None or _environment(self.home) == there[0]:
+            return None  # No unit is installed.
+        if match is None or _environment(self.home) == match[0]:
             return None
         return Refused(
             "unit-other",
-            f"{self.path} runs the node of {there[1]}. To run this one instead, first type: moot service remove"
+            f"{self.path} runs the node of {match[1]}. To run this one instead, first type: moot service remove"
             f"{' --system' if self.user else ''}",
         )
 
@@ -150,18 +150,18 @@ class Unit:
         try:
             pwd.getpwnam(self.user)
         except KeyError:
-            made = [("useradd", "--system", "--user-group", "--home-dir", home, self.user)]
+            add_user = [("useradd", "--system", "--user-group", "--home-dir", home, self.user)]
         else:
-            made = []
+            add_user = []
         # Root may have restored the files in it from a backup. Do not touch files that already belong to the user: if
         # anything about a database changes, it counts as a copy, and its teller would count no votes until others have
         # answered.
         # Hosted councils belong to users of their own.
-        others = ("-path", f"{home}/rooms", "-prune", "-o")
-        theirs = ("find", home, *others, "!", "-user", self.user, "-exec", "chown", "-h", f"{self.user}:", "{}", "+")
-        # These users have to pass through the home, also while the old program still runs.
-        opened = (self.home / "rooms").is_dir()
-        return [*made, *([] if opened else [("install", "-d", "-m", "700", home)]), theirs]
+        skip_rooms = ("-path", f"{home}/rooms", "-prune", "-o")
+        chown = ("find", home, *skip_rooms, "!", "-user", self.user, "-exec", "chown", "-h", f"{self.user}:", "{}", "+")
+        # Those users have to traverse the data folder, even while the old program runs, so keep its mode.
+        hosts_councils = (self.home / "rooms").is_dir()
+        return [*add_user, *([] if hosts_councils else [("install", "-d", "-m", "700", home)]), chown]
 
     def list_start_commands(self) -> list[tuple[str, ...]]:
         """Return the commands that start the node now, and whenever the computer starts, in order.
@@ -181,39 +181,39 @@ class Unit:
         """
         if self.user is None:
             return None
-        why = run_command(("runuser", "-u", self.user, "--", self.command[0], "--version"))
-        if why is None:
+        failure = run_command(("runuser", "-u", self.user, "--", self.command[0], "--version"))
+        if failure is None:
             return None
         return Refused(
             "unit",
             f"The user {self.user} cannot run {self.command[0]}. Install Folkmoot where all users can read it, such as in /opt/folkmoot, and type this again there.",
         )
 
-    def format_command(self, *words: str, root: bool = False) -> str:
-        """Return the command line that runs `moot` with these words for this node.
+    def format_command(self, *args: str, root: bool = False) -> str:
+        """Return the command line that runs `moot` with these arguments for this node.
 
         It runs as the node's own user, since the node answers no one else.
 
         root: whether to run it as root instead.
         """
         if self.user is None:
-            return shlex.join(["moot", *words])
-        command = [f"MOOT_HOME={self.home}", _get_program_name(self.command[0]), *words]
+            return shlex.join(["moot", *args])
+        command = [f"MOOT_HOME={self.home}", _get_program_name(self.command[0]), *args]
         if shutil.which("sudo"):
             return shlex.join(["sudo", *([] if root else ["-u", self.user]), *command])
         # Debian does not install sudo if root has a password. Root can do it without becoming another user.
         return shlex.join(command) if os.geteuid() == 0 else shlex.join(["su", "-c", shlex.join(command)])
 
-    def systemctl(self, *words: str) -> tuple[str, ...]:
+    def systemctl(self, *args: str) -> tuple[str, ...]:
         """Return a `systemctl` command with these arguments, for the system's units or for those of the user."""
-        return ("systemctl", *(() if self.user is not None else ("--user",)), *words)
+        return ("systemctl", *(() if self.user is not None else ("--user",)), *args)
 
 
 def _get_program_name(program: str) -> str:
     """Return a program's name if all users can run it by that name, otherwise its path."""
     name = Path(program).name
-    found = shutil.which(name, path="/usr/bin")
-    return name if found and Path(found).resolve() == Path(program).resolve() else program
+    path = shutil.which(name, path="/usr/bin")
+    return name if path and Path(path).resolve() == Path(program).resolve() else program
 
 
 def _environment(home: Path) -> str:
@@ -234,7 +234,7 @@ def find_unit(home: Path) -> Unit | None:
 
     The `command` of the returned unit is left empty.
     """
-    for user in (None, "root"):  # the real user is in the unit's file
+    for user in (None, "root"):  # Any user name selects the system unit. The real one is in the unit file.
         unit = Unit(home, (), user)
         for path in (unit.path, *([PACKAGED / UNIT_NAME] if user else [])):
             with contextlib.suppress(OSError):
@@ -256,17 +256,17 @@ def find_packaged_unit(home: Path) -> Path | None:
 
 def find_shared_unit() -> Unit | None:
     """Return the unit with which this computer runs a node for all its users, or None."""
-    found = [path for path in (_SYSTEM / UNIT_NAME, PACKAGED / UNIT_NAME) if path.exists()]
+    paths = [path for path in (_SYSTEM / UNIT_NAME, PACKAGED / UNIT_NAME) if path.exists()]
     try:
-        text = found[0].read_text()
+        text = paths[0].read_text()
     except (IndexError, OSError):
         return None
-    said = dict(re.findall(r"^(User|Environment|ExecStart)=(.*)$", text, re.MULTILINE))
-    if len(said) < 3:
-        return None  # another program's unit
-    command = tuple(shlex.split(said["ExecStart"].replace("$$", "$").replace("%%", "%")))
-    _, _, home = shlex.split(said["Environment"].replace("%%", "%"))[0].partition("MOOT_HOME=")
-    return Unit(Path(home), command, said["User"]) if home and command else None
+    directives = dict(re.findall(r"^(User|Environment|ExecStart)=(.*)$", text, re.MULTILINE))
+    if len(directives) < 3:
+        return None  # The unit belongs to another program.
+    command = tuple(shlex.split(directives["ExecStart"].replace("$$", "$").replace("%%", "%")))
+    _, _, home = shlex.split(directives["Environment"].replace("%%", "%"))[0].partition("MOOT_HOME=")
+    return Unit(Path(home), command, directives["User"]) if home and command else None
 
 
 def format_start_command(home: Path, *, anew: bool = False) -> str:
@@ -283,9 +283,9 @@ def format_start_command(home: Path, *, anew: bool = False) -> str:
 
 def get_node_command() -> tuple[str, ...]:
     """Return the command line that starts a node with this installation of Folkmoot, such as `moot node run`."""
-    here = shutil.which("moot", path=f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', '')}")
-    if here is not None:
-        return (here, "node", "run")
+    program = shutil.which("moot", path=f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', '')}")
+    if program is not None:
+        return (program, "node", "run")
     return (sys.executable, "-P", "-c", "import cli; cli.main(['node', 'run'])")
 
 
@@ -299,14 +299,14 @@ def install_unit(unit: Unit) -> Path:
     path = unit.path
     try:
         write_unit_file(path, unit.text())
-    except OSError as fault:
-        if fault.errno in (errno.ENOSPC, errno.EDQUOT):
+    except OSError as error:
+        if error.errno in (errno.ENOSPC, errno.EDQUOT):
             advice = "free some space, and type this again; nothing was changed"
         elif unit.user is not None:
             advice = "use sudo, or leave out --system to start it only for yourself"
         else:
             advice = "check the folder"
-        raise Refused("unit", f"{path} cannot be written ({fault.strerror}): {advice}.") from fault
+        raise Refused("unit", f"{path} cannot be written ({error.strerror}): {advice}.") from error
     return path
 
 
@@ -316,15 +316,15 @@ def write_unit_file(path: Path, text: str) -> None:
     With an incomplete unit, the node would not start with the computer.
     """
     path.parent.mkdir(parents=True, exist_ok=True)
-    new = path.with_name(f".{path.name}.new")  # systemd ignores hidden files
+    temporary = path.with_name(f".{path.name}.new")  # systemd ignores hidden files.
     try:
-        with new.open("w") as file:
+        with temporary.open("w") as file:
             file.write(text)
             file.flush()
             os.fsync(file.fileno())
-        new.replace(path)
+        temporary.replace(path)
     finally:
-        new.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
     private_files.sync_folder(path.parent)
 
 
@@ -337,8 +337,8 @@ def remove_unit(unit: Unit) -> bool:
         unit.path.unlink()
     except FileNotFoundError:
         return False
-    except OSError as fault:
-        raise Refused("unit", f"{unit.path} cannot be deleted ({fault.strerror}); use sudo.") from fault
+    except OSError as error:
+        raise Refused("unit", f"{unit.path} cannot be deleted ({error.strerror}); use sudo.") from error
     return True
 
 
@@ -348,17 +348,17 @@ def run_commands(commands: list[tuple[str, ...]]) -> tuple[list[tuple[str, ...]]
     Return the commands that were not done, beginning with the one that failed, and why it failed. The reason is None if
     all were done.
     """
-    for place, command in enumerate(commands):
-        why = run_command(command)
-        if why is not None:
-            return commands[place:], why
+    for index, command in enumerate(commands):
+        failure = run_command(command)
+        if failure is not None:
+            return commands[index:], failure
     return [], None
 
 
 def run_command(command: tuple[str, ...]) -> str | None:
     """Run a command. Return why it failed, or None if it succeeded."""
     try:
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-    except OSError as fault:
-        return f"{command[0]}: {fault.strerror}"
-    return None if done.returncode == 0 else (done.stderr.strip() or f"exit code {done.returncode}")
+        result = subprocess.run(command, capture_output=True, text=True, check=False)
+    except OSError as error:
+        return f"{command[0]}: {error.strerror}"
+    return None if result.returncode == 0 else (result.stderr.strip() or f"exit code {result.returncode}")

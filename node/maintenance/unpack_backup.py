@@ -22,10 +22,10 @@ def restore_uploaded_backup(home: Path, file: Path) -> dict[str, int | str]:
     someone else could have the keys of its teller.
     """
     try:
-        done = restore_backup(Config(home), file)
+        backup = restore_backup(Config(home), file)
     except (Refused, StoreFailed) as refused:
         return {"rule": getattr(refused, "rule", "backup-damaged")}
-    return {"made": done.made} if done.councils else {"rule": "backup-empty"}
+    return {"made": backup.made} if backup.councils else {"rule": "backup-empty"}
 
 
 if __name__ == "__main__":

@@ -14,10 +14,12 @@ from protocol.ids import format_node_key
 
 log = logging.getLogger("folkmoot.peers")
 
-_PENALTY: Final = 120.0  # seconds for which a peer that broke the protocol is blocked, doubled each time ...
-_LONGEST: Final = 3600.0  # ... up to this
-_LOCAL_PENALTY: Final = 10.0  # the same for programs on this computer, which may be under development
-_LONGEST_LOCAL: Final = 60.0
+# A peer that violates the protocol is blocked for this long. The time doubles with each violation, up to the maximum.
+_BLOCK_SECONDS: Final = 120.0
+_MAX_BLOCK_SECONDS: Final = 3600.0
+# Programs on this computer get shorter blocks, because they may be under development.
+_LOCAL_BLOCK_SECONDS: Final = 10.0
+_MAX_LOCAL_BLOCK_SECONDS: Final = 60.0
 _MOST: Final = 1024
 
 
@@ -56,13 +58,13 @@ class BlockedPeers:
     def list_blocked(self) -> list[BlockedPeer]:
         """Return all peers that are blocked now, sorted by key."""
         now = self._service.clock()
-        kept = {peer: away for peer, (_, away) in self._violations.items() if self._host.is_blocked(peer)}
-        kept |= {
+        blocks = {peer: block for peer, (_, block) in self._violations.items() if self._host.is_blocked(peer)}
+        blocks |= {
             peer: BlockedPeer(peer, until, reason)
             for peer, (until, reason) in self._store.load_blocked_peers().items()
             if until is None or until > now
         }
-        return [kept[peer] for peer in sorted(kept)]
+        return [blocks[peer] for peer in sorted(blocks)]
 
     def block(self, peer: bytes, seconds: float | None, reason: str) -> None:
         """Disconnect a peer, and neither dial nor answer it for `seconds`, or until `unblock` if that is None.
@@ -85,13 +87,17 @@ class BlockedPeers:
             "%s broke the rule %r and is blocked for a while: %s", format_node_key(peer), error.rule, error.message
         )
         if self._host.is_blocked(peer):
-            return  # sent before it was disconnected; a person may have set the time
-        before, _ = self._violations.pop(peer, (0, None))
-        first, longest = (_LOCAL_PENALTY, _LONGEST_LOCAL) if self._host.is_local(peer) else (_PENALTY, _LONGEST)
-        seconds = min(longest, first * 2**before)
+            return  # The data was sent before the block. Keep its end time, which a person may have set.
+        count, _ = self._violations.pop(peer, (0, None))
+        base, maximum = (
+            (_LOCAL_BLOCK_SECONDS, _MAX_LOCAL_BLOCK_SECONDS)
+            if self._host.is_local(peer)
+            else (_BLOCK_SECONDS, _MAX_BLOCK_SECONDS)
+        )
+        seconds = min(maximum, base * 2**count)
         until = self._service.clock() + round(seconds * 1000)
         self._violations[peer] = (
-            before + 1,
+            count + 1,
             BlockedPeer(peer, until, f"it broke the rule {error.rule}: {error.message}"),
         )
         while len(self._violations) > _MOST:

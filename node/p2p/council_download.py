@@ -42,8 +42,8 @@ differently later. All other refusals follow from the request and the invitation
 """
 _MAX_RETRY_TIME: Final = 7 * 86_400_000
 """The time, in ms, for which a refused request is sent again, if it was refused under a rule in `_UNCERTAIN_RULES`."""
-_UNLISTED: Final = "one of its nodes was reached, but no member has added this node yet"
-_UNKNOWN: Final = "one of its nodes was reached, but does not know the invitation yet: the person who made it has to connect once, or make a new one"
+_UNLISTED_MESSAGE: Final = "one of its nodes was reached, but no member has added this node yet"
+_UNKNOWN_TICKET_MESSAGE: Final = "one of its nodes was reached, but does not know the invitation yet: the person who made it has to connect once, or make a new one"
 
 
 @dataclass(slots=True)
@@ -69,19 +69,19 @@ class CouncilDownloads:
         self,
         host: Host,
         service: CouncilService,
-        ward: IsolatedNursery,
-        chance: random.Random,
-        pace: RetryIntervals,
+        nursery: IsolatedNursery,
+        rng: random.Random,
+        intervals: RetryIntervals,
         sync: Callable[[bytes, bytes], Awaitable[SyncReport | None]],
-        broke: Callable[[bytes, Malformed], None],
+        on_violation: Callable[[bytes, Malformed], None],
     ) -> None:
         self._host = host
         self._service = service
-        self._nursery = ward
-        self._chance = chance
-        self._intervals = pace
+        self._nursery = nursery
+        self._chance = rng
+        self._intervals = intervals
         self._sync = sync
-        self._handle_violation = broke
+        self._handle_violation = on_violation
         self._downloads: dict[bytes, _Download] = {}
         """`PendingJoin.request` -> the state of the attempt to fetch its council."""
         self._asking: set[tuple[bytes, bytes]] = set()
@@ -92,10 +92,10 @@ class CouncilDownloads:
 
         If this has already started, ask them again at once.
         """
-        pursuit = self._downloads.get(pending.request)
-        if pursuit is not None:
-            pursuit.is_renewed = True
-            pursuit.woken.set()
+        download = self._downloads.get(pending.request)
+        if download is not None:
+            download.is_renewed = True
+            download.woken.set()
         else:
             self._downloads[pending.request] = _Download()
             self._nursery.keep_running(self._download, pending.request)
@@ -107,16 +107,16 @@ class CouncilDownloads:
         council: send the requests to this council, because it has a new signed state (epoch).
         """
         for pending in self._service.list_open_joins():
-            named = pending.council == council or any(node == peer for node, _ in pending.nodes)
-            if named and pending.raw and pending.request in self._downloads:
+            is_affected = pending.council == council or any(node == peer for node, _ in pending.nodes)
+            if is_affected and pending.raw and pending.request in self._downloads:
                 self._downloads[pending.request].woken.set()
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Send requests to join again if the invitation that they name has just arrived at this node."""
         if self._downloads:
-            new = {bytes(arrival.id) for arrival in arrivals}
+            new_ids = {bytes(arrival.id) for arrival in arrivals}
             for pending in self._service.list_open_joins():
-                if pending.raw and not new.isdisjoint(decode_envelope(pending.raw).operation.deps):
+                if pending.raw and not new_ids.isdisjoint(decode_envelope(pending.raw).operation.deps):
                     self._nursery.start_isolated(self._send_request, pending)
 
     def resend_requests(self, peer: bytes, council: bytes) -> None:
@@ -127,8 +127,8 @@ class CouncilDownloads:
         that wait for the same council would ask each other forever.
         """
         for pending in self._service.list_open_joins():
-            waits = pending.council == council and pending.raw and pending.state != "delivered"
-            if waits and any(node == peer for node, _ in pending.nodes):
+            is_undelivered = pending.council == council and pending.raw and pending.state != "delivered"
+            if is_undelivered and any(node == peer for node, _ in pending.nodes):
                 self._nursery.start_isolated(self._send_request, pending)
 
     async def _send_request(self, pending: PendingJoin) -> None:
@@ -138,8 +138,8 @@ class CouncilDownloads:
         too.
         """
         peers = self._list_reachable(pending)
-        held = self._service.councils.get(pending.council)
-        if held is not None and held.entitled(self._service.node):
+        council = self._service.councils.get(pending.council)
+        if council is not None and council.entitled(self._service.node):
             peers = [self._service.node, *peers]
         # Include nodes that already have it, so that they can say that the ticket is no longer valid.
         await self._send_to(peers, pending)
@@ -154,35 +154,35 @@ class CouncilDownloads:
         This ends when the council is here or the request has failed for good. A council that can be fetched without a
         request is only fetched.
         """
-        wait, pursuit = self._intervals.ask, self._downloads[request_id]
-        good = 0  # ms; when the request was last not refused, or 0 if not since this start
+        delay, download = self._intervals.ask, self._downloads[request_id]
+        last_ok = 0  # When the request was last seen unrefused, in ms, or 0 if never since this start.
         while (pending := self._find_open(request_id)) is not None:
             if pending.state != "refused":
-                good = self._service.clock()
-            elif self._service.clock() - (good or _get_request_time(pending)) > _MAX_RETRY_TIME:
+                last_ok = self._service.clock()
+            elif self._service.clock() - (last_ok or _get_request_time(pending)) > _MAX_RETRY_TIME:
                 self._service.settle_join(request_id, "refused", pending.message, for_good=True)
                 break
             with self._nursery.isolate(f"a request to join {format_operation_id(pending.council)}"):
                 if pending.raw:
                     await self._send_request(pending)
-                    # The person who made the ticket may be about to connect, and earlier programs do not notify us.
-                    if pending.message != _UNKNOWN and self._is_unknown(request_id):
-                        wait = self._intervals.ask
+                    # The person who made the ticket may be about to connect, and older versions do not notify us.
+                    if pending.message != _UNKNOWN_TICKET_MESSAGE and self._is_ticket_unknown(request_id):
+                        delay = self._intervals.ask
             for peer in self._list_reachable(pending):
-                # Ask in the background, so that a peer that hardly answers does not delay the others.
+                # Ask in the background, so that a slow peer does not delay the others.
                 if (request_id, peer) not in self._asking:
                     self._asking.add((request_id, peer))
                     self._nursery.start_isolated(self._ask_in_background, pending, peer)
-            with trio.move_on_after(wait * (0.5 + self._chance.random())) as pause:
-                await pursuit.woken.wait()
+            with trio.move_on_after(delay * (0.5 + self._chance.random())) as pause:
+                await download.woken.wait()
             if pause.cancelled_caught:
                 # If only a new epoch there can admit us, the connected peers tell us about it.
-                wait = min(self._intervals.ask_most if pending.raw else _MAX_INTERVAL, wait * 1.5)
+                delay = min(self._intervals.ask_most if pending.raw else _MAX_INTERVAL, delay * 1.5)
                 continue
             # If a connection keeps breaking, each new one is a reason to ask, but not as often as at first.
-            wait = self._intervals.ask if pursuit.is_renewed else min(wait, self._intervals.every)
-            pursuit.woken, pursuit.is_renewed = trio.Event(), False
-        del self._downloads[request_id]  # not after an error: the task is then restarted
+            delay = self._intervals.ask if download.is_renewed else min(delay, self._intervals.every)
+            download.woken, download.is_renewed = trio.Event(), False
+        del self._downloads[request_id]  # An error skips this, because the task is then restarted.
 
     async def _ask_in_background(self, pending: PendingJoin, peer: bytes) -> None:
         try:
@@ -199,15 +199,15 @@ class CouncilDownloads:
         """
         if self._find_open(pending.request) is not None:
             report = await self._sync(peer, pending.council)
-            closed = report is not None and report.refused == CLOSED_REFUSAL
+            is_closed = report is not None and report.refused == CLOSED_REFUSAL
             # Another node may have provided it in the meantime.
-            if closed and not pending.raw and self._find_open(pending.request) is not None:
-                self._service.settle_join(pending.request, pending.state, _UNLISTED)
+            if is_closed and not pending.raw and self._find_open(pending.request) is not None:
+                self._service.settle_join(pending.request, pending.state, _UNLISTED_MESSAGE)
 
-    def _is_unknown(self, request: bytes) -> bool:
+    def _is_ticket_unknown(self, request: bytes) -> bool:
         """Return whether a node answered that it does not know the invitation that this request to join uses."""
         pending = self._find_open(request)
-        return pending is not None and pending.message == _UNKNOWN
+        return pending is not None and pending.message == _UNKNOWN_TICKET_MESSAGE
 
     def _find_open(self, request: bytes) -> PendingJoin | None:
         """Return the open request to join with this id, or None if it was granted or has failed for good."""
@@ -215,29 +215,31 @@ class CouncilDownloads:
 
     async def _send_to(self, peers: Iterable[bytes], pending: PendingJoin) -> None:
         """Send a request to join to these nodes, and save its new state, which follows from their answers."""
-        said: list[RefusalFrame | None] = []
+        replies: list[RefusalFrame | None] = []
         for peer in peers:
-            refused = await self.send_operation(peer, pending.raw)
-            if (now := self._find_open(pending.request)) is None:
+            reply = await self.send_operation(peer, pending.raw)
+            if (current := self._find_open(pending.request)) is None:
                 return
-            pending = now  # it may have been sent again in the meantime, and accepted
-            if refused is None and None not in said and pending.state != "delivered":
+            pending = current  # The request may have been resent and accepted in the meantime.
+            if reply is None and None not in replies and pending.state != "delivered":
                 log.info(
                     "The request to join %s is with %s.", format_operation_id(pending.council), format_node_key(peer)
                 )
-            said.append(refused)
-        taken, noes = None in said, [no for no in said if no is not None]
-        refusals = [no for no in noes if no.rule not in _RETRY_RULES]
-        if refusals and not taken:  # otherwise the node that refuses it may be behind
-            no = next((no for no in refusals if no.rule not in _UNCERTAIN_RULES), refusals[-1])
-            self._service.settle_join(pending.request, "refused", no.message, for_good=no.rule not in _UNCERTAIN_RULES)
+            replies.append(reply)
+        is_accepted, refusals = None in replies, [refusal for refusal in replies if refusal is not None]
+        lasting = [refusal for refusal in refusals if refusal.rule not in _RETRY_RULES]
+        if lasting and not is_accepted:  # If any node accepted it, those that refused may just be behind.
+            refusal = next((refusal for refusal in lasting if refusal.rule not in _UNCERTAIN_RULES), lasting[-1])
+            self._service.settle_join(
+                pending.request, "refused", refusal.message, for_good=refusal.rule not in _UNCERTAIN_RULES
+            )
             return
-        state = "delivered" if taken else pending.state
-        if state == "refused" or all(no is not None and no.rule == "later" for no in said):
-            return  # the last answer still applies
-        message = next((no.message for no in reversed(noes) if no.rule in _REPORTED_RULES), "")
-        if CLOSED_REFUSAL in noes and state == "waiting":
-            message = message or _UNKNOWN
+        state = "delivered" if is_accepted else pending.state
+        if state == "refused" or all(refusal is not None and refusal.rule == "later" for refusal in replies):
+            return  # The previous answer still applies.
+        message = next((refusal.message for refusal in reversed(refusals) if refusal.rule in _REPORTED_RULES), "")
+        if CLOSED_REFUSAL in refusals and state == "waiting":
+            message = message or _UNKNOWN_TICKET_MESSAGE
         self._service.settle_join(pending.request, state, message)
 
     async def send_operation(self, peer: bytes, envelope: bytes) -> RefusalFrame | None:

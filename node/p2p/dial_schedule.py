@@ -9,9 +9,10 @@ FIRST_DELAY: Final = 0.5
 """The time between the first and the second attempt to connect to a peer, in seconds."""
 MAX_DELAY: Final = 300.0
 """The longest time between attempts to connect to a peer, in seconds."""
-_SOON: Final = 8.0  # seconds up to which the time between two attempts doubles ...
-_EACH: Final = 0.25  # ... or so many for each peer that is dialled, if that is more
-_SLOWER: Final = 1.05
+# The delay doubles up to this limit, or up to `_SECONDS_PER_PEER` for each dialled peer if that is more.
+_DOUBLING_LIMIT_SECONDS: Final = 8.0
+_SECONDS_PER_PEER: Final = 0.25
+_GROWTH_FACTOR: Final = 1.05
 MOST_ADDRESSES: Final = 16
 ADDRESS_SOURCES: Final = ("settings", "person", "ticket", "roll", "mdns", "met")
 """The sources from which a peer's addresses can come, the most trusted first.
@@ -51,19 +52,19 @@ class PeerRoute:
 
         Those from the most trusted source, this node's own settings, come first.
         """
-        found = dict.fromkeys(address for source in ADDRESS_SOURCES for address in self.addresses.get(source, ()))
-        return tuple(found)[:MOST_ADDRESSES]
+        unique = dict.fromkeys(address for source in ADDRESS_SOURCES for address in self.addresses.get(source, ()))
+        return tuple(unique)[:MOST_ADDRESSES]
 
 
-def compute_next_delay(wait: float, routes: int) -> float:
+def compute_next_delay(delay: float, peer_count: int) -> float:
     """Return how many seconds to wait after the next attempt to connect, if that attempt fails too.
 
     Delays first double, and after a few seconds each is a twentieth longer than the last. So a peer that was away for
     an hour is tried again within about five minutes of its return, and a phone does not pay for all those that are away
     for days.
 
-    wait: the seconds before that attempt.
-    routes: the number of peers to which this node tries to connect.
+    delay: the seconds before that attempt.
+    peer_count: the number of peers to which this node tries to connect.
     """
-    soon = max(_SOON, _EACH * routes)
-    return min(soon, wait * 2) if wait < soon else min(max(soon, MAX_DELAY), wait * _SLOWER)
+    limit = max(_DOUBLING_LIMIT_SECONDS, _SECONDS_PER_PEER * peer_count)
+    return min(limit, delay * 2) if delay < limit else min(max(limit, MAX_DELAY), delay * _GROWTH_FACTOR)

@@ -40,11 +40,11 @@ if TYPE_CHECKING:
 log = logging.getLogger("folkmoot.push")
 
 PUSH_PROTOCOL: Final = "/folkmoot/push/1"
-_GATHER: Final = 0.02  # seconds
-_QUEUE: Final = 2 * 1024 * 1024  # bytes that wait for one peer
-_REMEMBERED: Final = 4096  # operations that a peer is known to have, since it sent them
-_STREAMS: Final = 2  # streams on which one peer is read at the same time; it needs one
-_ROOM: Final = 1024  # bytes of a message in addition to the envelopes
+_BATCH_SECONDS: Final = 0.02
+_MAX_QUEUE_BYTES: Final = 2 * 1024 * 1024  # The limit applies to each peer and each topic.
+_MAX_KNOWN_IDS: Final = 4096  # Per peer: ids of operations that it sent, and therefore has.
+_MAX_STREAMS_PER_PEER: Final = 2  # A peer needs only one.
+_OVERHEAD_BYTES: Final = 1024  # The size of a message apart from its envelopes.
 MAX_MESSAGE: Final = 256 * 1024
 
 
@@ -75,7 +75,7 @@ class _PeerQueue:
 
     def note_known(self, operation: bytes) -> None:
         self.known_ids[operation] = None
-        while len(self.known_ids) > _REMEMBERED:
+        while len(self.known_ids) > _MAX_KNOWN_IDS:
             self.known_ids.popitem(last=False)
 
 
@@ -90,15 +90,15 @@ class Gossip:
         self,
         host: Host,
         service: CouncilService,
-        missed: Callable[[bytes, bytes], None],
-        broke: Callable[[bytes, Malformed], None],
+        request_sync: Callable[[bytes, bytes], None],
+        on_violation: Callable[[bytes, Malformed], None],
         faults: FaultCounter | None = None,
     ) -> None:
         self._faults = faults or FaultCounter()
         self._host = host
         self._service = service
-        self._request_sync = missed
-        self._handle_violation = broke
+        self._request_sync = request_sync
+        self._handle_violation = on_violation
         self._peer_queues: dict[bytes, _PeerQueue] = {}
         self._entitled: dict[bytes, tuple[bytes, frozenset[bytes]]] = {}
         self._open_streams: Counter[bytes] = Counter()
@@ -108,35 +108,35 @@ class Gossip:
     async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Send and receive operations until cancelled. Raise `StoreFailed` if the disk fails."""
         async with trio.open_nursery() as nursery:
-            self._nursery = ward = IsolatedNursery(nursery, "push", self._faults)
+            self._nursery = tasks = IsolatedNursery(nursery, "push", self._faults)
             self._host.handle(PUSH_PROTOCOL, self._listen)
-            ward.keep_running(self._follow_connections)
-            ward.keep_running(self._follow_charters)
+            tasks.keep_running(self._follow_connections)
+            tasks.keep_running(self._follow_charters)
             task_status.started()
 
     # Events of the council service
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Queue new operations for their council's connected nodes and, if it is public, for its GossipSub topic."""
-        for council, some in groupby(arrivals, attrgetter("council")):
-            self._queue_all(council, list(some))
+        for council, group in groupby(arrivals, attrgetter("council")):
+            self._queue_all(council, list(group))
 
     def _queue_all(self, council: bytes, arrivals: Sequence[StoredOperation]) -> None:
         """Queue a council's new operations for its connected nodes and, if it is public, for its GossipSub topic."""
-        public = self._topic_queues.get(council)
-        through_topic: set[bytes] = set()
-        if public is not None and self._is_public(council):
+        topic_queue = self._topic_queues.get(council)
+        subscribers: set[bytes] = set()
+        if topic_queue is not None and self._is_public(council):
             for arrival in arrivals:
-                public.queue(arrival)
-            through_topic = self._host.list_subscribers(format_topic(council))
-        for peer in self._peer_queues.keys() & self._list_enrolled_nodes(council) - through_topic:
+                topic_queue.queue(arrival)
+            subscribers = self._host.list_subscribers(format_topic(council))
+        for peer in self._peer_queues.keys() & self._list_enrolled_nodes(council) - subscribers:
             for arrival in arrivals:
                 if peer != arrival.source:
-                    self._queue(peer, arrival)
+                    self._enqueue(peer, arrival)
         latest = self._service.councils[council].branch.links[-1].operation
-        others = self._peer_queues.keys() - self._list_enrolled_nodes(council)
-        if others and any(arrival.id == latest for arrival in arrivals):
-            self._queue_removals(council, {arrival.id: arrival for arrival in arrivals}, others)
+        unlisted = self._peer_queues.keys() - self._list_enrolled_nodes(council)
+        if unlisted and any(arrival.id == latest for arrival in arrivals):
+            self._queue_removals(council, {arrival.id: arrival for arrival in arrivals}, unlisted)
 
     def _queue_removals(
         self, council: bytes, arrivals: Mapping[bytes, StoredOperation], unlisted_peers: Set[bytes]
@@ -146,13 +146,13 @@ class Gossip:
         arrivals: the new operations by id.
         unlisted_peers: the connected nodes that the council does not list now.
         """
-        known = self._service.councils[council]
-        links = known.branch.links
+        loaded = self._service.councils[council]
+        links = loaded.branch.links
         number = len(links) - 1
         while number and (epoch := arrivals.get(links[number].operation)) is not None:
-            for peer in unlisted_peers & known.entitled_at(number - 1) - known.entitled_at(number):
+            for peer in unlisted_peers & loaded.entitled_at(number - 1) - loaded.entitled_at(number):
                 self._peer_queues[peer].removal_epochs.add(epoch.id)
-                self._queue(peer, epoch)
+                self._enqueue(peer, epoch)
             number -= 1
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
@@ -163,10 +163,10 @@ class Gossip:
         (envelope,) = self._service.load_envelopes(council, [operation])
         arrival = StoredOperation(council, OperationId(operation), envelope, source)
         for peer in self._peer_queues.keys() & self._list_enrolled_nodes(council) - {source}:
-            line = self._peer_queues[peer]
-            if all(waiting.id != operation for waiting in line.waiting):
-                line.known_ids.pop(arrival.id, None)
-                self._queue(peer, arrival)
+            queue = self._peer_queues[peer]
+            if all(waiting.id != operation for waiting in queue.waiting):
+                queue.known_ids.pop(arrival.id, None)
+                self._enqueue(peer, arrival)
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
         """Do nothing, because requests to join are not sent as gossip."""
@@ -174,24 +174,24 @@ class Gossip:
     def _list_enrolled_nodes(self, council: bytes) -> frozenset[bytes]:
         """Return the nodes on the council's roll (the list of members and their nodes)."""
         head = self._service.councils[council].head
-        known = self._entitled.get(council)
-        if known is None or known[0] != head.digest:  # another branch may have an epoch of the same number
-            known = self._entitled[council] = (head.digest, frozenset(head.entitled()))
-        return known[1]
+        cached = self._entitled.get(council)
+        if cached is None or cached[0] != head.digest:  # Epoch numbers can repeat across branches.
+            cached = self._entitled[council] = (head.digest, frozenset(head.entitled()))
+        return cached[1]
 
     def _is_public(self, council: bytes) -> bool:
         return self._service.councils[council].charter.visibility == "public"
 
-    def _queue(self, peer: bytes, arrival: StoredOperation) -> None:
-        line = self._peer_queues[peer]
-        if line.unsupported or arrival.id in line.known_ids:
+    def _enqueue(self, peer: bytes, arrival: StoredOperation) -> None:
+        queue = self._peer_queues[peer]
+        if queue.unsupported or arrival.id in queue.known_ids:
             return
-        if line.size + len(arrival.envelope) > _QUEUE:
+        if queue.size + len(arrival.envelope) > _MAX_QUEUE_BYTES:
             self._request_sync(arrival.council, peer)
             return
-        line.waiting.append(arrival)
-        line.size += len(arrival.envelope)
-        line.changed.set()
+        queue.waiting.append(arrival)
+        queue.size += len(arrival.envelope)
+        queue.changed.set()
 
     # Push to enrolled peers
 
@@ -199,12 +199,12 @@ class Gossip:
         async for event in self._host.events():
             match event:
                 case Connected(peer, _) if peer not in self._peer_queues:
-                    line = self._peer_queues[peer] = _PeerQueue(trio.CancelScope())
-                    self._nursery.keep_running(self._push, peer, line, within=line.scope)
+                    queue = self._peer_queues[peer] = _PeerQueue(trio.CancelScope())
+                    self._nursery.keep_running(self._push, peer, queue, within=queue.scope)
                 case Disconnected(peer):
-                    gone = self._peer_queues.pop(peer, None)
-                    if gone is not None:
-                        gone.scope.cancel()
+                    removed = self._peer_queues.pop(peer, None)
+                    if removed is not None:
+                        removed.scope.cancel()
                 case _:
                     pass
 
@@ -228,7 +228,7 @@ class Gossip:
     def _leave_to_sync(self, peer: bytes, queue: _PeerQueue) -> None:
         """Empty a peer's queue because sending failed, and request a sync of the affected councils."""
         missed = {arrival.council for arrival in (*queue.sending, *queue.waiting)}
-        if peer in self._host.list_connected_peers():  # otherwise everything is compared when it reconnects
+        if peer in self._host.list_connected_peers():  # A peer that reconnects gets a full sync anyway.
             missed |= queue.sent_councils
         for council in missed:
             self._request_sync(council, peer)
@@ -251,28 +251,29 @@ class Gossip:
     async def _send_on(self, stream: Stream, queue: _PeerQueue) -> None:
         while True:
             await queue.changed.wait()
-            await trio.sleep(_GATHER)
+            await trio.sleep(_BATCH_SECONDS)
             queue.changed = trio.Event()
             waiting = queue.sending = queue.waiting
             queue.waiting, queue.size = [], 0
             for council in {arrival.council: None for arrival in waiting}:
                 # Skip what the peer itself has sent by now. If it was removed while this waited, send only the removal.
-                news = [a for a in waiting if a.council == council and a.id not in queue.known_ids]
+                outgoing = [a for a in waiting if a.council == council and a.id not in queue.known_ids]
                 if stream.peer not in self._list_enrolled_nodes(council):
-                    news = [a for a in news if a.id in queue.removal_epochs]
+                    outgoing = [a for a in outgoing if a.id in queue.removal_epochs]
                 if not self._service.can_read_texts(council, stream.peer):
-                    news = self._without_texts(council, news)
-                for envelopes in _batches(news, BATCH_BYTES):
+                    outgoing = self._strip_texts(council, outgoing)
+                for envelopes in _split_into_batches(outgoing, BATCH_BYTES):
                     queue.sent_councils.add(council)
                     await stream.send(encode_frame(NewOperations(council, envelopes)))
             queue.removal_epochs.difference_update(a.id for a in waiting)
             queue.sending = []
 
-    def _without_texts(self, council: bytes, news: Sequence[StoredOperation]) -> list[StoredOperation]:
+    def _strip_texts(self, council: bytes, operations: Sequence[StoredOperation]) -> list[StoredOperation]:
         """Return new operations without the texts that people wrote, for a node that may not read them."""
-        bare = self._service.load_envelopes(council, [one.id for one in news], with_texts=False)
+        envelopes = self._service.load_envelopes(council, [stored.id for stored in operations], with_texts=False)
         return [
-            StoredOperation(council, one.id, envelope, one.source) for one, envelope in zip(news, bare, strict=True)
+            StoredOperation(council, stored.id, envelope, stored.source)
+            for stored, envelope in zip(operations, envelopes, strict=True)
         ]
 
     async def _listen(self, stream: Stream) -> None:
@@ -281,8 +282,10 @@ class Gossip:
         The stream is reset if the peer has too many open, or may not read any council on this node.
         """
         peer = stream.peer
-        if self._open_streams[peer] >= _STREAMS or not any(c.entitled(peer) for c in self._service.councils.values()):
-            # Nothing that it sends would be read. End this at once, so that it does not believe that we received it.
+        if self._open_streams[peer] >= _MAX_STREAMS_PER_PEER or not any(
+            c.entitled(peer) for c in self._service.councils.values()
+        ):
+            # Nothing on this stream would be read. Reset it, so that the peer does not assume delivery.
             await stream.reset()
             return
         self._open_streams[peer] += 1
@@ -309,25 +312,25 @@ class Gossip:
         if council is None or not council.entitled(peer):
             return False
         outcomes = await self._service.submit(frame.envelopes, peer)
-        line = self._peer_queues.get(peer)
-        good = True
+        queue = self._peer_queues.get(peer)
+        is_valid = True
         for outcome in outcomes:
             if isinstance(outcome, Rejected):
-                good = False
+                is_valid = False
                 if outcome.id is None or outcome.refusal.rule in FAULT_RULES:
                     raise Malformed(
                         outcome.refusal.rule, f"the peer sent something that is not an operation: {outcome.refusal}"
                     )
             elif outcome.council != frame.council:
                 raise build_wrong_council_error()
-            elif line is not None:
-                line.note_known(outcome.id)
-        said_again = {outcome.id for outcome in outcomes if isinstance(outcome, AlreadyStored)}
-        if said_again and any(
-            wanted.operation in said_again for wanted in self._service.list_missing_attachments(frame.council)
+            elif queue is not None:
+                queue.note_known(outcome.id)
+        duplicates = {outcome.id for outcome in outcomes if isinstance(outcome, AlreadyStored)}
+        if duplicates and any(
+            wanted.operation in duplicates for wanted in self._service.list_missing_attachments(frame.council)
         ):
-            self._request_sync(frame.council, peer)  # an attachment arrived there after its operation
-        return good
+            self._request_sync(frame.council, peer)  # The peer received an attachment after its operation.
+        return is_valid
 
     # GossipSub for public councils
 
@@ -336,22 +339,22 @@ class Gossip:
             for id in sorted(self._service.councils):
                 await self._join_or_leave(id)
             async for first in feed:
-                news = [first, *feed.drain()]
-                missed = any(isinstance(item, MissedEvents) for item in news)
-                changed = {item.council for item in news if not isinstance(item, MissedEvents)}
+                events = [first, *feed.drain()]
+                missed = any(isinstance(item, MissedEvents) for item in events)
+                changed = {item.council for item in events if not isinstance(item, MissedEvents)}
                 for id in sorted(self._service.councils if missed else changed):
                     await self._join_or_leave(id)
 
     async def _join_or_leave(self, council: bytes) -> None:
         """Subscribe to a council's GossipSub topic if the council is public, and unsubscribe if it is not."""
         with self._nursery.isolate(f"the topic of {format_operation_id(council)}"):
-            public = self._is_public(council)
-            if public and council not in self._topic_queues:
+            is_public = self._is_public(council)
+            if is_public and council not in self._topic_queues:
                 subscription = await self._host.subscribe(format_topic(council), self._check)
-                line = self._topic_queues[council] = _TopicQueue(council, trio.CancelScope())
-                self._nursery.keep_running(self._publish, line, within=line.scope)
-                self._nursery.keep_running(_discard, subscription)
-            elif not public and council in self._topic_queues:
+                queue = self._topic_queues[council] = _TopicQueue(council, trio.CancelScope())
+                self._nursery.keep_running(self._publish, queue, within=queue.scope)
+                self._nursery.keep_running(_discard_messages, subscription)
+            elif not is_public and council in self._topic_queues:
                 self._topic_queues.pop(council).scope.cancel()
                 await self._host.unsubscribe(format_topic(council))
 
@@ -368,28 +371,28 @@ class Gossip:
         if not isinstance(frame, NewOperations) or frame.council not in self._topic_queues:
             return False
         if self._service.compute_read_delay(frame.council, publisher):
-            return False  # sync fetches it, at the rate that this member has left
-        line = self._topic_queues[frame.council]
-        line.arriving.update(frame.envelopes)
+            return False  # A sync fetches the operations later, within this member's rate limit.
+        queue = self._topic_queues[frame.council]
+        queue.arriving.update(frame.envelopes)
         try:
             return await self._take(publisher, frame)
         except Malformed:
             # GossipSub's own signature shows the author. The peer that passed it on is not to blame.
             return False
         finally:
-            line.arriving.difference_update(frame.envelopes)
+            queue.arriving.difference_update(frame.envelopes)
 
-    async def _publish(self, line: "_TopicQueue") -> None:
+    async def _publish(self, queue: "_TopicQueue") -> None:
         while True:
-            await line.changed.wait()
-            await trio.sleep(_GATHER)
-            line.changed = trio.Event()
-            waiting, line.waiting, line.size = line.waiting, [], 0
-            for envelopes in _batches(waiting, MAX_MESSAGE - _ROOM, whole=True):
-                if not self._is_public(line.council):
-                    break  # it is no longer public: members get this by push, and others not at all
+            await queue.changed.wait()
+            await trio.sleep(_BATCH_SECONDS)
+            queue.changed = trio.Event()
+            waiting, queue.waiting, queue.size = queue.waiting, [], 0
+            for envelopes in _split_into_batches(waiting, MAX_MESSAGE - _OVERHEAD_BYTES, strict=True):
+                if not self._is_public(queue.council):
+                    break  # The council is no longer public, so only members get these, by push.
                 await self._host.publish(
-                    format_topic(line.council), encode_frame(NewOperations(line.council, envelopes))
+                    format_topic(queue.council), encode_frame(NewOperations(queue.council, envelopes))
                 )
 
 
@@ -406,13 +409,13 @@ class _TopicQueue:
     changed: trio.Event = field(default_factory=trio.Event)
 
     def queue(self, arrival: StoredOperation) -> None:
-        if arrival.envelope not in self.arriving and self.size + len(arrival.envelope) <= _QUEUE:
+        if arrival.envelope not in self.arriving and self.size + len(arrival.envelope) <= _MAX_QUEUE_BYTES:
             self.waiting.append(arrival)
             self.size += len(arrival.envelope)
             self.changed.set()
 
 
-async def _discard(subscription: "Subscription") -> None:
+async def _discard_messages(subscription: "Subscription") -> None:
     """Read and ignore the messages of a subscription. Their operations were already stored when they were checked."""
     async for _ in subscription:
         pass
@@ -425,21 +428,23 @@ async def _cancel_at_end(stream: Stream, sending: trio.CancelScope) -> None:
     sending.cancel()
 
 
-def _batches(arrivals: Sequence[StoredOperation], most: int, *, whole: bool = False) -> list[tuple[bytes, ...]]:
-    """Group encoded operations into batches of about `most` bytes, each to be sent to peers as one message.
+def _split_into_batches(
+    arrivals: Sequence[StoredOperation], max_bytes: int, *, strict: bool = False
+) -> list[tuple[bytes, ...]]:
+    """Group encoded operations into batches of about `max_bytes` bytes, each to be sent to peers as one message.
 
-    whole: never exceed that size, and leave out larger operations, which the next sync delivers.
+    strict: never exceed that size, and leave out larger operations, which the next sync delivers.
     """
-    out: list[tuple[bytes, ...]] = []
+    batches: list[tuple[bytes, ...]] = []
     batch: list[bytes] = []
     size = 0
     for arrival in arrivals:
         length = len(arrival.envelope) + 8
-        if whole and length > most:
+        if strict and length > max_bytes:
             continue
-        if batch and size + length > most:
-            out.append(tuple(batch))
+        if batch and size + length > max_bytes:
+            batches.append(tuple(batch))
             batch, size = [], 0
         batch.append(arrival.envelope)
         size += length
-    return [*out, tuple(batch)] if batch else out
+    return [*batches, tuple(batch)] if batch else batches

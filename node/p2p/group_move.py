@@ -22,9 +22,9 @@ from protocol.keys import NODE_DOMAIN, sign
 
 FOLLOW_PROTOCOL: Final = "/folkmoot/follow/1"
 _MAX_BYTES: Final = 1 << 14
-_END_SECONDS: Final = 5.0
+_DRAIN_SECONDS: Final = 5.0
 _MAX_COUNCILS: Final = 100
-"""The number of councils on a node from which on it fetches no more groups."""
+"""A node that has this many councils fetches no more groups."""
 _FACT_NAME: Final = "moves from"
 
 ListingProof = tuple[Annotated[bytes, msgspec.Meta(min_length=64, max_length=64)], list[str]]
@@ -43,8 +43,9 @@ class _Origin(msgspec.Struct, frozen=True):
 
 
 def save_move_origin(service: CouncilService, council: bytes, nodes: list[tuple[bytes, tuple[str, ...]]]) -> None:
-    """Store that a council is moving from a hosting server to this node. That server may then ask this node to fetch
-    the council's groups too (see `answer_server`).
+    """Record that a council is moving from a hosting server to this node.
+
+    That server may then ask this node to fetch the council's groups too (see `answer_server`).
 
     nodes: (key, addresses) of the nodes that have the council.
     """
@@ -66,30 +67,29 @@ def list_former_servers(service: CouncilService) -> set[bytes]:
     if origin is None:
         return set()
     council = service.councils[origin.council]
-    return {one.node for one in council.founded.tellers} - {one.node for one in council.head.tellers}
+    return {teller.node for teller in council.founded.tellers} - {teller.node for teller in council.head.tellers}
 
 
 async def answer_server(service: CouncilService, network: PeerConnections, seed: bytes, stream: Stream) -> None:
-    """Answer the hosting server of a council that is moving to this node, when it asks this node to take along one of
-    the council's groups (a small council among some of its members).
+    """Answer a hosting server that asks this node to take along a group of the council that is moving here.
 
-    Begin to fetch the group's log, and send this node's addresses and its signature by which it agrees to be listed as
-    a node of one of the group's members. Other peers get no answer.
+    A group is a small council among some of the members. Begin to fetch its log, and send this node's addresses and its
+    signed consent to be listed as a node of one of the group's members. Other peers get no answer.
 
     seed: this node's secret key.
     """
     origin = _load_origin(service)
-    if origin is None or all(one.node != stream.peer for one in service.councils[origin.council].head.tellers):
+    if origin is None or all(teller.node != stream.peer for teller in service.councils[origin.council].head.tellers):
         return
     try:
-        asked = decode(await stream.receive(_MAX_BYTES) or b"", _MAX_BYTES)
-        group, membership = msgspec.convert(asked, tuple[Bytes32, Bytes32], builtin_types=(bytes,))
+        request = decode(await stream.receive(_MAX_BYTES) or b"", _MAX_BYTES)
+        group, membership = msgspec.convert(request, tuple[Bytes32, Bytes32], builtin_types=(bytes,))
     except (Malformed, msgspec.ValidationError):
         return
     known = {*service.councils, *service.list_councils_to_fetch()}
     if group not in known and len(known) >= _MAX_COUNCILS:
         return
-    await service.fetch_council(group, [one for one in origin.nodes if one[0] == stream.peer])
+    await service.fetch_council(group, [node for node in origin.nodes if node[0] == stream.peer])
     possession = sign(seed, NODE_DOMAIN, node_message(membership, service.node))
     await stream.send(encode([possession, list(network.list_own_addresses())]))
 
@@ -104,7 +104,7 @@ async def ask_to_follow(host: Host, node: bytes, group: bytes, membership: bytes
         await stream.send(encode([group, membership]))
         await stream.finish()
         answer = await stream.receive(_MAX_BYTES) or b""
-        await stream.drain(_MAX_BYTES, _END_SECONDS)
+        await stream.drain(_MAX_BYTES, _DRAIN_SECONDS)
     try:
         proof: ListingProof = msgspec.convert(decode(answer, _MAX_BYTES), ListingProof, builtin_types=(bytes,))
     except (Malformed, msgspec.ValidationError):

@@ -1,8 +1,8 @@
 """Join requests: send them to the nodes that an invitation ticket names, and answer them there.
 
 An applicant's node keeps the signed request until a node of the ticket has accepted it, and asks again until the
-council has admitted her or the ticket is refused. The receiving node treats it like any other operation: it is checked,
-stored and passed on before the applicant gets an answer.
+council has admitted them or the ticket is refused. The receiving node treats it like any other operation: it is
+checked, stored and passed on before the applicant gets an answer.
 """
 
 import logging
@@ -31,8 +31,8 @@ from protocol.log.operation import Operation, decode_envelope
 log = logging.getLogger("folkmoot.join")
 
 JOIN_PROTOCOL: Final = "/folkmoot/join/1"
-_PATIENCE: Final = 30.0
-_KINDS: Final = (*REQUEST_KINDS, "council.found")
+_TIMEOUT_SECONDS: Final = 30.0
+_ALLOWED_KINDS: Final = (*REQUEST_KINDS, "council.found")
 
 
 async def send_join_request(host: Host, peer: bytes, envelope: bytes) -> RefusalFrame | None:
@@ -43,7 +43,7 @@ async def send_join_request(host: Host, peer: bytes, envelope: bytes) -> Refusal
     """
     async with await host.open(peer, JOIN_PROTOCOL) as stream:
         await stream.send(encode_frame(JoinFrame(envelope)))
-        data = await stream.receive(MAX_FRAME, timeout=_PATIENCE)
+        data = await stream.receive(MAX_FRAME, timeout=_TIMEOUT_SECONDS)
         if data is None:
             raise Malformed("join-answer", f"{format_node_key(peer)} did not answer.")
         answer = decode_frame(data)
@@ -56,16 +56,16 @@ async def send_join_request(host: Host, peer: bytes, envelope: bytes) -> Refusal
 
 
 async def answer_join_request(
-    service: CouncilService, stream: Stream, turned_away: Callable[[bytes, Operation], None] = lambda _, __: None
+    service: CouncilService, stream: Stream, on_closed: Callable[[bytes, Operation], None] = lambda _, __: None
 ) -> None:
     """Receive from a stranger one request to join a council, or the operation that founds a new one, and answer.
 
     Raise `Malformed` if the peer breaks the protocol, after sending it the reason.
 
-    turned_away: called with the peer and the operation if the answer is that this node does not know the council or the
+    on_closed: called with the peer and the operation if the answer is that this node does not know the council or the
         ticket (an invitation as text or QR code).
     """
-    data = await stream.receive(MAX_JOIN, timeout=_PATIENCE)
+    data = await stream.receive(MAX_JOIN, timeout=_TIMEOUT_SECONDS)
     if data is None:
         return
     try:
@@ -75,7 +75,7 @@ async def answer_join_request(
         if frame.version == PROTOCOL_VERSION:
             answer = await process_join_request(service, frame.envelope, stream.peer)
             if answer == CLOSED_REFUSAL:
-                turned_away(stream.peer, decode_envelope(frame.envelope).operation)
+                on_closed(stream.peer, decode_envelope(frame.envelope).operation)
         else:
             answer = build_version_refusal(service.node, stream.peer, frame.version)
     except Malformed as error:
@@ -92,17 +92,17 @@ async def process_join_request(service: CouncilService, envelope: bytes, peer: b
     peer: the node that sent the envelope, which can be this one.
     """
     operation = decode_envelope(envelope).operation
-    if operation.kind not in _KINDS:
+    if operation.kind not in _ALLOWED_KINDS:
         raise Malformed("join-kind", "the peer sent something other than a request to join.")
     if operation.deps:
         council = service.councils.get(operation.council)
         if council is None or not council.entitled(service.node):
-            return CLOSED_REFUSAL  # no one would see it in the log of a node that was removed from the roll
+            return CLOSED_REFUSAL  # No one would see the request on a node that was removed from the roll.
         if not all(dep in council for dep in operation.deps):
-            # It builds on something that is newer than this log, or invented. The peer need not know that the council
-            # is here. Strangers cannot leave anything waiting; she asks again.
+            # A dependency is newer than this log, or invented. Do not reveal that the council is here. Requests from
+            # strangers are never queued, so the applicant has to ask again.
             return CLOSED_REFUSAL
-    elif (held := service.councils.get(operation.id)) is not None and not held.entitled(peer):
+    elif (existing := service.councils.get(operation.id)) is not None and not existing.entitled(peer):
         return CLOSED_REFUSAL
     refusal = check_join_request(service, operation)
     if refusal is not None:
@@ -137,17 +137,17 @@ def check_join_request(service: CouncilService, request: Operation) -> Refusal |
     if council is None or request.kind != "council.request" or Membership(request.id) in council.head.members:
         return None
     if not council.head.members:
-        words = "Everyone has left this council, so no one can let you in."
-        return Refusal("ticket-withdrawn", words)
+        message = "Everyone has left this council, so no one can let you in."
+        return Refusal("ticket-withdrawn", message)
     if any(member.person == request.body.get("person") for member in council.head.members.values()):
-        words = "You are already a member. To add another computer, type there: moot device offer MEMBERSHIP"
-        return Refusal("member", words)
+        message = "You are already a member. To add another computer, type there: moot device offer MEMBERSHIP"
+        return Refusal("member", message)
     if request.body.get("device") in council.head.devices_ever:
-        words = (
+        message = (
             "This device was removed from the council before, and cannot be added again. Import your key "
             "under another name, which makes a new device (moot key import NAME), and join with that one."
         )
-        return Refusal("device-ended", words)
+        return Refusal("device-ended", message)
     invitation = council.pending().invitations.get(request.deps[0])
     if invitation is None:
         return None

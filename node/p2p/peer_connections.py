@@ -3,7 +3,7 @@
 This node connects to the peers in the settings, those that a person named, the nodes of open tickets (invitations), and
 every node on the roll (list of members and nodes) of a council that is here. Their addresses come from there, from the
 local network, and from earlier connections. Each is dialled until it is connected, with growing and randomised delays,
-so that not everyone dials a group's server in the second in which its connection returns.
+so that the nodes do not all dial a group's server the moment it comes back online.
 """
 
 import logging
@@ -48,7 +48,7 @@ __all__ = ["BlockedPeer", "KnownPeer", "PeerConnections"]
 log = logging.getLogger("folkmoot.peers")
 
 _CHECK_INTERVAL: Final = 10.0  # seconds between checks of a connected peer
-_MOST: Final = 512  # peers that are dialled at the same time, and that are known on the local network
+_MAX_PEERS: Final = 512  # Limits the dialled, the local and the announced peers, each separately.
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,7 +107,7 @@ class PeerConnections:
 
         Strangers are included, since a roll may list them later.
         """
-        self._rolls_changed = trio.Event()  # set when a roll changed
+        self._rolls_changed = trio.Event()
         self._nursery: IsolatedNursery
         for saved in store.load_peers():
             route = self._get_route(saved.node)
@@ -124,15 +124,15 @@ class PeerConnections:
 
     async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Keep this node connected to the peers that it needs, until cancelled."""
-        self._host.reserve_places(self._is_favoured)
+        self._host.reserve_places(self._is_known_peer)
         self._blocked_peers.restore()
         self._host.handle(REST_PROTOCOL, self._note_resting, timeout=60)
         async with trio.open_nursery() as nursery:
-            self._nursery = ward = IsolatedNursery(nursery, "peers", self._faults)
-            ward.keep_running(self._follow_connections)
-            ward.keep_running(self._follow_rolls)
-            ward.keep_running(self._follow_address_changes)
-            ward.keep_running(self._ask_relays)
+            self._nursery = tasks = IsolatedNursery(nursery, "peers", self._faults)
+            tasks.keep_running(self._follow_connections)
+            tasks.keep_running(self._follow_rolls)
+            tasks.keep_running(self._follow_address_changes)
+            tasks.keep_running(self._ask_relays)
             task_status.started()
 
     # Functions for the local API
@@ -148,7 +148,7 @@ class PeerConnections:
     def list_known_peers(self) -> list[KnownPeer]:
         """Return all peers that this node knows, the connected ones first."""
         connected = self._host.list_connected_peers()
-        out = [
+        peers = [
             KnownPeer(
                 peer,
                 route.list_addresses(),
@@ -160,7 +160,7 @@ class PeerConnections:
             )
             for peer, route in sorted(self._routes.items())
         ]
-        return sorted(out, key=lambda neighbour: not neighbour.connected)
+        return sorted(peers, key=lambda known: not known.connected)
 
     async def add_peer(self, address: Address) -> None:
         """Store the address of a peer, and connect to it soon. Raise `Refused` if the address has no PeerId."""
@@ -173,7 +173,7 @@ class PeerConnections:
         self._named.add(address.peer)
         self._set_addresses(address.peer, "person", [str(address)])
         self.refresh_routes()
-        self._get_route(address.peer).dial_now()  # even if all attempts have failed for hours
+        self._get_route(address.peer).dial_now()  # Dial at once, even after hours of failures.
 
     def forget_peer(self, peer: bytes) -> None:
         """Forget the addresses of a peer that a person added.
@@ -247,13 +247,13 @@ class PeerConnections:
         if peer in self._routes:
             self._routes[peer].dial_now()
 
-    def handle_version_mismatch(self, peer: bytes, why: str) -> None:
+    def handle_version_mismatch(self, peer: bytes, reason: str) -> None:
         """Mark a connected peer as unusable because it runs an incompatible version.
 
-        why: an explanation for the user.
+        reason: an explanation for the user.
         """
-        log.warning("%s", why)
-        self._get_route(peer).version_error = why
+        log.warning("%s", reason)
+        self._get_route(peer).version_error = reason
 
     def handle_known_rules(self, peer: bytes, rules: tuple[str, ...]) -> None:
         """Record which versions of the protocol rules a peer supports, such as `folkmoot/5`."""
@@ -277,17 +277,17 @@ class PeerConnections:
         source: one of `ADDRESS_SOURCES`.
         texts: the new addresses.
         """
-        plain = []
+        addresses = []
         for text in texts[:MOST_ADDRESSES]:
             try:
                 address = parse_address(text)
             except Malformed:
-                continue  # a mistake in a member's enrolment harms only her
+                continue  # One member's invalid address must not affect the others.
             if address.peer in (None, peer):
-                plain.append(_strip_peer_id(text))
+                addresses.append(_strip_peer_id(text))
         route = self._get_route(peer)
-        if route.addresses.get(source) != tuple(plain):
-            route.addresses[source] = tuple(plain)
+        if route.addresses.get(source) != tuple(addresses):
+            route.addresses[source] = tuple(addresses)
             route.dial_now()
 
     def _list_wanted_peers(self) -> Mapping[bytes, None]:
@@ -298,7 +298,7 @@ class PeerConnections:
         wanted = dict.fromkeys(sorted(self._named))
         unsettled = {pending.request for pending in self._service.list_open_joins()}
         for pending in self._service.list_pending_joins():
-            # A node that follows a public council stays with those from which it came, since no roll lists either.
+            # A node that follows a public council stays connected to its sources, since no roll links them.
             if not pending.raw or pending.request in unsettled:
                 wanted.update(dict.fromkeys(node for node, _ in pending.nodes))
         for _, council in sorted(self._service.councils.items()):
@@ -309,7 +309,7 @@ class PeerConnections:
         wanted.pop(self._host.peer, None)
         return wanted
 
-    def _is_favoured(self, peer: bytes) -> bool:
+    def _is_known_peer(self, peer: bytes) -> bool:
         """Return whether a peer is known and not a stranger.
 
         It is known if a council here lists it, if an invitation that a local user has used names it, or if a person
@@ -323,26 +323,26 @@ class PeerConnections:
 
     def refresh_routes(self) -> None:
         """Update peers' addresses from the councils' lists of nodes and from invitations, and dial new peers."""
-        asked: dict[bytes, list[str]] = {}
+        from_tickets: dict[bytes, list[str]] = {}
         # Settled tickets come last, since an old one may have a former address.
         for pending in (*self._service.list_open_joins(), *self._service.list_pending_joins()):
             for node, addresses in pending.nodes:
-                asked.setdefault(node, []).extend(addresses)
-        asked.pop(self._host.peer, None)
-        for node, texts in asked.items():
+                from_tickets.setdefault(node, []).extend(addresses)
+        from_tickets.pop(self._host.peer, None)
+        for node, texts in from_tickets.items():
             self._set_addresses(node, "ticket", list(dict.fromkeys(texts)))
-        listed: dict[bytes, list[str]] = {}
+        from_rolls: dict[bytes, list[str]] = {}
         for _, council in sorted(self._service.councils.items()):
             for teller in council.head.tellers:
-                listed.setdefault(teller.node, []).extend(teller.addresses)
+                from_rolls.setdefault(teller.node, []).extend(teller.addresses)
             for member in council.head.members.values():
                 for listing in member.nodes.values():
-                    listed.setdefault(listing.key, []).extend(listing.addresses)
-        listed.pop(self._host.peer, None)
-        for node, texts in listed.items():
+                    from_rolls.setdefault(listing.key, []).extend(listing.addresses)
+        from_rolls.pop(self._host.peer, None)
+        for node, texts in from_rolls.items():
             with self._nursery.isolate(f"the addresses of {format_node_key(node)}"):
                 self._set_addresses(node, "roll", list(dict.fromkeys(texts)))
-        for peer in list(self._list_wanted_peers())[:_MOST]:
+        for peer in list(self._list_wanted_peers())[:_MAX_PEERS]:
             route = self._get_route(peer)
             if peer in self._local_peers:
                 self._set_addresses(peer, "mdns", self._local_peers[peer])
@@ -410,18 +410,17 @@ class PeerConnections:
         match event:
             case Connected(peer, _):
                 if self._host.list_connected_peers() == {peer}:
-                    # This is the first connection after none, so the network is back, and others may be reachable
-                    # again.
+                    # This is the only connection, so the network may just have returned. Retry the others.
                     self._dial_all_now()
                 route = self._get_route(peer)
                 route.last_error, route.version_error, route.seen = None, None, self._service.clock()
                 # Strangers can have any number of keys, so they are listed while connected, and then forgotten.
-                if self._is_favoured(peer):
+                if self._is_known_peer(peer):
                     self._store.save_peer_seen(peer, route.seen)
                 route.dial_now()
                 self._nursery.start_isolated(self._ask_relay, peer)
-                told = any(texts for source, texts in route.addresses.items() if source != "met")
-                if not told and self._is_commune_teller(peer):
+                has_addresses = any(texts for source, texts in route.addresses.items() if source != "met")
+                if not has_addresses and self._is_commune_teller(peer):
                     self._nursery.start_isolated(self._fetch_addresses, peer)
             case Disconnected(peer):
                 if self._relay is not None:
@@ -431,59 +430,58 @@ class PeerConnections:
                 self.resting.note_end(peer)
                 self._contacted.discard(peer)
                 route.dial_now()
-                if not (route.dialling or route.addresses or self._is_favoured(peer)):
+                if not (route.dialling or route.addresses or self._is_known_peer(peer)):
                     del self._routes[peer]
             case Discovered(peer, addresses):
                 self._local_peers[peer] = addresses
                 self._local_peers.move_to_end(peer)
-                if len(self._local_peers) > _MOST:
+                if len(self._local_peers) > _MAX_PEERS:
                     self._local_peers.popitem(last=False)
                 # A stranger's announcement on the local network is a reason to dial only peers that are wanted.
                 if peer in self._list_wanted_peers():
                     self._set_addresses(peer, "mdns", addresses)
-                    self._get_route(peer).dial_now(
-                        resets_delay=False
-                    )  # it is there now, even if all attempts have failed for hours
+                    # The peer is present now, so dial it even after hours of failures.
+                    self._get_route(peer).dial_now(resets_delay=False)
 
     async def _stay_connected(self, peer: bytes, route: PeerRoute) -> None:
         """Dial one peer until it is connected, and again after it disconnects, as long as this node needs it.
 
         route: its addresses, and the delays between attempts.
         """
-        wait = FIRST_DELAY
+        delay = FIRST_DELAY
         while peer in self._list_wanted_peers():
             changed = route.changed
             connected = peer in self._host.list_connected_peers()
-            rest = 0.0 if peer in self._contacted else self.resting.compute_pause(peer)
-            if not connected and rest <= 0 and not self._host.is_blocked(peer):
+            rest_seconds = 0.0 if peer in self._contacted else self.resting.compute_pause(peer)
+            if not connected and rest_seconds <= 0 and not self._host.is_blocked(peer):
                 await self._dial(peer, route)
                 connected = peer in self._host.list_connected_peers()
             # A connection may come and go without an event, so check even a connected peer from time to time.
             with trio.move_on_after(
-                _CHECK_INTERVAL if connected else max(rest, wait * (0.5 + self._jitter()))
+                _CHECK_INTERVAL if connected else max(rest_seconds, delay * (0.5 + self._jitter()))
             ) as pause:
                 await changed.wait()
             if connected or (route.resets_delay and not pause.cancelled_caught):
-                wait = FIRST_DELAY
+                delay = FIRST_DELAY
             elif pause.cancelled_caught:
-                wait = compute_next_delay(wait, len(self._routes))
-        route.dialling = False  # not after an error: the task is then restarted
+                delay = compute_next_delay(delay, len(self._routes))
+        route.dialling = False  # An error skips this, because the task is then restarted.
 
     async def _dial(self, peer: bytes, route: PeerRoute) -> None:
-        ours = self.list_own_addresses()
+        own_addresses = self.list_own_addresses()
         for address in route.list_addresses():
-            if address in ours and not address.startswith("/dns"):
-                continue  # this computer has it too: routers assign the same local addresses everywhere
-            with self._nursery.isolate(f"the address {address}") as trial:
+            if address in own_addresses and not address.startswith("/dns"):
+                continue  # This would dial ourselves: routers everywhere assign the same local addresses.
+            with self._nursery.isolate(f"the address {address}") as result:
                 try:
                     await self._host.dial(f"{address}/p2p/{format_node_key(peer)}")
-                except (HostError, Malformed) as error:  # older versions saved invalid addresses
+                except (HostError, Malformed) as error:  # Older versions saved invalid addresses.
                     route.last_error = str(error)
                     log.debug("%s", error)
                 else:
                     self._store.save_peer_seen(peer, self._service.clock(), address)
                     return
-            if trial.fault is not None:
+            if result.fault is not None:
                 route.last_error = (
                     f"Cannot reach {address} because of an error in this program. The node's log has the details."
                 )
@@ -501,9 +499,9 @@ class PeerConnections:
         except (HostError, Malformed) as error:
             log.debug("%s did not say where it is reached: %s", format_node_key(peer), error)
             return
-        if len(self._announced) > _MOST:
+        if len(self._announced) > _MAX_PEERS:
             self._announced.popitem(last=False)
-        if self._is_favoured(peer):
+        if self._is_known_peer(peer):
             self._adopt_resting_peer(peer)
 
     def _adopt_resting_peer(self, peer: bytes) -> None:
@@ -522,7 +520,9 @@ class PeerConnections:
 
         The addresses of such a peer are not in any list of members that this node has.
         """
-        return any(peer in _list_commune_tellers(one, self._host.peer) for one in self._service.councils.values())
+        return any(
+            peer in _list_commune_tellers(council, self._host.peer) for council in self._service.councils.values()
+        )
 
     async def _fetch_addresses(self, peer: bytes) -> None:
         """Ask a connected peer for its addresses, and store them, so that this node can dial it later.
@@ -543,15 +543,15 @@ class PeerConnections:
 
         This happens soon after a roll (the list of members and their nodes) changed, then less and less often.
         """
-        wait, rolls = FIRST_DELAY, self._rolls_changed
+        delay, changed = FIRST_DELAY, self._rolls_changed
         while True:
-            with trio.move_on_after(wait * (0.5 + self._jitter())) as pause:
-                await rolls.wait()
-            wait, rolls = min(MAX_DELAY, wait * 2) if pause.cancelled_caught else FIRST_DELAY, self._rolls_changed
-            able = self._relay.list_relays() if self._relay is not None else []
-            if able and pause.cancelled_caught:
+            with trio.move_on_after(delay * (0.5 + self._jitter())) as pause:
+                await changed.wait()
+            delay, changed = min(MAX_DELAY, delay * 2) if pause.cancelled_caught else FIRST_DELAY, self._rolls_changed
+            relays = self._relay.list_relays() if self._relay is not None else []
+            if relays and pause.cancelled_caught:
                 with self._nursery.isolate("a look at who is reached through a peer"):
-                    await self._ask_relay(able[min(len(able) - 1, int(self._jitter() * len(able)))])
+                    await self._ask_relay(relays[min(len(relays) - 1, int(self._jitter() * len(relays)))])
 
     async def _ask_relay(self, relay: bytes) -> None:
         """Ask a peer to which others it can relay connections, and dial those that this node needs."""

@@ -8,9 +8,8 @@
                             <-    taken                      <-    taken
     bytes [...]             <->   passed on as they are      <->   bytes [...]
 
-A relayed connection is like any other, including the handshake: the relay sees who exchanges how much
-data, and nothing else. It relays for members of its own councils only, a few at
-once, and never over a connection that is relayed itself.
+A relayed connection is like any other, including the handshake: the relay sees who exchanges how much data, and
+nothing else. It relays only for members of its own councils, a few at once, and never over a relayed connection.
 """
 
 import logging
@@ -38,14 +37,13 @@ if TYPE_CHECKING:
 log = logging.getLogger("folkmoot.relay")
 
 RELAY_PROTOCOL: Final = "/folkmoot/relay/1"
-_PIECE: Final = 64 * 1024
-_SEND_BUFFER: Final = (
-    16 * 1024
-)  # bytes that a relayed connection is ahead of its line; what comes later waits behind them
-_MAX_QUESTION: Final = 1024  # bytes of a question, or of its answer
-_MAX_NODES: Final = 1024  # nodes that it lists
-_MAX_LIST: Final = 34 * _MAX_NODES  # bytes of that answer
-_PATIENCE: Final = 20.0  # seconds for each of them
+_CHUNK_BYTES: Final = 64 * 1024
+# The bytes that a relayed connection buffers. Later data has to wait behind them.
+_SEND_BUFFER: Final = 16 * 1024
+_MAX_REQUEST_BYTES: Final = 1024  # Also limits the reply to a request to relay.
+_MAX_NODES: Final = 1024  # The limit for a list of reachable nodes.
+_MAX_LIST_BYTES: Final = 34 * _MAX_NODES
+_TIMEOUT_SECONDS: Final = 20.0
 _MAX_PER_PEER: Final = 8
 """The highest number of connections that this node relays for one peer at the same time."""
 _MAX_TOTAL: Final = 64
@@ -82,7 +80,9 @@ class Relay:
         """
         direct = self._host.list_direct_peers()
         return sorted(
-            relay for relay, there in self._reachable_through.items() if there and peer in there and relay in direct
+            relay
+            for relay, reachable in self._reachable_through.items()
+            if reachable and peer in reachable and relay in direct
         )
 
     def list_relays(self) -> list[bytes]:
@@ -112,14 +112,14 @@ class Relay:
         try:
             async with await self._host.open(relay, RELAY_PROTOCOL) as stream:
                 await stream.send(encode(["there"]))
-                data = await stream.receive(_MAX_LIST, timeout=_PATIENCE)
+                data = await stream.receive(_MAX_LIST_BYTES, timeout=_TIMEOUT_SECONDS)
         except ProtocolUnsupported:
             self._reachable_through[relay] = None
             raise
         answer = None if data is None else decode_frame(data)
-        there = frozenset(answer.nodes) if isinstance(answer, ReachableNodes) else frozenset()
-        self._reachable_through[relay] = there
-        return there
+        reachable = frozenset(answer.nodes) if isinstance(answer, ReachableNodes) else frozenset()
+        self._reachable_through[relay] = reachable
+        return reachable
 
     async def connect_through(self, peer: bytes, relay: bytes) -> None:
         """Connect to a peer through `relay`, another connected node that passes on the data.
@@ -131,7 +131,7 @@ class Relay:
         stream = await self._host.open(relay, RELAY_PROTOCOL)
         try:
             await stream.send(encode(["through", peer]))
-            data = await stream.receive(_MAX_QUESTION, timeout=_PATIENCE)
+            data = await stream.receive(_MAX_REQUEST_BYTES, timeout=_TIMEOUT_SECONDS)
             answer = RefusalFrame("end", "The relay ended the stream.") if data is None else decode_frame(data)
             if not isinstance(answer, Acknowledgement):
                 log.debug("%s does not relay to %s: %s", format_node_key(relay), format_node_key(peer), answer)
@@ -154,55 +154,57 @@ class Relay:
 
         A roll is a council's list of members and their nodes.
         """
-        together = {self._host.peer, *peers}
-        return any(together <= council.head.entitled() for council in self._service.councils.values())
+        nodes = {self._host.peer, *peers}
+        return any(nodes <= council.head.entitled() for council in self._service.councils.values())
 
     def _list_reachable(self, peer: bytes) -> list[bytes]:
         """Return the keys of the nodes that `peer` can reach by using this node as a relay, at most `_MAX_NODES`.
 
         These are the directly connected nodes that share a council with both. Empty if this node does not relay.
         """
-        there = self._host.list_direct_peers() - {peer} if self._serves else set()
-        return sorted(other for other in there if self._is_on_shared_roll(peer, other))[:_MAX_NODES]
+        candidates = self._host.list_direct_peers() - {peer} if self._serves else set()
+        return sorted(other for other in candidates if self._is_on_shared_roll(peer, other))[:_MAX_NODES]
 
     async def _serve(self, stream: Stream) -> None:
-        data = await stream.receive(_MAX_QUESTION, timeout=_PATIENCE)
+        data = await stream.receive(_MAX_REQUEST_BYTES, timeout=_TIMEOUT_SECONDS)
         if data is None:
             return
         try:
-            word, peer = _decode_question(data)
+            verb, peer = _decode_request(data)
         except Malformed as error:
             await stream.send(encode_frame(RefusalFrame(error.rule, error.message)))
             return
-        if word == "there":
+        if verb == "there":
             await stream.send(encode_frame(ReachableNodes(tuple(self._list_reachable(stream.peer)))))
         elif not self._is_on_shared_roll(stream.peer, peer):
             await stream.send(encode_frame(CLOSED_REFUSAL))
-        elif word == "through":
+        elif verb == "through":
             await self._relay_to(stream, peer)
         else:
             await self._accept_relayed(stream, peer)
 
     async def _relay_to(self, stream: Stream, peer: bytes) -> None:
         """Relay a connection from the peer that opened `stream` to the node `peer`."""
-        one = stream.peer
-        full = self._relayed.total() >= _MAX_TOTAL or max(self._relayed[one], self._relayed[peer]) >= _MAX_PER_PEER
-        if full or not self._serves or not {one, peer} <= self._host.list_direct_peers():
+        origin = stream.peer
+        is_full = (
+            self._relayed.total() >= _MAX_TOTAL or max(self._relayed[origin], self._relayed[peer]) >= _MAX_PER_PEER
+        )
+        if is_full or not self._serves or not {origin, peer} <= self._host.list_direct_peers():
             await stream.send(encode_frame(ABSENT))
             return
-        self._relayed.update((one, peer))
+        self._relayed.update((origin, peer))
         try:
             async with await self._host.open(peer, RELAY_PROTOCOL) as onward:
-                await onward.send(encode(["from", one]))
-                answer = await onward.receive(_MAX_QUESTION, timeout=_PATIENCE)
+                await onward.send(encode(["from", origin]))
+                answer = await onward.receive(_MAX_REQUEST_BYTES, timeout=_TIMEOUT_SECONDS)
                 await stream.send(encode_frame(ABSENT) if answer is None else answer)
                 if answer == encode_frame(Acknowledgement(1)):
                     await _relay_streams(stream, onward)
         except HostError as error:
-            log.debug("A relay from %s to %s ended: %s", format_node_key(one), format_node_key(peer), error)
+            log.debug("A relay from %s to %s ended: %s", format_node_key(origin), format_node_key(peer), error)
         finally:
-            self._relayed.subtract((one, peer))
-            self._relayed += Counter[bytes]()  # drops those at 0
+            self._relayed.subtract((origin, peer))
+            self._relayed += Counter[bytes]()  # Adding an empty counter drops the zero counts.
 
     async def _accept_relayed(self, stream: Stream, peer: bytes) -> None:
         """Accept a connection from `peer`, which cannot dial this node directly.
@@ -217,8 +219,8 @@ class Relay:
             nursery.cancel_scope.cancel()
 
 
-def _decode_question(data: bytes) -> tuple[str, bytes]:
-    value = decode(data, _MAX_QUESTION)
+def _decode_request(data: bytes) -> tuple[str, bytes]:
+    value = decode(data, _MAX_REQUEST_BYTES)
     if value == ["there"]:
         return "there", b""
     if type(value) is not list or len(value) != 2 or value[0] not in ("through", "from"):
@@ -237,20 +239,20 @@ def _create_pipe() -> tuple[trio.SocketStream, trio.SocketStream]:
     )
 
 
-async def _relay_streams(one: Stream, other: Stream) -> None:
+async def _relay_streams(first: Stream, second: Stream) -> None:
     """Pass data in both directions between the streams of two peers for which this node relays, until either ends."""
     async with trio.open_nursery() as nursery:
 
-        async def way(source: Stream, target: Stream) -> None:
+        async def pump(source: Stream, target: Stream) -> None:
             try:
-                while (piece := await source.receive(_PIECE, timeout=inf)) is not None:
-                    await target.send(piece)
+                while (chunk := await source.receive(_CHUNK_BYTES, timeout=inf)) is not None:
+                    await target.send(chunk)
             except HostError as error:
                 log.debug("A relayed connection ended: %s", error)
             nursery.cancel_scope.cancel()
 
-        nursery.start_soon(way, one, other)
-        nursery.start_soon(way, other, one)
+        nursery.start_soon(pump, first, second)
+        nursery.start_soon(pump, second, first)
 
 
 async def _relay_socket(stream: Stream, near: trio.SocketStream) -> None:
@@ -262,22 +264,22 @@ async def _relay_socket(stream: Stream, near: trio.SocketStream) -> None:
     """
 
     async def inward() -> None:
-        while (piece := await stream.receive(_PIECE, timeout=inf)) is not None:
-            await near.send_all(piece)
+        while (chunk := await stream.receive(_CHUNK_BYTES, timeout=inf)) is not None:
+            await near.send_all(chunk)
 
     async def outward() -> None:
-        while piece := await near.receive_some(_PIECE):
-            await stream.send(bytes(piece))
+        while chunk := await near.receive_some(_CHUNK_BYTES):
+            await stream.send(bytes(chunk))
 
     async with near, trio.open_nursery() as nursery:
 
-        async def way(carry: Callable[[], Awaitable[None]]) -> None:
+        async def pump(copy: Callable[[], Awaitable[None]]) -> None:
             try:
-                await carry()
+                await copy()
             except (HostError, trio.BrokenResourceError, trio.ClosedResourceError) as error:
                 log.debug("A relayed connection ended: %s", error)
             nursery.cancel_scope.cancel()
 
-        nursery.start_soon(way, inward)
-        nursery.start_soon(way, outward)
+        nursery.start_soon(pump, inward)
+        nursery.start_soon(pump, outward)
     await stream.reset()

@@ -42,7 +42,7 @@ class _PeerRecord(msgspec.Struct):
     failures: int = 0
 
 
-_UNKNOWN: Final = _PeerRecord()
+_EMPTY_RECORD: Final = _PeerRecord()
 
 
 class RestingPeers:
@@ -55,7 +55,7 @@ class RestingPeers:
         self._service = service
         saved = service.load_fact(_FACT_NAME)
         self._records = {} if saved is None else msgspec.json.decode(saved, type=dict[str, _PeerRecord])
-        self._ended: dict[bytes, float] = {}
+        self._ended_at: dict[bytes, float] = {}
         """When the last connection to each peer ended, by trio's clock."""
 
     def save(self) -> None:
@@ -83,7 +83,7 @@ class RestingPeers:
         record = self._records.setdefault(peer.hex(), _PeerRecord())
         is_first = council.hex() not in record.equal
         record.equal[council.hex()] = len(self._service.councils[council])
-        if is_first:  # a council's move relies on it, even if this process is killed
+        if is_first:  # Moving a council relies on this record, so it has to survive a crash.
             self._write()
         if not self.has_news(peer):
             record.failures = 0
@@ -95,7 +95,7 @@ class RestingPeers:
         """
         record = self._get_record(peer)
         if record.rests:
-            self._ended[peer] = trio.current_time()
+            self._ended_at[peer] = trio.current_time()
             record.failures += self.has_news(peer)
 
     def has_copy(self, council: bytes, peer: bytes) -> bool:
@@ -121,8 +121,8 @@ class RestingPeers:
 
     def has_news(self, peer: bytes) -> bool:
         """Return whether a connection to a peer may bring new operations to this node or to the peer."""
-        awaited = any(peer == node for pending in self._service.list_open_joins() for node, _ in pending.nodes)
-        return awaited or any(True for _ in self.list_unequal(peer))
+        is_awaited = any(peer == node for pending in self._service.list_open_joins() for node, _ in pending.nodes)
+        return is_awaited or any(True for _ in self.list_unequal(peer))
 
     def compute_pause(self, peer: bytes) -> float:
         """Return how many seconds to wait before connecting to a peer. 0 or less means now.
@@ -134,11 +134,10 @@ class RestingPeers:
             return 0.0
         if not self.has_news(peer):
             return math.inf
-        return self._ended.get(peer, -math.inf) + self.compute_interval(peer) - trio.current_time()
+        return self._ended_at.get(peer, -math.inf) + self.compute_interval(peer) - trio.current_time()
 
     def compute_interval(self, peer: bytes) -> float:
-        """Return the shortest time, in seconds, between two attempts to sync with a peer that ends its process when
-        idle.
+        """Return the shortest time, in seconds, between two attempts to sync with a peer that exits when idle.
 
         This applies while either node lacks operations. It doubles with each failed attempt, up to a limit.
         """
@@ -150,4 +149,4 @@ class RestingPeers:
         return min(_FIRST_PAUSE * 2.0**failures, _MAX_PAUSE)
 
     def _get_record(self, peer: bytes) -> _PeerRecord:
-        return self._records.get(peer.hex(), _UNKNOWN)
+        return self._records.get(peer.hex(), _EMPTY_RECORD)

@@ -1,4 +1,4 @@
-"""Send a council's application for a seat to a node of the parent council: one question, and one answer.
+"""Send a council's application for a seat to a node of the parent council: one request and one response.
 
 A seat is a council's place in another council.
 """
@@ -21,21 +21,21 @@ from protocol.errors import Malformed, Refusal
 from protocol.ids import format_node_key
 
 APPLY_PROTOCOL: Final = "/folkmoot/apply/1"
-_PATIENCE: Final = 30.0
+_TIMEOUT_SECONDS: Final = 30.0
 
 
-async def send_application(host: Host, peer: bytes, council: bytes, paper: bytes) -> RefusalFrame | None:
+async def send_application(host: Host, peer: bytes, council: bytes, application: bytes) -> RefusalFrame | None:
     """Send a council's application to become a member of a parent council to a connected peer.
 
     Return the peer's refusal, or None if it accepted. Raise what `Host.open` and `Stream` raise, and `Malformed` for an
     invalid answer.
 
     council: the id of the parent council.
-    paper: the application, as a file.
+    application: the application, as a file.
     """
     async with await host.open(peer, APPLY_PROTOCOL) as stream:
-        await stream.send(encode_frame(SeatApplicationFrame(council, paper)))
-        data = await stream.receive(MAX_FRAME, timeout=_PATIENCE)
+        await stream.send(encode_frame(SeatApplicationFrame(council, application)))
+        data = await stream.receive(MAX_FRAME, timeout=_TIMEOUT_SECONDS)
         answer = None if data is None else decode_frame(data)
         await stream.finish()
     if isinstance(answer, RefusalFrame):
@@ -46,17 +46,17 @@ async def send_application(host: Host, peer: bytes, council: bytes, paper: bytes
 
 
 async def answer_application(
-    node: bytes, take: Callable[[bytes, bytes, bytes], Refusal | None], stream: Stream
+    node: bytes, accept: Callable[[bytes, bytes, bytes], Refusal | None], stream: Stream
 ) -> None:
     """Receive another council's application to become a member of a council on this node, and send the reply.
 
     Raise `Malformed` if the peer breaks the protocol, after sending it the reason.
 
     node: this node's key.
-    take: called with the id of the parent council, the application and the peer's key; returns why the application is
+    accept: called with the id of the parent council, the application and the peer's key; returns why the application is
         refused, or None if it is accepted.
     """
-    data = await stream.receive(MAX_FRAME, timeout=_PATIENCE)
+    data = await stream.receive(MAX_FRAME, timeout=_TIMEOUT_SECONDS)
     if data is None:
         return
     try:
@@ -69,7 +69,7 @@ async def answer_application(
     if frame.version != PROTOCOL_VERSION:
         await stream.send(encode_frame(build_version_refusal(node, stream.peer, frame.version)))
         return
-    refused = take(frame.council, frame.paper, stream.peer)
+    refusal = accept(frame.council, frame.paper, stream.peer)
     await stream.send(
-        encode_frame(Acknowledgement(1) if refused is None else RefusalFrame(refused.rule, refused.message[:400]))
+        encode_frame(Acknowledgement(1) if refusal is None else RefusalFrame(refusal.rule, refusal.message[:400]))
     )

@@ -2,7 +2,7 @@
 
 Push is fast but may lose operations, and sync finds those. Every connected peer that may read a council is asked when
 it connects and at randomised times, and at once when an operation arrives whose dependencies are missing. There is one
-conversation at a time with each peer, and a limited number in all.
+sync at a time with each peer, and the total number is limited.
 """
 
 import logging
@@ -61,10 +61,10 @@ class SyncObserver(Protocol):
     def handle_violation(self, peer: bytes, error: Malformed) -> None:
         """Called when a peer has violated the sync protocol."""
 
-    def handle_version_mismatch(self, peer: bytes, why: str) -> None:
+    def handle_version_mismatch(self, peer: bytes, reason: str) -> None:
         """Called when a peer turns out to run an incompatible version.
 
-        why: an explanation for the user.
+        reason: an explanation for the user.
         """
 
     def handle_clock_offset(self, peer: bytes, ahead: int) -> None:
@@ -84,7 +84,7 @@ class SyncObserver(Protocol):
 
 
 @dataclass(slots=True)
-class _Peer:
+class _PeerState:
     """The state of the syncs with one connected peer.
 
     due: council -> when to sync it with this peer, by trio's clock.
@@ -136,19 +136,19 @@ class Syncer:
         self,
         host: Host,
         service: CouncilService,
-        watcher: SyncObserver,
-        chance: random.Random,
-        pace: RetryIntervals | None = None,
+        observer: SyncObserver,
+        rng: random.Random,
+        intervals: RetryIntervals | None = None,
         faults: FaultCounter | None = None,
     ) -> None:
         self._faults = faults or FaultCounter()
         self._host = host
         self._service = service
-        self._observer = watcher
-        self._chance = chance
-        self._intervals = pace or RetryIntervals()
-        self._peers: dict[bytes, _Peer] = {}
-        self._limit = trio.CapacityLimiter(_MAX_OWN_SESSIONS)
+        self._observer = observer
+        self._chance = rng
+        self._intervals = intervals or RetryIntervals()
+        self._peers: dict[bytes, _PeerState] = {}
+        self._limiter = trio.CapacityLimiter(_MAX_OWN_SESSIONS)
         self._serving: Counter[bytes] = Counter()
         self._receiving = 0
         self._fetching: set[bytes] = set()
@@ -164,23 +164,23 @@ class Syncer:
     async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Sync until cancelled. Raise `StoreFailed` if the disk fails."""
         async with trio.open_nursery() as nursery:
-            self._nursery = ward = IsolatedNursery(nursery, "sync", self._faults)
+            self._nursery = tasks = IsolatedNursery(nursery, "sync", self._faults)
             self._downloads = CouncilDownloads(
                 self._host,
                 self._service,
-                ward,
+                tasks,
                 self._chance,
                 self._intervals,
                 self.sync_now,
                 self._observer.handle_violation,
             )
-            self._deferred_requests = DeferredRequests(self._host, ward)
+            self._deferred_requests = DeferredRequests(self._host, tasks)
             self._host.handle(SYNC_PROTOCOL, self._serve)
             self._host.handle(JOIN_PROTOCOL, self._receive, timeout=60)
-            ward.keep_running(self._follow_connections)
-            ward.keep_running(self._run_rounds)
+            tasks.keep_running(self._follow_connections)
+            tasks.keep_running(self._run_rounds)
             self._listed_peers = {id: self._list_peers_of(council) for id, council in self._service.councils.items()}
-            ward.keep_running(self._follow_rolls)
+            tasks.keep_running(self._follow_rolls)
             for pending in self._service.list_open_joins():
                 self.handle_pending_join(pending)
             task_status.started()
@@ -200,13 +200,13 @@ class Syncer:
 
         This does not rely on the results of earlier syncs.
         """
-        known = self._service.councils.get(council)
-        for one in sorted(self._list_peers_of(known)) if known is not None and peer is None else [peer]:
-            if one in self._peers:
-                self._peers[one].shared_epochs.pop(council, None)
-                self.sync_soon(council, one)
+        loaded = self._service.councils.get(council)
+        for target in sorted(self._list_peers_of(loaded)) if loaded is not None and peer is None else [peer]:
+            if target in self._peers:
+                self._peers[target].shared_epochs.pop(council, None)
+                self.sync_soon(council, target)
 
-    # Reasons for a conversation
+    # Events that trigger a sync
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Handle new operations: sync their councils more often for a while, to check whether they arrived everywhere.
@@ -226,10 +226,10 @@ class Syncer:
         source: the peer that sent the new one. If this is None or not connected, ask some other peers.
         """
         if source in self._peers:
-            here = self._peers[source]
-            if council in here.asking:
-                here.incomplete.add(council)
-            elif council not in here.fruitless:
+            peer_state = self._peers[source]
+            if council in peer_state.asking:
+                peer_state.incomplete.add(council)
+            elif council not in peer_state.fruitless:
                 self.sync_soon(council, source)
             return
         for peer in self._sample_peers(council):
@@ -251,19 +251,19 @@ class Syncer:
         These are the nodes that may read its log, if this node may too; the subscribers of its topic, if it is public;
         and the nodes from which it is being fetched.
         """
-        ask = set[bytes]()
+        peers = set[bytes]()
         if council.entitled(self._service.node):
-            ask |= council.head.entitled()
+            peers |= council.head.entitled()
         if council.charter.visibility == "public":
-            ask |= self._host.list_subscribers(format_topic(council.id))
+            peers |= self._host.list_subscribers(format_topic(council.id))
         followed = self._service.list_councils_to_fetch().get(council.id)
         if followed is not None:
-            ask |= {node for node, _ in followed.nodes}
-        return ask & self._peers.keys()
+            peers |= {node for node, _ in followed.nodes}
+        return peers & self._peers.keys()
 
     def _sample_peers(self, council: bytes) -> list[bytes]:
-        known = self._service.councils.get(council)
-        peers = sorted(self._list_peers_of(known)) if known is not None else []
+        loaded = self._service.councils.get(council)
+        peers = sorted(self._list_peers_of(loaded)) if loaded is not None else []
         return self._chance.sample(peers, min(self.PEERS_PER_ROUND, len(peers)))
 
     async def _follow_connections(self) -> None:
@@ -278,26 +278,26 @@ class Syncer:
                         pass
 
     def _remove_peer(self, peer: bytes) -> None:
-        gone = self._peers.pop(peer, None)
-        if gone is not None:
-            gone.scope.cancel()
+        peer_state = self._peers.pop(peer, None)
+        if peer_state is not None:
+            peer_state.scope.cancel()
             self._service.discard_waiting_from(peer)
 
     def _add_peer(self, peer: bytes) -> None:
         if peer in self._peers:
             return
-        here = self._peers[peer] = _Peer(trio.CancelScope())
-        first = trio.current_time()
+        peer_state = self._peers[peer] = _PeerState(trio.CancelScope())
+        due_at = trio.current_time()
         if peer < self._service.node:
-            first += self._intervals.courtesy * (0.5 + self._chance.random())
+            due_at += self._intervals.courtesy * (0.5 + self._chance.random())
         for id, council in sorted(self._service.councils.items()):
             if peer in self._list_peers_of(council):
-                here.schedule(id, first)
+                peer_state.schedule(id, due_at)
         for id, followed in self._service.list_councils_to_fetch().items():
             if peer in {node for node, _ in followed.nodes}:
-                here.schedule(id, first)
+                peer_state.schedule(id, due_at)
         self._downloads.retry_now(peer=peer)
-        self._nursery.keep_running(self._sync_with_peer, peer, here, within=here.scope)
+        self._nursery.keep_running(self._sync_with_peer, peer, peer_state, within=peer_state.scope)
 
     async def _run_rounds(self) -> None:
         while True:
@@ -321,33 +321,33 @@ class Syncer:
             or self._service.list_missing_attachments(council, 1)
         ):
             return self._sample_peers(council)
-        known = self._service.councils[council]
-        tellers = {teller.node for teller in known.head.tellers}
-        return sorted(tellers & self._list_peers_of(known)) if self._service.node in tellers else []
+        loaded = self._service.councils[council]
+        tellers = {teller.node for teller in loaded.head.tellers}
+        return sorted(tellers & self._list_peers_of(loaded)) if self._service.node in tellers else []
 
     async def _follow_rolls(self) -> None:
         """Sync with each peer that a council adds to its list of members' nodes (roll), even if already connected."""
         with self._service.subscribe(subjects={EpochEntered}) as feed:
             self._update_rolls(self._service.councils)
             async for first in feed:
-                news = [first, *feed.drain()]
-                changed = {item.council for item in news if not isinstance(item, MissedEvents)}
+                events = [first, *feed.drain()]
+                changed = {item.council for item in events if not isinstance(item, MissedEvents)}
                 self._update_rolls(
-                    self._service.councils if any(isinstance(item, MissedEvents) for item in news) else changed
+                    self._service.councils if any(isinstance(item, MissedEvents) for item in events) else changed
                 )
 
     def _update_rolls(self, changed: Iterable[bytes]) -> None:
         for id in sorted(changed):
             with self._nursery.isolate(f"the council {format_operation_id(id)}"):
-                now = self._list_peers_of(self._service.councils[id])
-                for peer in sorted(now - self._listed_peers.get(id, set())):
+                peers = self._list_peers_of(self._service.councils[id])
+                for peer in sorted(peers - self._listed_peers.get(id, set())):
                     self.sync_soon(id, peer)
-                self._listed_peers[id] = now
+                self._listed_peers[id] = peers
                 self._downloads.retry_now(council=id)
 
-    # Conversations
+    # Sync sessions
 
-    async def _sync_with_peer(self, peer: bytes, peer_state: _Peer) -> None:
+    async def _sync_with_peer(self, peer: bytes, peer_state: _PeerState) -> None:
         """Sync councils with one connected peer, one at a time, each at the time scheduled in `peer_state.due`."""
         while not peer_state.unsupported:
             peer_state.changed = trio.Event()
@@ -372,28 +372,28 @@ class Syncer:
         It is if the peer is still one of the council's sync partners or, for a council that is not on this node, if the
         council is still to be fetched.
         """
-        known = self._service.councils.get(council)
-        if known is None:
+        loaded = self._service.councils.get(council)
+        if loaded is None:
             return council in self._service.list_councils_to_fetch()
-        return peer in self._list_peers_of(known)
+        return peer in self._list_peers_of(loaded)
 
     async def sync_now(self, peer: bytes, council: bytes) -> SyncReport | None:
         """Sync a council with a connected peer now. Return None if that is not possible."""
         if peer in self._host.list_connected_peers():
-            self._add_peer(peer)  # the event for its connection may not have arrived yet
-        here = self._peers.get(peer)
-        if here is None or here.unsupported:
+            self._add_peer(peer)  # The `Connected` event may not have arrived yet.
+        peer_state = self._peers.get(peer)
+        if peer_state is None or peer_state.unsupported:
             return None
-        async with self._limit:
-            return await self._ask(peer, here, council)
+        async with self._limiter:
+            return await self._ask(peer, peer_state, council)
 
-    async def _ask(self, peer: bytes, peer_state: _Peer, council: bytes) -> SyncReport | None:
-        before = len(self._service.councils.get(council, ()))
+    async def _ask(self, peer: bytes, peer_state: _PeerState, council: bytes) -> SyncReport | None:
+        count_before = len(self._service.councils.get(council, ()))
         peer_state.asking.add(council)
         try:
             async with await self._host.open(peer, SYNC_PROTOCOL) as stream:
-                asking = SyncInitiator(self._service, stream, self._fetching, self._partial_attachments)
-                report = await asking.run(council, peer_state.shared_epochs.get(council, 0))
+                session = SyncInitiator(self._service, stream, self._fetching, self._partial_attachments)
+                report = await session.run(council, peer_state.shared_epochs.get(council, 0))
                 await stream.finish()
         except ProtocolUnsupported:
             peer_state.unsupported = True
@@ -410,13 +410,13 @@ class Syncer:
             return None
         finally:
             peer_state.asking.discard(council)
-            lacked = council in peer_state.incomplete
+            was_incomplete = council in peer_state.incomplete
             peer_state.incomplete.discard(council)
-        if lacked and council not in peer_state.fruitless:
-            peer_state.schedule(council, trio.current_time())  # it may have arrived there after the comparison
-        if lacked and len(self._service.councils.get(council, ())) == before:
-            peer_state.fruitless.add(council)  # ask once more, and then leave it to a later round
-        self._note_equality(peer, council, before, report)
+        if was_incomplete and council not in peer_state.fruitless:
+            peer_state.schedule(council, trio.current_time())  # The peer may have received the dependency since.
+        if was_incomplete and len(self._service.councils.get(council, ())) == count_before:
+            peer_state.fruitless.add(council)  # Ask once more, and then leave it to a later round.
+        self._note_equality(peer, council, count_before, report)
         self._handle_report(peer, peer_state, council, report)
         if report.refused is not None and report.refused.rule == "closed":
             self._service.peer_branches.note_refusal(council, peer)
@@ -433,21 +433,21 @@ class Syncer:
         if report.complete and not report.received and len(self._service.councils.get(council, ())) == count_before > 0:
             self._observer.handle_equal(council, peer)
 
-    async def _offer_founding(self, peer: bytes, peer_state: _Peer, council: bytes) -> None:
+    async def _offer_founding(self, peer: bytes, peer_state: _PeerState, council: bytes) -> None:
         """Send a council's founding operation to a peer that is one of its first tellers, and may not have it yet."""
-        known = self._service.councils.get(council)
-        if known is None or council in peer_state.offered or peer not in {t.node for t in known.founded.tellers}:
+        loaded = self._service.councils.get(council)
+        if loaded is None or council in peer_state.offered or peer not in {t.node for t in loaded.founded.tellers}:
             return
         peer_state.offered.add(council)
         (founding,) = self._service.load_envelopes(council, [council])
-        refused = await self._downloads.send_operation(peer, founding)
-        if refused is None:
+        refusal = await self._downloads.send_operation(peer, founding)
+        if refusal is None:
             peer_state.schedule(council, trio.current_time())
-        elif refused.rule == "later":
+        elif refusal.rule == "later":
             peer_state.offered.discard(council)
             peer_state.schedule(council, trio.current_time() + self._intervals.every)
 
-    def _handle_report(self, peer: bytes, peer_state: _Peer, council: bytes, report: SyncReport) -> None:
+    def _handle_report(self, peer: bytes, peer_state: _PeerState, council: bytes, report: SyncReport) -> None:
         if report.clock_offset is not None:
             self._observer.handle_clock_offset(peer, report.clock_offset)
         if report.known_rules is not None:
@@ -479,23 +479,23 @@ class Syncer:
             return
         self._serving[stream.peer] += 1
         try:
-            await self._answer(stream)
+            await self._respond_to_sync(stream)
         finally:
             self._serving[stream.peer] -= 1
             if not self._serving[stream.peer]:
                 del self._serving[stream.peer]
 
-    async def _answer(self, stream: Stream) -> None:
-        here = self._peers.get(stream.peer)
-        answering = set[bytes]() if here is None else here.answering
-        before = 0
+    async def _respond_to_sync(self, stream: Stream) -> None:
+        peer_state = self._peers.get(stream.peer)
+        answering = set[bytes]() if peer_state is None else peer_state.answering
+        count_before = 0
 
-        def begin(council: bytes) -> None:
-            nonlocal before
+        def on_start(council: bytes) -> None:
+            nonlocal count_before
             answering.add(council)
-            before = len(self._service.councils.get(council, ()))
+            count_before = len(self._service.councils.get(council, ()))
 
-        session = SyncResponder(self._service, stream, self._fetching, begin)
+        session = SyncResponder(self._service, stream, self._fetching, on_start)
         try:
             report = await session.run()
         except Malformed as error:
@@ -507,18 +507,18 @@ class Syncer:
             self._observer.handle_clock_offset(stream.peer, report.clock_offset)
         if report.known_rules is not None:
             self._observer.handle_known_rules(stream.peer, report.known_rules)
-        self._note_equality(stream.peer, session.council, before, report)
+        self._note_equality(stream.peer, session.council, count_before, report)
         if report.complete:
             self._observer.handle_answered(session.council, stream.peer)
-        held = session.council in self._service.councils  # otherwise both sides are waiting for it
-        if report.is_peer_empty or not held:
+        has_council = session.council in self._service.councils  # If not, both sides are waiting for the council.
+        if report.is_peer_empty or not has_council:
             self._downloads.resend_requests(stream.peer, session.council)
         now = trio.current_time()
-        if here is not None and report.complete and held and here.due.get(session.council, 0) > now:
-            # The peer asked us, so only attachments may be left to ask for. Only the side that asks gets those.
-            del here.due[session.council]
+        if peer_state is not None and report.complete and has_council and peer_state.due.get(session.council, 0) > now:
+            # The peer's sync made ours unnecessary, except for attachments, which only the initiator receives.
+            del peer_state.due[session.council]
             if self._service.list_missing_attachments(session.council, 1):
-                here.schedule(session.council, now)
+                peer_state.schedule(session.council, now)
 
     async def _receive(self, stream: Stream) -> None:
         if self._receiving >= _MAX_JOIN_REQUESTS:

@@ -1,4 +1,4 @@
-"""The side of a sync that opened the stream. It asks questions until both sides have the same operations."""
+"""The side of a sync that opened the stream. It sends requests until both sides have the same operations."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -43,15 +43,15 @@ AttachmentKey = tuple[bytes, bytes, int]
 """Identifies an attachment by the council, the operation and the attachment's position among its contents."""
 
 _MAX_ROUNDS: Final = 64
-_WINDOW: Final = 4  # batches that can be sent before one has to be acknowledged
-_MAX_NEW_OPERATIONS: Final = 10_000  # operations that may come to a peer while it sends all it had
+_WINDOW: Final = 4  # The number of batches that may be unacknowledged at a time.
+_MAX_NEW_OPERATIONS: Final = 10_000  # A peer may receive this many more while it sends its whole log.
 
 
 class SyncInitiator(SyncSession):
     """The side that starts a sync. It compares, fetches and sends operations, and then fetches attachments.
 
-    begun: the attachments whose transfer was interrupted, with the bytes that have arrived. All syncs of a node share
-    this mapping.
+    partial: the attachments whose transfer was interrupted, with the bytes that have arrived. All syncs of a node share
+        this mapping.
     """
 
     def __init__(
@@ -59,10 +59,10 @@ class SyncInitiator(SyncSession):
         service: CouncilService,
         stream: Stream,
         fetching: set[bytes] | None = None,
-        begun: dict[AttachmentKey, bytes] | None = None,
+        partial: dict[AttachmentKey, bytes] | None = None,
     ) -> None:
         super().__init__(service, stream, fetching)
-        self._partial_attachments = {} if begun is None else begun
+        self._partial_attachments = {} if partial is None else partial
 
     async def run(self, council: bytes, shared: int = 0) -> SyncReport:
         """Fetch the operations of a council that this node lacks, and send those that the peer lacks.
@@ -85,14 +85,14 @@ class SyncInitiator(SyncSession):
 
     async def _ask(self) -> None:
         report = self.report
-        theirs = await self._greet()
-        if theirs is None:
+        peer_hello = await self._greet()
+        if peer_hello is None:
             return
-        self._compare_greetings(theirs)
-        if not theirs.operations:
+        self._compare_greetings(peer_hello)
+        if not peer_hello.operations:
             await self._send_operations(self._list_from(0, b""))
         elif self._known_council is None:
-            await self._fetch(OperationRangeRequest(0, b""), theirs.operations, _MAX_NEW_OPERATIONS)
+            await self._fetch(OperationRangeRequest(0, b""), peer_hello.operations, _MAX_NEW_OPERATIONS)
         else:
             have, need = await self._compare()
             if report.refused is None:
@@ -100,7 +100,7 @@ class SyncInitiator(SyncSession):
             if report.refused is None:
                 await self._send_operations(iter(self._list_sendable(have)))
         if report.refused is None and self._known_council is not None:
-            await self._fetch_contents(theirs.rest)
+            await self._fetch_contents(peer_hello.rest)
         report.complete = report.refused is None and self._fork is None
 
     async def _greet(self) -> Hello | None:
@@ -109,15 +109,15 @@ class SyncInitiator(SyncSession):
         Before its greeting, the other side can ask for newer epochs (numbered, signed states of the council), which
         show that this node belongs to the council.
         """
-        brought = False
+        has_sent_epochs = False
         while True:
             if not self._is_allowed():
                 self.report.refused = CLOSED_REFUSAL
                 return None
             await self._send(self._build_hello(self._epoch))
             match await self._expect():
-                case RefusalFrame() as no:
-                    self.report.refused = no
+                case RefusalFrame() as refusal:
+                    self.report.refused = refusal
                     return None
                 case Hello(version=version) if version != PROTOCOL_VERSION:
                     self.report.refused = build_version_refusal(self._service.node, self._peer, version)
@@ -125,31 +125,30 @@ class SyncInitiator(SyncSession):
                 case Hello(council=council) as hello if council == self._council:
                     return hello
                 case Operations() | EndOfOperations() as frame:
-                    # An epoch that we do not know removed us from the roll. We get what leads to it, and no more.
+                    # An epoch unknown to us removed this node from the roll. The peer sends only the log up to it.
                     await self._take_to_end(frame)
                     answer = await self._expect()
                     if not isinstance(answer, RefusalFrame):
                         raise Malformed("sync-hello", "the peer did not answer a greeting with one.")
                     self.report.refused = answer
                     return None
-                case EpochsRequest(after) if not brought:
-                    brought = True
+                case EpochsRequest(after) if not has_sent_epochs:
+                    has_sent_epochs = True
                     await self._send_epochs(after)
                 case _:
                     raise Malformed("sync-hello", "the peer did not answer a greeting with one.")
 
     async def _send_epochs(self, after: int) -> None:
-        """Send the council's latest signed state (epoch), preceded by the operations that the other side needs to
-        verify it.
+        """Send the council's latest signed state (epoch), after the operations that the peer needs to verify it.
 
-        after: the number of the latest epoch that the other side has.
+        after: the number of the latest epoch that the peer has.
         """
         council = self._known_council
         if council is None or not 0 <= after < len(council.branch.links) - 1:
             raise Malformed("sync-bring", "the peer asked for epochs that cannot follow its own.")
         await self._send_between(after, len(council.branch.links) - 1)
 
-    async def _send_question(self, frame: Frame) -> Frame:
+    async def _send_request(self, frame: Frame) -> Frame:
         """Send one request of the sync to the peer, such as for an attachment, and return the first frame of its reply.
 
         Return `CLOSED_REFUSAL` if the two nodes may no longer exchange data about the council.
@@ -170,43 +169,43 @@ class SyncInitiator(SyncSession):
         for _ in range(_MAX_ROUNDS):
             if message is None:
                 return list(have), list(need)
-            answer = await self._send_question(Comparison(message))
+            answer = await self._send_request(Comparison(message))
             if isinstance(answer, RefusalFrame):
                 self.report.refused = answer
                 return [], []
             if not isinstance(answer, Comparison):
                 raise Malformed("sync-answer", "the peer did not answer a comparison with another one.")
-            found = reconciliation.receive(answer.message)
-            have.update(dict.fromkeys(found.have))
-            need.update(dict.fromkeys(found.need))
-            message = found.reply
+            result = reconciliation.receive(answer.message)
+            have.update(dict.fromkeys(result.have))
+            need.update(dict.fromkeys(result.need))
+            message = result.reply
         raise Malformed("sync-rounds", f"the comparison did not end in {_MAX_ROUNDS} rounds.")
 
     async def _fetch_ids(self, need: list[bytes]) -> None:
-        for begin in range(0, len(need), MAX_IDS):
+        for start in range(0, len(need), MAX_IDS):
             if self.report.refused is None:
-                wanted = tuple(need[begin : begin + MAX_IDS])
+                wanted = tuple(need[start : start + MAX_IDS])
                 await self._fetch(OperationsRequest(wanted), len(wanted))
 
-    async def _fetch(self, question: OperationsRequest | OperationRangeRequest, expected: int, more: int = 0) -> None:
+    async def _fetch(self, request: OperationsRequest | OperationRangeRequest, expected: int, extra: int = 0) -> None:
         """Request operations, and store them as they arrive.
 
         expected: how many the other side should send.
-        more: how many it may send in addition. Raise `Malformed` if it sends more than both together.
+        extra: how many it may send in addition. Raise `Malformed` if it sends more than both together.
         """
-        most = expected + more
+        remaining = expected + extra
         with self._service.open_intake(self._peer, expected) as intake:
-            answer = await self._send_question(question)
+            answer = await self._send_request(request)
             try:
                 while isinstance(answer, Operations) and self._is_allowed():
-                    most -= len(answer.envelopes)
-                    if most < 0:
+                    remaining -= len(answer.envelopes)
+                    if remaining < 0:
                         raise Malformed("sync-answer", "the peer sent more operations than it was asked for.")
                     self._check_outcomes(await intake.put(answer.envelopes))
                     await trio.sleep(self._service.compute_read_delay(self._council, self._peer))
                     answer = await self._expect()
             except HostError:
-                self._check_outcomes(await intake.finish())  # the connection broke, but what arrived is not lost
+                self._check_outcomes(await intake.finish())  # The connection broke, but keep what has arrived.
                 raise
             self._check_outcomes(await intake.finish())
         if not self._is_allowed():
@@ -219,19 +218,19 @@ class SyncInitiator(SyncSession):
 
     async def _send_operations(self, operations: Iterator[bytes]) -> None:
         """Send operations to the peer in batches, with at most `_WINDOW` batches unacknowledged at a time."""
-        ahead = 0
+        unacknowledged = 0
         for batch in self._batches(operations):
             if not self._is_allowed():
                 self.report.refused = CLOSED_REFUSAL
                 return
             await self._send(batch)
             self.report.sent += len(batch.envelopes)
-            ahead += 1
-            if ahead == _WINDOW:
-                ahead -= 1
+            unacknowledged += 1
+            if unacknowledged == _WINDOW:
+                unacknowledged -= 1
                 if not await self._receive_acknowledgement():
                     return
-        for _ in range(ahead):
+        for _ in range(unacknowledged):
             if not await self._receive_acknowledgement():
                 return
 
@@ -249,23 +248,23 @@ class SyncInitiator(SyncSession):
         can_resume: whether the other side can send only the rest of an attachment that has arrived in part.
         """
         for wanted in self._service.list_missing_attachments(self._council):
-            place = (self._council, wanted.operation, wanted.index)
-            # The wrong part may have come from another peer, so request the whole attachment from this one.
-            if not await self._fetch_content(wanted, self._partial_attachments.get(place, b"") if can_resume else b""):
+            key = (self._council, wanted.operation, wanted.index)
+            # If resuming fails, another peer may have sent a wrong prefix, so request the whole attachment.
+            if not await self._fetch_content(wanted, self._partial_attachments.get(key, b"") if can_resume else b""):
                 await self._fetch_content(wanted, b"")
             if self.report.refused is not None:
                 return
 
-    async def _fetch_content(self, wanted: MissingAttachment, begun: bytes) -> bool:
+    async def _fetch_content(self, wanted: MissingAttachment, prefix: bytes) -> bool:
         """Fetch one attachment.
 
-        Return False if the bytes in `begun` turn out to be wrong, so that the whole attachment has to be fetched.
+        Return False if the bytes in `prefix` turn out to be wrong, so that the whole attachment has to be fetched.
 
         wanted: the attachment, with its signed hash and size.
-        begun: its first bytes, if they have already arrived in an earlier sync, so that only the rest is fetched.
+        prefix: its first bytes, if they have already arrived in an earlier sync, so that only the rest is fetched.
         """
-        place, data = (self._council, wanted.operation, wanted.index), bytearray(begun)
-        answer = await self._send_question(AttachmentRequest(wanted.operation, wanted.index, len(begun)))
+        key, data = (self._council, wanted.operation, wanted.index), bytearray(prefix)
+        answer = await self._send_request(AttachmentRequest(wanted.operation, wanted.index, len(prefix)))
         if isinstance(answer, RefusalFrame):
             self.report.refused = None if answer.rule == "no-content" else answer
             return True
@@ -273,26 +272,26 @@ class SyncInitiator(SyncSession):
             raise Malformed("sync-content", "the peer sent another attachment than the requested one.")
         try:
             while len(data) < answer.size:
-                piece = await self._expect()
+                chunk = await self._expect()
                 if (
-                    not isinstance(piece, AttachmentChunk)
-                    or not piece.data
-                    or len(data) + len(piece.data) > answer.size
+                    not isinstance(chunk, AttachmentChunk)
+                    or not chunk.data
+                    or len(data) + len(chunk.data) > answer.size
                 ):
                     raise Malformed("sync-content", "the peer sent an invalid attachment.")
-                data += piece.data
+                data += chunk.data
         except HostError:
             # The connection broke. Keep only one partial attachment, since they are large.
             self._partial_attachments.clear()
-            self._partial_attachments[place] = bytes(data)
+            self._partial_attachments[key] = bytes(data)
             raise
-        self._partial_attachments.pop(place, None)
+        self._partial_attachments.pop(key, None)
         content = Content(answer.salt, bytes(data))
         refusal = await self._service.add_attachment(self._council, wanted.operation, wanted.index, content, self._peer)
         if refusal is None:
             self.report.contents += 1
         elif refusal.rule in FAULT_RULES:
-            if begun:
+            if prefix:
                 return False
             raise Malformed(refusal.rule, refusal.message)
         return True

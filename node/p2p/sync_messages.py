@@ -236,12 +236,12 @@ def encode_frame(frame: Frame) -> bytes:
     match frame:
         case Hello(council, operations, first, epochs, version, clock, rest, rules):
             fields = {"version": version, "council": council, "operations": operations}
-            said: dict[str, Any] = {} if clock is None else {"clock": clock}
+            optional: dict[str, Any] = {} if clock is None else {"clock": clock}
             if rest:
-                said["rest"] = True
+                optional["rest"] = True
             if rules:
-                said["rules"] = list(rules)
-            return encode(["hello", {**fields, "first": first, "epochs": list(epochs), **said}])
+                optional["rules"] = list(rules)
+            return encode(["hello", {**fields, "first": first, "epochs": list(epochs), **optional}])
         case JoinFrame(envelope, version):
             return encode(["join", version, envelope])
         case SeatApplicationFrame(council, paper, version):
@@ -294,8 +294,8 @@ def _build_error() -> Malformed:
     return Malformed("frame", "the peer sent a message with invalid fields.")
 
 
-def _number(value: Any, most: int = 1 << 63) -> int:
-    if type(value) is not int or not 0 <= value < most:
+def _read_int(value: Any, limit: int = 1 << 63) -> int:
+    if type(value) is not int or not 0 <= value < limit:
         raise _build_error()
     return value
 
@@ -306,19 +306,19 @@ def _id(value: Any) -> bytes:
     return value
 
 
-def _bytes(value: Any, most: int) -> bytes:
-    if type(value) is not bytes or len(value) > most:
+def _read_bytes(value: Any, max_length: int) -> bytes:
+    if type(value) is not bytes or len(value) > max_length:
         raise _build_error()
     return value
 
 
-def _words(value: Any) -> str:
+def _read_text(value: Any) -> str:
     if type(value) is not str or len(value) > MAX_TEXT or not value.isprintable():
         raise _build_error()
     return value
 
 
-def _hello(value: Any) -> Hello:
+def _read_hello(value: Any) -> Hello:
     if type(value) is not dict or type(value.get("version")) is not int:
         raise _build_error()
     if value["version"] != PROTOCOL_VERSION:
@@ -330,16 +330,16 @@ def _hello(value: Any) -> Hello:
         raise _build_error()
     return Hello(
         _id(value.get("council")),
-        _number(value.get("operations")),
-        _number(value.get("first")),
+        _read_int(value.get("operations")),
+        _read_int(value.get("first")),
         tuple([_id(epoch) for epoch in epochs]),
-        clock=_number(value["clock"]) if "clock" in value else None,
+        clock=_read_int(value["clock"]) if "clock" in value else None,
         rest=value.get("rest") is True,
-        rules=_rules(value["rules"]) if "rules" in value else (),
+        rules=_read_rules(value["rules"]) if "rules" in value else (),
     )
 
 
-def _rules(value: Any) -> tuple[str, ...]:
+def _read_rules(value: Any) -> tuple[str, ...]:
     if type(value) is not list or len(value) > MAX_RULES:
         raise _build_error()
     if any(type(rule) is not str or len(rule) > MAX_RULE for rule in value):
@@ -347,14 +347,14 @@ def _rules(value: Any) -> tuple[str, ...]:
     return tuple(value)
 
 
-def _ids(value: Any) -> tuple[bytes, ...]:
-    packed = _bytes(value, MAX_IDS * 32)
+def _read_ids(value: Any) -> tuple[bytes, ...]:
+    packed = _read_bytes(value, MAX_IDS * 32)
     if len(packed) % 32:
         raise _build_error()
-    return tuple([packed[begin : begin + 32] for begin in range(0, len(packed), 32)])
+    return tuple([packed[start : start + 32] for start in range(0, len(packed), 32)])
 
 
-def _operations(value: Any) -> Operations:
+def _read_operations(value: Any) -> Operations:
     if type(value) is not list or not value:
         raise _build_error()
     if set(map(type, value)) != {bytes} or max(map(len, value)) > MAX_ENVELOPE:
@@ -362,36 +362,38 @@ def _operations(value: Any) -> Operations:
     return Operations(tuple(value))
 
 
-def _rest(operation: Any, index: Any, begin: Any) -> AttachmentRequest:
+def _read_resume_request(operation: Any, index: Any, begin: Any) -> AttachmentRequest:
     if begin == 0:
         raise _build_error()
-    return AttachmentRequest(_id(operation), _number(index, 64), _number(begin, MAX_ATTACHMENT))
+    return AttachmentRequest(_id(operation), _read_int(index, 64), _read_int(begin, MAX_ATTACHMENT))
 
 
-def _content_is(salt: Any, size: Any) -> AttachmentHeader:
-    return AttachmentHeader(_bytes(salt, 16), _number(size, MAX_ATTACHMENT + 1))
+def _read_attachment_header(salt: Any, size: Any) -> AttachmentHeader:
+    return AttachmentHeader(_read_bytes(salt, 16), _read_int(size, MAX_ATTACHMENT + 1))
 
 
 _READERS: Final[dict[str, tuple[int, Callable[..., Frame]]]] = {
-    "hello": (1, _hello),
-    "join": (2, lambda version, envelope: JoinFrame(_bytes(envelope, MAX_ENVELOPE), _number(version))),
+    "hello": (1, _read_hello),
+    "join": (2, lambda version, envelope: JoinFrame(_read_bytes(envelope, MAX_ENVELOPE), _read_int(version))),
     "apply": (
         3,
-        lambda version, council, paper: SeatApplicationFrame(_id(council), _bytes(paper, MAX_FRAME), _number(version)),
+        lambda version, council, paper: SeatApplicationFrame(
+            _id(council), _read_bytes(paper, MAX_FRAME), _read_int(version)
+        ),
     ),
-    "no": (2, lambda rule, message: RefusalFrame(_words(rule), _words(message))),
-    "bring": (1, lambda after: EpochsRequest(_number(after))),
-    "compare": (1, lambda message: Comparison(_bytes(message, MAX_FRAME))),
-    "want": (1, lambda ids: OperationsRequest(_ids(ids))),
-    "all": (2, lambda depth, id: OperationRangeRequest(_number(depth), _bytes(id, 32))),
-    "operations": (1, _operations),
-    "news": (2, lambda council, envelopes: NewOperations(_id(council), _operations(envelopes).envelopes)),
-    "taken": (1, lambda count: Acknowledgement(_number(count))),
+    "no": (2, lambda rule, message: RefusalFrame(_read_text(rule), _read_text(message))),
+    "bring": (1, lambda after: EpochsRequest(_read_int(after))),
+    "compare": (1, lambda message: Comparison(_read_bytes(message, MAX_FRAME))),
+    "want": (1, lambda ids: OperationsRequest(_read_ids(ids))),
+    "all": (2, lambda depth, id: OperationRangeRequest(_read_int(depth), _read_bytes(id, 32))),
+    "operations": (1, _read_operations),
+    "news": (2, lambda council, envelopes: NewOperations(_id(council), _read_operations(envelopes).envelopes)),
+    "taken": (1, lambda count: Acknowledgement(_read_int(count))),
     "end": (0, EndOfOperations),
-    "content": (2, lambda operation, index: AttachmentRequest(_id(operation), _number(index, 64))),
-    "rest": (3, _rest),
-    "content-is": (2, _content_is),
-    "piece": (1, lambda data: AttachmentChunk(_bytes(data, MAX_CHUNK))),
-    "there": (1, lambda nodes: ReachableNodes(_ids(nodes))),
+    "content": (2, lambda operation, index: AttachmentRequest(_id(operation), _read_int(index, 64))),
+    "rest": (3, _read_resume_request),
+    "content-is": (2, _read_attachment_header),
+    "piece": (1, lambda data: AttachmentChunk(_read_bytes(data, MAX_CHUNK))),
+    "there": (1, lambda nodes: ReachableNodes(_read_ids(nodes))),
 }
 """The type of a frame -> how many fields it has, and the function that reads them."""

@@ -40,8 +40,8 @@ from protocol.log.sorted_items import SortedItems
 
 log = logging.getLogger("folkmoot.sync")
 
-_MAX_QUESTIONS: Final = 8192
-_PIECE: Final = 32 * 1024  # bytes; if a connection breaks, only whole pieces have arrived
+_MAX_REQUESTS: Final = 8192
+_CHUNK_BYTES: Final = 32 * 1024  # If a connection breaks, only whole chunks are kept.
 
 
 class SyncResponder(SyncSession):
@@ -61,7 +61,7 @@ class SyncResponder(SyncSession):
         self._on_greeting = on_greeting
 
     async def run(self) -> SyncReport:
-        """Answer the other side's questions until it ends the sync. Return what was exchanged."""
+        """Answer the peer's requests until it ends the sync. Return what was exchanged."""
         try:
             await self._answer()
         except Malformed as error:
@@ -73,13 +73,13 @@ class SyncResponder(SyncSession):
         if await self._exchange_greetings():
             self._on_greeting(self._council)
             with self._fetch_exclusively():
-                await self._serve_questions()
+                await self._serve_requests()
 
-    async def _serve_questions(self) -> None:
+    async def _serve_requests(self) -> None:
         council = self._known_council
         items = SortedItems() if council is None else council.items.snapshot()
         reconciliation = Reconciliation(items, False, MAX_COMPARISON, MAX_FRAME)
-        for _ in range(_MAX_QUESTIONS):
+        for _ in range(_MAX_REQUESTS):
             frame = await self._receive()
             if frame is None:
                 self.report.complete = True
@@ -90,7 +90,7 @@ class SyncResponder(SyncSession):
             match frame:
                 case Comparison(message):
                     reply = reconciliation.receive(message).reply
-                    assert reply is not None  # only the initiator is ever done
+                    assert reply is not None  # Only the initiator can end a comparison.
                     await self._send(Comparison(reply))
                 case OperationsRequest(ids):
                     await self._send_operations(iter(self._list_sendable(ids)))
@@ -106,14 +106,14 @@ class SyncResponder(SyncSession):
                     return
                 case _:
                     raise Malformed("sync-question", "the peer sent an invalid question.")
-        raise Malformed("sync-questions", f"the peer asked more than {_MAX_QUESTIONS} times.")
+        raise Malformed("sync-questions", f"the peer asked more than {_MAX_REQUESTS} times.")
 
     async def _exchange_greetings(self) -> bool:
         """Receive the peer's `Hello`, which names the council to sync, and reply. Return whether the sync can go on.
 
         False if the peer closed the stream, or if this node refused, for example because the peer may not read the log.
         """
-        brought = False
+        has_asked_for_epochs = False
         while True:
             frame = await self._receive()
             if frame is None:
@@ -133,31 +133,27 @@ class SyncResponder(SyncSession):
                 await self._send(self._build_hello(self._find_shared_epoch(frame)))
                 self._compare_greetings(frame)
                 return True
-            after = None if brought else self._find_latest_known_epoch(frame)
-            # A council that asks for a seat here may not read this one yet. Record whether it could follow before it
-            # gets one.
+            after = None if has_asked_for_epochs else self._find_latest_known_epoch(frame)
+            # A council that applies for a seat may not read this log yet. Record the rules that its node supports, so
+            # that they are known before it gets the seat.
             self.report.known_rules = frame.rules or (FIRST_RULES,)
             if after is None:
                 await self._send_removal(frame)
                 await self._send(CLOSED_REFUSAL)
                 return False
-            brought = True
+            has_asked_for_epochs = True
             await self._send(EpochsRequest(after))
-            # Only receive, until the other side has sent what may put it on the roll here.
+            # Send nothing more until the peer has sent the epochs that may put it on the roll.
             await self._take_to_end(await self._expect())
 
     def _find_latest_known_epoch(self, peer_hello: Hello) -> int | None:
-        """If the other side has later signed states (epochs) of the council, return the number of the last one that
-        both sides have.
-
-        Otherwise return None.
-        """
+        """Return the number of the last shared epoch (signed state) if the peer has later ones, otherwise None."""
         council = self._known_council
         if council is None:
             return None
         head = council.head
-        at = head.number - peer_hello.first
-        if 0 <= at < len(peer_hello.epochs) - 1 and peer_hello.epochs[at] == head.digest:
+        index = head.number - peer_hello.first
+        if 0 <= index < len(peer_hello.epochs) - 1 and peer_hello.epochs[index] == head.digest:
             return head.number
         return self._find_last_shared_epoch(council, peer_hello)
 
@@ -175,9 +171,9 @@ class SyncResponder(SyncSession):
         ):
             return None
         links, latest = council.branch.links, peer_hello.first + len(peer_hello.epochs) - 1
-        known = enumerate(peer_hello.epochs, peer_hello.first)
-        both = [number for number, epoch in known if number < len(links) and links[number].digest == epoch]
-        return both[-1] if both and both[-1] < latest else None
+        peer_epochs = enumerate(peer_hello.epochs, peer_hello.first)
+        shared = [number for number, epoch in peer_epochs if number < len(links) and links[number].digest == epoch]
+        return shared[-1] if shared and shared[-1] < latest else None
 
     async def _send_removal(self, peer_hello: Hello) -> None:
         """Send a peer that was removed from the council the signed state (epoch) that removed it, if it lacks that one.
@@ -188,13 +184,13 @@ class SyncResponder(SyncSession):
         if council is None or not peer_hello.epochs:
             return
         links = council.branch.links
-        knows = peer_hello.first + len(peer_hello.epochs) - 1
+        peer_latest = peer_hello.first + len(peer_hello.epochs) - 1
         # Only a former member can name an epoch. No one else can make us search the chain.
-        if knows >= len(links) or links[knows].digest != peer_hello.epochs[-1]:
+        if peer_latest >= len(links) or links[peer_latest].digest != peer_hello.epochs[-1]:
             return
-        for number in range(len(links) - 1, knows, -1):
+        for number in range(len(links) - 1, peer_latest, -1):
             if self._peer in council.entitled_at(number - 1):
-                await self._send_between(knows, number)
+                await self._send_between(peer_latest, number)
                 return
 
     async def _send_operations(self, operations: Iterator[bytes]) -> None:
@@ -212,5 +208,5 @@ class SyncResponder(SyncSession):
             await self._send(RefusalFrame("no-content", "This node does not have that attachment."))
             return
         await self._send(AttachmentHeader(content.salt, len(content.data)))
-        for place in range(begin, len(content.data), _PIECE):
-            await self._send(AttachmentChunk(content.data[place : place + _PIECE]))
+        for offset in range(begin, len(content.data), _CHUNK_BYTES):
+            await self._send(AttachmentChunk(content.data[offset : offset + _CHUNK_BYTES]))

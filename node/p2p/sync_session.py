@@ -1,7 +1,7 @@
-"""A conversation about one council with one peer: the common part of both sides of a sync.
+"""The code that both sides of a sync share. A sync covers one council and one peer.
 
-Both sides check before the first frame, and again at each, that the other may read the council now. Operations that
-arrive are checked and on disk before they are acknowledged.
+Both sides check before every frame that the other may still read the council. Received operations are checked and
+written to disk before they are acknowledged.
 """
 
 import logging
@@ -50,16 +50,15 @@ LATER_REFUSAL: Final = RefusalFrame(
     "later", "This node is already receiving that council from another one. Ask again soon."
 )
 
-_KNOWN: Final = tuple(sorted(KNOWN_RULES))
-_PATIENCE: Final = 60.0  # seconds for the other side's next frame
-_FIRST_WORD: Final = 10.0  # seconds for its first
-_READ: Final = 256  # operations read from disk at once
-_FIRST: Final = 16 * 1024  # bytes of the first frame of operations
-_EXCLUSIVE_SECONDS: Final = (
-    120.0  # seconds for which a council comes from one peer alone, however little that sends ...
-)
-_MIN_BYTES_PER_SECOND: Final = 500.0  # ... and the bytes a second that it has to send after that
-_MAX_EPOCH_BYTES: Final = 32 * 1024 * 1024  # bytes that a side may send before both have greeted
+_SUPPORTED_RULES: Final = tuple(sorted(KNOWN_RULES))
+_PATIENCE: Final = 60.0
+_HELLO_TIMEOUT_SECONDS: Final = 10.0
+_READ_BATCH_SIZE: Final = 256  # The number of operations that are read from disk at once.
+_FIRST_BATCH_BYTES: Final = 16 * 1024
+# A new council is fetched from a single peer. After this time, that peer has to keep up the minimum rate.
+_EXCLUSIVE_SECONDS: Final = 120.0
+_MIN_BYTES_PER_SECOND: Final = 500.0
+_MAX_EPOCH_BYTES: Final = 32 * 1024 * 1024  # A side may send this much before the greetings are complete.
 MAX_COMPARISON: Final = 256 * 1024
 """The largest size of one comparison message, in bytes."""
 FAULT_RULES: Final = frozenset({"signature", "canonical", "content-hash", "envelope", "header"})
@@ -111,15 +110,17 @@ def describe_version_mismatch(peer: bytes, protocol: str) -> str:
     )
 
 
-def build_version_refusal(here: bytes, peer: bytes, theirs: int) -> RefusalFrame:
+def build_version_refusal(node: bytes, peer: bytes, peer_version: int) -> RefusalFrame:
     """Return the refusal to send to a peer that speaks another version of the sync protocol.
 
     Its text names both nodes, so that either side can show it.
 
-    here, peer: the keys of this node and of the peer.
-    theirs: the peer's version.
+    node, peer: the keys of this node and of the peer.
+    peer_version: the peer's version.
     """
-    (low, older), (high, newer) = sorted([(PROTOCOL_VERSION, format_node_key(here)), (theirs, format_node_key(peer))])
+    (low, older), (high, newer) = sorted(
+        [(PROTOCOL_VERSION, format_node_key(node)), (peer_version, format_node_key(peer))]
+    )
     return RefusalFrame(
         "version",
         f"{older} uses version {low} of Folkmoot's protocol, but {newer} uses version {high}. Update Folkmoot on the first.",
@@ -143,13 +144,13 @@ class SyncSession:
         self._stream = stream
         self._peer = stream.peer
         self._council = b""
-        self._asked_for = False
-        self._unnamed = False
+        self._is_download_source = False
+        self._accepts_any_source = False
         """Whether this node offered to be a teller of the council, but does not know yet which nodes have its log.
 
         It then accepts the log from any node.
         """
-        self._exclusive_since = inf  # trio's clock, while no one else sends us the council
+        self._exclusive_since = inf  # By trio's clock. Infinite unless this peer is the council's only source.
         self._started_at = service.clock()
         self._fork: int | None = None
         """The number of the first epoch that differs between both sides, if any."""
@@ -167,13 +168,13 @@ class SyncSession:
 
     async def _receive(self) -> Frame | None:
         # A stranger has little time to identify itself, but a working peer may be writing to a slow disk.
-        patience, most = (_PATIENCE, MAX_FRAME) if self._council else (_FIRST_WORD, MAX_HELLO)
-        data = await self._stream.receive(most, timeout=patience)
+        timeout, max_bytes = (_PATIENCE, MAX_FRAME) if self._council else (_HELLO_TIMEOUT_SECONDS, MAX_HELLO)
+        data = await self._stream.receive(max_bytes, timeout=timeout)
         if data is None:
             return None
         self.report.bytes_in += len(data) + 4
-        alone = trio.current_time() - self._exclusive_since
-        if alone > _EXCLUSIVE_SECONDS and self.report.bytes_in < alone * _MIN_BYTES_PER_SECOND:
+        elapsed = trio.current_time() - self._exclusive_since
+        if elapsed > _EXCLUSIVE_SECONDS and self.report.bytes_in < elapsed * _MIN_BYTES_PER_SECOND:
             self._end_exclusive_fetch()
         return decode_frame(data)
 
@@ -190,16 +191,18 @@ class SyncSession:
     def _is_allowed(self) -> bool:
         """Return whether this node may exchange data about the council with the other side now."""
         council = self._known_council
-        if self._asked_for or (council is not None and council.entitled(self._peer)):
+        if self._is_download_source or (council is not None and council.entitled(self._peer)):
             return True
         # Until the roll is here, and during this session, allow the nodes that a ticket names. They are not on the
         # rolls of the first epochs, which come first.
         followed = self._service.list_councils_to_fetch().get(self._council)
         # If this node offered itself as a teller, no one could name a source before it was chosen, so accept any node
         # that has the log.
-        self._unnamed = followed is not None and council is None and not (followed.raw or followed.nodes)
-        self._asked_for = followed is not None and (self._unnamed or self._peer in {node for node, _ in followed.nodes})
-        return self._asked_for
+        self._accepts_any_source = followed is not None and council is None and not (followed.raw or followed.nodes)
+        self._is_download_source = followed is not None and (
+            self._accepts_any_source or self._peer in {node for node, _ in followed.nodes}
+        )
+        return self._is_download_source
 
     def _build_hello(self, since: int = 0) -> Hello:
         """Build the `Hello` message, which tells the peer how much of the council's log this node has.
@@ -209,11 +212,13 @@ class SyncSession:
         """
         council = self._known_council
         if council is None:
-            return Hello(self._council, 0, 0, (), clock=self._service.clock(), rest=True, rules=_KNOWN)
+            return Hello(self._council, 0, 0, (), clock=self._service.clock(), rest=True, rules=_SUPPORTED_RULES)
         links = council.branch.links
         first = max(min(since, len(links) - 1), len(links) - MAX_EPOCHS)
         epochs = tuple([bytes(link.digest) for link in links[first:]])
-        return Hello(self._council, len(council), first, epochs, clock=self._service.clock(), rest=True, rules=_KNOWN)
+        return Hello(
+            self._council, len(council), first, epochs, clock=self._service.clock(), rest=True, rules=_SUPPORTED_RULES
+        )
 
     def _find_shared_epoch(self, peer_hello: Hello) -> int:
         """Return the number of the council's last signed state (epoch) that both sides are known to have, or 0."""
@@ -221,8 +226,8 @@ class SyncSession:
         links = [] if council is None else council.branch.links
         last = min(len(links), peer_hello.first + len(peer_hello.epochs)) - 1
         # Each epoch names the one before it, so all earlier ones are the same.
-        same = last >= peer_hello.first and links[last].digest == peer_hello.epochs[last - peer_hello.first]
-        return last if same else 0
+        is_shared = last >= peer_hello.first and links[last].digest == peer_hello.epochs[last - peer_hello.first]
+        return last if is_shared else 0
 
     def _compare_greetings(self, peer_hello: Hello) -> None:
         """Compare the peer's `Hello` with this node's state, and record the differences.
@@ -231,7 +236,7 @@ class SyncSession:
         `self.report`. If the peer has a conflicting history of the council, record where it forks.
         """
         if peer_hello.clock is not None:
-            # It read its clock after the stream was opened, and before its greeting arrived.
+            # The peer read its clock after the stream was opened, and before its greeting arrived.
             self.report.clock_offset = min(0, peer_hello.clock - self._started_at) or max(
                 0, peer_hello.clock - self._service.clock()
             )
@@ -242,10 +247,10 @@ class SyncSession:
             self._service.peer_branches.note(self._council, self._peer, None)
         if self.report.shared_epoch:
             return
-        mine = self._build_hello()
-        known = dict(enumerate(mine.epochs, mine.first))
+        own_hello = self._build_hello()
+        own_epochs = dict(enumerate(own_hello.epochs, own_hello.first))
         for number, epoch in enumerate(peer_hello.epochs, peer_hello.first):
-            if known.get(number, epoch) != epoch:
+            if own_epochs.get(number, epoch) != epoch:
                 self._fork = number
                 latest = peer_hello.first + len(peer_hello.epochs) - 1
                 self._service.peer_branches.note(self._council, self._peer, PeerBranch(number, epoch, latest))
@@ -257,8 +262,7 @@ class SyncSession:
                 return
 
     def _list_sendable(self, operations: Sequence[bytes]) -> list[bytes]:
-        """Return those of these operations that are here and may be sent to the other side, in the log's `(depth, id)`
-        order.
+        """Return those of `operations` that are stored here and may be sent to the peer, in `(depth, id)` order.
 
         If the two nodes follow conflicting histories of the council, these are only the operations from before the
         fork, and the signed state (epoch) that proves the fork.
@@ -275,9 +279,7 @@ class SyncSession:
         return [dag.ids[row] for row in rows]
 
     def _list_from(self, depth: int, id: bytes) -> Iterator[bytes]:
-        """Yield the ids of the operations that may be sent to the other side, in the log's `(depth, id)` order from
-        this position on.
-        """
+        """Yield the ids of the operations that may be sent to the peer, in `(depth, id)` order from this position."""
         council = self._known_council
         if council is None:
             return iter(())
@@ -285,7 +287,9 @@ class SyncSession:
         begin, end = items.lower_bound(depth.to_bytes(8, "big") + id), len(items)
         if self._fork is not None:
             return iter(self._list_sendable(items.ids(begin, end)))
-        return chain.from_iterable(items.ids(at, min(at + _READ, end)) for at in range(begin, end, _READ))
+        return chain.from_iterable(
+            items.ids(start, min(start + _READ_BATCH_SIZE, end)) for start in range(begin, end, _READ_BATCH_SIZE)
+        )
 
     def _batches(self, operations: Iterator[bytes]) -> Iterator[Operations]:
         """Yield the envelopes of these operations in frames, and read them from the disk only as they are needed.
@@ -295,26 +299,25 @@ class SyncSession:
         """
         batch: list[bytes] = []
         size = 0
-        room = _FIRST
-        while ids := list(islice(operations, _READ)):
-            words = self._service.can_read_texts(self._council, self._peer)
-            for envelope in self._service.load_envelopes(self._council, ids, with_texts=words):
+        limit = _FIRST_BATCH_BYTES
+        while ids := list(islice(operations, _READ_BATCH_SIZE)):
+            with_texts = self._service.can_read_texts(self._council, self._peer)
+            for envelope in self._service.load_envelopes(self._council, ids, with_texts=with_texts):
                 batch.append(envelope)
                 size += len(envelope)
-                if size >= room:
+                if size >= limit:
                     yield Operations(tuple(batch))
                     batch, size = [], 0
-                    room = min(2 * room, BATCH_BYTES)
+                    limit = min(2 * limit, BATCH_BYTES)
         if batch:
             yield Operations(tuple(batch))
 
     async def _take_operations(self, frame: Operations) -> None:
         self._check_outcomes(await self._service.submit(frame.envelopes, self._peer))
-        if self._unnamed and self._known_council is not None:
-            self._unnamed = False
-            await self._service.fetch_council(
-                self._council, [(self._peer, ())]
-            )  # the rest comes from there, and no stranger reads it here
+        if self._accepts_any_source and self._known_council is not None:
+            self._accepts_any_source = False
+            # Name this peer as the source of the rest, so that strangers can no longer sync the council.
+            await self._service.fetch_council(self._council, [(self._peer, ())])
         await trio.sleep(self._service.compute_read_delay(self._council, self._peer))
 
     def _check_outcomes(self, outcomes: Sequence[Outcome]) -> None:
@@ -342,12 +345,12 @@ class SyncSession:
 
         frame: the first frame, which was already received.
         """
-        room = _MAX_EPOCH_BYTES
+        bytes_left = _MAX_EPOCH_BYTES
         while not isinstance(frame, EndOfOperations):
             if not isinstance(frame, Operations):
                 raise Malformed("sync-bring", "the peer did not send operations.")
-            room -= sum(map(len, frame.envelopes))
-            if room < 0:
+            bytes_left -= sum(map(len, frame.envelopes))
+            if bytes_left < 0:
                 raise Malformed("sync-bring", f"the peer sent more than {_MAX_EPOCH_BYTES} bytes.")
             await self._take_operations(frame)
             frame = await self._expect()
@@ -395,10 +398,10 @@ def _list_past_rows(council: Council, operation: bytes) -> set[int]:
     """Return the positions in the council's log of an operation and of everything on which it builds."""
     dag = council.dag
     seen = {dag.rows[operation]}
-    todo = list(seen)
-    while todo:
-        for dep in dag.deps(todo.pop()):
+    stack = list(seen)
+    while stack:
+        for dep in dag.deps(stack.pop()):
             if dep not in seen:
                 seen.add(dep)
-                todo.append(dep)
+                stack.append(dep)
     return seen

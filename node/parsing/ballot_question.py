@@ -28,7 +28,7 @@ DEFAULT_QUESTION_RULE: Final = "majority-simple/1"
 """The counting rule for a yes-or-no question, unless another one is given."""
 DEFAULT_OPTIONS_RULE: Final = "approval/1"
 """The counting rule for options, unless another one is given: voters name all that suit them."""
-_UNSAFE_SIGNS: Final = frozenset('"$`\\!,>=#')
+_UNSAFE_CHARACTERS: Final = frozenset('"$`\\!,>=#')
 """Characters that a shell interprets inside quotes, or that `parse_choice` reads as separators."""
 _EXAMPLE_SETTINGS: Final = {"threshold": "at_least:2/3", "budget": "1000"}
 """Example values for settings that a rule requires."""
@@ -66,51 +66,51 @@ def parse_question(
             "ballot-rule",
             "There must be at least two options. Add another with --option, or leave them out to ask for yes or no.",
         )
-    found = find_rule(rule or (DEFAULT_OPTIONS_RULE if options else DEFAULT_QUESTION_RULE))
-    named = [" ".join(option.split()) for option in options]
-    given: dict[str, Any] = {}
-    if found.takes is BudgetElection and not any(setting.startswith("costs=") for setting in settings):
-        named, given["costs"] = _parse_costs(named)
-    if len({normalized_name(option) for option in named}) != len(named):
+    counting_rule = find_rule(rule or (DEFAULT_OPTIONS_RULE if options else DEFAULT_QUESTION_RULE))
+    names = [" ".join(option.split()) for option in options]
+    parsed_settings: dict[str, Any] = {}
+    if counting_rule.takes is BudgetElection and not any(setting.startswith("costs=") for setting in settings):
+        names, parsed_settings["costs"] = _parse_costs(names)
+    if len({normalized_name(option) for option in names}) != len(names):
         raise Refused("ballot-options", "Two options have the same name. Give each one its own.")
     for setting in settings:
-        name, sign, value = setting.partition("=")
-        if not sign or not value:
+        name, separator, value = setting.partition("=")
+        if not separator or not value:
             raise Refused("ballot-setting", f"{setting!r} is not a setting. Write it like quorum=at_least:1/2.")
-        given[name.strip()] = _parse_setting(name.strip(), value.strip(), named)
-    question = BallotQuestion(found.name, named, seats, given)
+        parsed_settings[name.strip()] = _parse_setting(name.strip(), value.strip(), names)
+    question = BallotQuestion(counting_rule.name, names, seats, parsed_settings)
     fault = check_question(question, people)
     if fault is not None:
-        lacking = re.search(r"needs the setting '(\w+)'", fault.message)
-        how = "" if lacking is None else f" Add: --setting {lacking[1]}={_EXAMPLE_SETTINGS.get(lacking[1], '5')}"
-        raise Refused(fault.rule, f"{fault.message[:1].upper()}{fault.message[1:]}{how}")
+        missing = re.search(r"needs the setting '(\w+)'", fault.message)
+        hint = "" if missing is None else f" Add: --setting {missing[1]}={_EXAMPLE_SETTINGS.get(missing[1], '5')}"
+        raise Refused(fault.rule, f"{fault.message[:1].upper()}{fault.message[1:]}{hint}")
     return question
 
 
 def _parse_costs(options: Sequence[str]) -> tuple[list[str], list[int]]:
     """Split options such as `Bench=300` into their names and costs."""
-    priced = [re.fullmatch(r"(.*\S)\s*=\s*(\S.*)", option) for option in options]
-    if not priced or not all(match and any(map(str.isdecimal, match[2])) for match in priced):
+    matches = [re.fullmatch(r"(.*\S)\s*=\s*(\S.*)", option) for option in options]
+    if not matches or not all(match and any(map(str.isdecimal, match[2])) for match in matches):
         raise Refused(
             "ballot-costs",
             "Add the cost of each option, such as --option Bench=300 --option Lamp=120, and the budget, such as --setting budget=1000.",
         )
-    return [match[1] for match in priced if match], [_parse_whole_money(match[2]) for match in priced if match]
+    return [match[1] for match in matches if match], [_parse_whole_money(match[2]) for match in matches if match]
 
 
 def _parse_whole_money(text: str) -> int:
     """Parse an amount of money without cents, because votes can only share out whole amounts."""
-    found = parse_money(text)
-    if isinstance(found, int):
-        return found
-    if found is None:
+    amount = parse_money(text)
+    if isinstance(amount, int):
+        return amount
+    if amount is None:
         raise Refused(
             "ballot-costs",
             f"{text!r} is not a clear amount. Write {suggest_money_format(text, 'a whole number such as 1500')}.",
         )
     raise Refused(
         "ballot-costs",
-        f"Costs and the budget are whole numbers only, and {text!r} has cents. Round all of them, or write all of them in cents, like {int(found * 100)}.",
+        f"Costs and the budget are whole numbers only, and {text!r} has cents. Round all of them, or write all of them in cents, like {int(amount * 100)}.",
     )
 
 
@@ -152,39 +152,39 @@ def _parse_setting(name: str, text: str, options: Sequence[str]) -> Any:
 
 def format_threshold(value: Sequence[Any]) -> str:
     """Format `["at_least", 2, 3]` as `at least 2/3`."""
-    sort, a, b = value
-    return f"{_THRESHOLD_TEXTS.get(sort, sort)} {a}/{b}"
+    comparison, numerator, denominator = value
+    return f"{_THRESHOLD_TEXTS.get(comparison, comparison)} {numerator}/{denominator}"
 
 
 def describe_terms(question: BallotQuestion) -> list[str]:
     """Describe how a question is counted, in sentences without full stops."""
-    if (needed := read_pledge_question(question)) is not None:
-        wholes = " and ".join(f"{need.whole:,}{need.name and f' ({need.name})'}" for need in needed.needs)
-        return [f"everyone offers three amounts, and the first set that adds up to {wholes} counts"]
+    if (pledge := read_pledge_question(question)) is not None:
+        totals = " and ".join(f"{need.whole:,}{need.name and f' ({need.name})'}" for need in pledge.needs)
+        return [f"everyone offers three amounts, and the first set that adds up to {totals} counts"]
     rule = get_rule(question)
-    out = [f"{rule.title} ({rule.name})"]
+    terms = [f"{rule.title} ({rule.name})"]
     settings = question.settings
     if question.seats > 1 or rule.takes not in (QuestionElection, BudgetElection):
-        out.append("one is chosen" if question.seats == 1 else f"{question.seats} are chosen")
+        terms.append("one is chosen" if question.seats == 1 else f"{question.seats} are chosen")
     for name, value in sorted(settings.items()):
         if name == "threshold":
             base = _BASE_TEXTS.get(settings.get("base", "decided"), "") if rule.takes is QuestionElection else ""
-            out.append(f"it takes {format_threshold(value)}" + (f" of {base}" if base else " against the status quo"))
+            terms.append(f"it takes {format_threshold(value)}" + (f" of {base}" if base else " against the status quo"))
         elif name == "quorum":
-            out.append(f"the rule's own quorum is {format_threshold(value)} of the roll")
+            terms.append(f"the rule's own quorum is {format_threshold(value)} of the roll")
         elif name == "block":
-            out.append(_BLOCK_TEXTS.get(value, str(value)))
+            terms.append(_BLOCK_TEXTS.get(value, str(value)))
         elif name == "block_threshold":
-            out.append(f"enough means {format_threshold(value)} of all votes cast")
+            terms.append(f"enough means {format_threshold(value)} of all votes cast")
         elif name == "status_quo" and isinstance(value, int) and value < len(question.options):
-            out.append(f"'{question.options[value]}' stays in place if nothing wins against it")
+            terms.append(f"'{question.options[value]}' stays in place if nothing wins against it")
         elif name == "best":
-            out.append(f"grades go from 0 to {value}")
+            terms.append(f"grades go from 0 to {value}")
         elif name == "budget":
-            out.append(f"there are {value} to spend")
+            terms.append(f"there are {value} to spend")
         elif name == "shares" and rule.takes is Pool:
-            out.append(f"shares of the seats: {', '.join(f'{a}/{b} to {of}' for of, a, b in value)}")
-    return out
+            terms.append(f"shares of the seats: {', '.join(f'{a}/{b} to {name}' for name, a, b in value)}")
+    return terms
 
 
 def has_unnamed_last(rule: CountingRule) -> bool:
@@ -203,7 +203,7 @@ def ends_at_equals(rule: CountingRule) -> bool:
 
 def _format_option(option: str, number: int, options: Sequence[str]) -> str:
     # People copy the whole line, so the opener of a ballot could hide a shell command in an option.
-    if option.isprintable() and _UNSAFE_SIGNS.isdisjoint(option) and not option.startswith("-"):
+    if option.isprintable() and _UNSAFE_CHARACTERS.isdisjoint(option) and not option.startswith("-"):
         return option
     return f"#{number}" if str(number) in options else str(number)
 
@@ -218,8 +218,8 @@ def describe_answer_format(question: BallotQuestion, people: int = _DEFAULT_PEOP
     rule = get_rule(question)
     if rule.answers:
         return " | ".join(rule.answers)
-    if (needed := read_pledge_question(question)) is not None:
-        amounts = "; ".join(", ".join(map(str, need.example(needed.shares or people))) for need in needed.needs)
+    if (pledge := read_pledge_question(question)) is not None:
+        amounts = "; ".join(", ".join(map(str, need.example(pledge.shares or people))) for need in pledge.needs)
         return f'"{amounts}": what is easy, what if that is not enough, and the most'
     if rule.takes is Pool:
         return "nothing: lots are drawn"

@@ -24,8 +24,8 @@ def parse_choice(question: BallotQuestion, text: str) -> Any:
     rule = get_rule(question)
     if rule.takes is Pool:
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")
-    if (needed := read_pledge_question(question)) is not None:
-        choice: Any = parse_pledge(needed, text, describe_answer_format(question))
+    if (pledge := read_pledge_question(question)) is not None:
+        choice: Any = parse_pledge(pledge, text, describe_answer_format(question))
     elif rule.answers:
         choice = _parse_answer(rule.answers, text)
     elif rule.takes is RankedElection:
@@ -40,9 +40,9 @@ def parse_choice(question: BallotQuestion, text: str) -> Any:
                 f"With this counting rule, two options cannot share a place. Put one after the other. Write: {describe_answer_format(question)}",
             )
         if choice and has_unnamed_last(rule):
-            named = {number for tier in choice for number in tier}
-            rest = [number for number in range(len(question.options)) if number not in named]
-            choice += [rest] if rest else []
+            ranked = {number for tier in choice for number in tier}
+            unranked = [number for number in range(len(question.options)) if number not in ranked]
+            choice += [unranked] if unranked else []
     elif rule.takes is ApprovalElection:
         choice = sorted(_find_option(question, name) for name in _split_options(question, text, ","))
     elif rule.takes is ScoreElection:
@@ -61,10 +61,10 @@ def _parse_answer(answers: Sequence[str], text: str) -> str:
     wanted = normalized_name(text)
     if wanted in answers:
         return wanted
-    begun = [answer for answer in answers if wanted and answer.startswith(wanted)]
-    if len(begun) != 1:
+    matches = [answer for answer in answers if wanted and answer.startswith(wanted)]
+    if len(matches) != 1:
         raise Refused("choice", f"{text!r} is not an answer to this question. Answer one of {', '.join(answers)}.")
-    return begun[0]
+    return matches[0]
 
 
 def _is_blank(question: BallotQuestion, text: str) -> bool:
@@ -80,18 +80,15 @@ def _get_blank_word(question: BallotQuestion, usual: str) -> str:
     return next((word for word in (usual, *_BLANK_WORDS[1:]) if _is_blank(question, word)), "")
 
 
-def _split_options(question: BallotQuestion, text: str, sign: str) -> list[str]:
-    """Split `text` at a separator. The full name of an option stays whole, even if it contains the separator.
-
-    sign: that separator.
-    """
+def _split_options(question: BallotQuestion, text: str, separator: str) -> list[str]:
+    """Split `text` at a separator. The full name of an option stays whole, even if it contains the separator."""
     if _is_blank(question, text):
         return []
-    whole = normalized_name(text)
+    normalized = normalized_name(text)
     names = [normalized_name(option) for option in question.options]
-    if whole not in names:
-        return text.split(sign)
-    if sign in whole and all(normalized_name(part) in names for part in whole.split(sign)):
+    if normalized not in names:
+        return text.split(separator)
+    if separator in normalized and all(normalized_name(part) in names for part in normalized.split(separator)):
         raise Refused(
             "choice",
             f"{text.strip()!r} is the name of one option, but also a list of others. Write their numbers instead, such as #1.",
@@ -100,20 +97,20 @@ def _split_options(question: BallotQuestion, text: str, sign: str) -> list[str]:
 
 
 def _parse_option_values(question: BallotQuestion, text: str, default: int | None = None) -> list[tuple[int, int]]:
-    out: dict[int, int] = {}
+    values: dict[int, int] = {}
     for item in _split_options(question, text, ","):
-        name, sign, value = item.rpartition("=")
-        if not sign and default is None:
+        name, separator, value = item.rpartition("=")
+        if not separator and default is None:
             raise Refused("choice", f"{item.strip()!r} has no grade. Write: {describe_answer_format(question)}")
-        if sign and not re.fullmatch(r"\s*\d{1,9}\s*", value, re.ASCII):
+        if separator and not re.fullmatch(r"\s*\d{1,9}\s*", value, re.ASCII):
             raise Refused(
                 "choice", f"{value.strip()!r} is not a whole number. Write: {describe_answer_format(question)}"
             )
-        number = _find_option(question, name if sign else item)
-        if number in out:
+        number = _find_option(question, name if separator else item)
+        if number in values:
             raise Refused("choice", f"'{question.options[number]}' is named twice. Name each one once.")
-        out[number] = int(value) if sign else default or 0
-    return list(out.items())
+        values[number] = int(value) if separator else default or 0
+    return list(values.items())
 
 
 def _find_option(question: BallotQuestion, text: str) -> int:
@@ -129,23 +126,23 @@ def _find_option(question: BallotQuestion, text: str) -> int:
         return names.index(wanted)
     if digits.isascii() and digits.isdecimal() and 1 <= int(digits) <= len(names):
         return int(digits) - 1
-    begun = [number for number, name in enumerate(names) if wanted and name.startswith(wanted)]
-    if not begun and wanted:
-        begun = [
+    matches = [number for number, name in enumerate(names) if wanted and name.startswith(wanted)]
+    if not matches and wanted:
+        matches = [
             number for number, option in enumerate(question.options) if list_spellings(option) & list_spellings(text)
         ]
-    if len(begun) == 1:
-        return begun[0]
-    listed = ", ".join(f"{number}. {' '.join(option.split())}" for number, option in enumerate(question.options, 1))
-    what = "matches several options" if begun else "is not an option"
+    if len(matches) == 1:
+        return matches[0]
+    listing = ", ".join(f"{number}. {' '.join(option.split())}" for number, option in enumerate(question.options, 1))
+    problem = "matches several options" if matches else "is not an option"
     raise Refused(
-        "choice", f"{text.strip()!r} {what}. Choose from: {listed}. For example: {describe_answer_format(question)}"
+        "choice", f"{text.strip()!r} {problem}. Choose from: {listing}. For example: {describe_answer_format(question)}"
     )
 
 
 def _trim_repeated(amounts: list[int]) -> list[int]:
-    """Return the amounts of a pledge without repetitions at the end, as people type them: `[60, 80, 80]` is `[60, 80]`."""
-    last = next(place for place, amount in enumerate(amounts) if amount == amounts[-1])
+    """Drop repeated amounts from the end of a pledge, as people do when typing: `[60, 80, 80]` becomes `[60, 80]`."""
+    last = next(index for index, amount in enumerate(amounts) if amount == amounts[-1])
     return amounts[: last + 1]
 
 
@@ -154,15 +151,18 @@ def format_choice(question: BallotQuestion, choice: Any) -> str:
     rule, options = get_rule(question), question.options
     if rule.answers:
         return str(choice)
-    if (needed := read_pledge_question(question)) is not None:
-        return "; ".join(", ".join(map(str, _trim_repeated(amounts))) for amounts in needed.to_amounts(choice))
+    if (pledge := read_pledge_question(question)) is not None:
+        return "; ".join(", ".join(map(str, _trim_repeated(amounts))) for amounts in pledge.to_amounts(choice))
     if rule.takes is RankedElection:
-        words, blank = " > ".join(" = ".join(options[number] for number in tier) for tier in choice), "nobody"
+        text, blank = " > ".join(" = ".join(options[number] for number in tier) for tier in choice), "nobody"
     elif rule.takes is ApprovalElection:
-        words, blank = ", ".join(options[number] for number in choice), "none"
+        text, blank = ", ".join(options[number] for number in choice), "none"
     elif rule.takes is ScoreElection:
-        words, blank = ", ".join(f"{options[n]}={grade}" for n, grade in enumerate(choice) if grade is not None), "none"
+        text, blank = ", ".join(f"{options[n]}={grade}" for n, grade in enumerate(choice) if grade is not None), "none"
     else:
-        plain = all(points == 1 for _, points in choice)
-        words, blank = ", ".join(options[n] if plain else f"{options[n]}={points}" for n, points in choice), "nothing"
-    return words or _get_blank_word(question, blank)
+        is_unweighted = all(points == 1 for _, points in choice)
+        text, blank = (
+            ", ".join(options[n] if is_unweighted else f"{options[n]}={points}" for n, points in choice),
+            "nothing",
+        )
+    return text or _get_blank_word(question, blank)

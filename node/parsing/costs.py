@@ -7,7 +7,7 @@ from node.spreadsheets.text_files import parse_money, suggest_money_format
 
 _MAX_COST: Final = 10**12
 _SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
-"""Separators between a name and its cost. The colon in a time such as 18:30 is none."""
+"""Separators between a name and its cost. The colon in a time such as 18:30 is not one."""
 _MAX_AMOUNT_WORDS: Final = 5
 """The most words that an amount has, including its currency: `CHF 1 250 000 .-`."""
 
@@ -40,18 +40,18 @@ def split_cost(line: str) -> tuple[str, str] | UnclearCost:
 
     Returns `UnclearCost` if there is no amount, or if it is unclear where the amount begins.
     """
-    for sign in reversed(list(_SEPARATORS.finditer(line))):
-        name, amount = line[: sign.start()].strip(), line[sign.end() :].strip()
+    for separator in reversed(list(_SEPARATORS.finditer(line))):
+        name, amount = line[: separator.start()].strip(), line[separator.end() :].strip()
         if name and _is_amount(amount):
             return " ".join(name.split()), amount
     words = line.split()
-    ends = [" ".join(words[-count:]) for count in range(1, min(_MAX_AMOUNT_WORDS, len(words) - 1) + 1)]
-    found = [end for end in ends if _is_amount(end)]
-    if not found:
+    suffixes = [" ".join(words[-count:]) for count in range(1, min(_MAX_AMOUNT_WORDS, len(words) - 1) + 1)]
+    amounts = [suffix for suffix in suffixes if _is_amount(suffix)]
+    if not amounts:
         return UnclearCost("none", line)
-    if len({parse_money(end) for end in found}) > 1:
+    if len({parse_money(suffix) for suffix in amounts}) > 1:
         return UnclearCost("begin", line)  # "Paint room 12 300" could end in 12,300 or in 300
-    return " ".join(words[: len(words) - len(found[-1].split())]), found[-1]
+    return " ".join(words[: len(words) - len(amounts[-1].split())]), amounts[-1]
 
 
 def parse_whole_cost(text: str) -> int | UnclearCost:

@@ -28,43 +28,43 @@ def next_day_start(now: int, zone: tzinfo | None = None) -> int:
 def parse_future_day(text: str, now: int) -> str:
     """Parse a date such as `2027-03-01`, `1.3.2027`, `1 March`, `next Friday` or `14d` into ISO format.
 
-    Raises `Refused` if it is no date, or has passed.
+    Raises `Refused` if it is not a date, or has passed.
     """
-    here, typed = today(now), " ".join(text.split())
-    found = _parse_days_ahead(typed, here) or _parse_named_day(typed, now)
-    if found < here:
-        raise Refused("day-over", f"{found.isoformat()} has passed. Name a day in the future.")
-    return found.isoformat()
+    current, typed = today(now), " ".join(text.split())
+    day = _parse_days_ahead(typed, current) or _parse_named_day(typed, now)
+    if day < current:
+        raise Refused("day-over", f"{day.isoformat()} has passed. Name a day in the future.")
+    return day.isoformat()
 
 
 def parse_month(text: str, now: int) -> str:
     """Parse a month such as `2027-05`, `May` or `May 2027` into the form `2027-05`.
 
-    Raises `Refused` if it is no month.
+    Raises `Refused` if it is not a month.
     """
-    typed, here = " ".join(text.split()), today(now)
+    typed, current = " ".join(text.split()), today(now)
     if re.fullmatch(r"[1-9]\d{3}-(0[1-9]|1[0-2])", typed, re.ASCII):
         return typed
     try:
-        named = _parse_named_day(f"1 {typed}", now) if typed[:1].isalpha() else None
+        first_day = _parse_named_day(f"1 {typed}", now) if typed[:1].isalpha() else None
     except Refused:
-        named = None
-    if named is None:
+        first_day = None
+    if first_day is None:
         raise Refused("month", f"{text!r} is not a month. Write it like May or 2027-05.")
-    this = named.month == here.month and typed.isalpha()
-    return f"{here if this else named:%Y-%m}"
+    is_current_month = first_day.month == current.month and typed.isalpha()
+    return f"{current if is_current_month else first_day:%Y-%m}"
 
 
-def _parse_days_ahead(typed: str, here: date) -> date | None:
+def _parse_days_ahead(typed: str, current: date) -> date | None:
     try:
-        return here + timedelta(seconds=parse_duration(typed))
+        return current + timedelta(seconds=parse_duration(typed))
     except (Refused, OverflowError):
         return None
 
 
 def _parse_named_day(typed: str, now: int) -> date:
     try:
-        return parse_time(typed, datetime.fromtimestamp(now / 1000)).date()  # noqa: DTZ006  # local time is meant
+        return parse_time(typed, datetime.fromtimestamp(now / 1000)).date()  # noqa: DTZ006  # Local time is intended.
     except Refused as refusal:
-        words = f"{typed!r} is not a day. Write it like 2027-03-01, '1 March', Friday or 14d (days from now)."
-        raise Refused("day", words) from refusal
+        message = f"{typed!r} is not a day. Write it like 2027-03-01, '1 March', Friday or 14d (days from now)."
+        raise Refused("day", message) from refusal

@@ -23,11 +23,11 @@ It names the zone, because they may be read elsewhere, and because one hour in a
 
 def parse_duration(text: str) -> int:
     """Parse `90s`, `2h`, `1d12h`, `0` or words such as `3 days` into seconds. Raises `Refused` for anything else."""
-    flat = "".join(text.split()).casefold()
-    if flat == "0":
+    compact = "".join(text.split()).casefold()
+    if compact == "0":
         return 0
-    parts = re.findall(r"(\d{1,6})([smhdw])", flat)
-    if not parts or "".join(number + unit for number, unit in parts) != flat:
+    parts = re.findall(r"(\d{1,6})([smhdw])", compact)
+    if not parts or "".join(number + unit for number, unit in parts) != compact:
         if (seconds := parse_worded_duration(text)) is not None:
             return seconds
         raise Refused("duration", f"{text!r} is not a length of time. Write it like this: 3 days, 2h or 1d12h")
@@ -50,19 +50,19 @@ def parse_deadline(within: str | None, until: str | None, now: int, *, hour: tup
 
 def _parse_end(until: str, now: int, hour: tuple[int, int]) -> int:
     text, midnights = re.subn(r"(?<=[ T])24:00$", "00:00", until.strip())
-    for form in _TIME_FORMATS:
+    for pattern in _TIME_FORMATS:
         try:
             # Do not use `astimezone`: it moves a time that the clocks skip in spring back by an hour.
-            at = (datetime.strptime(text, form) + timedelta(days=midnights)).timestamp()  # noqa: DTZ007  # local time is meant
+            timestamp = (datetime.strptime(text, pattern) + timedelta(days=midnights)).timestamp()  # noqa: DTZ007  # Local time is intended.
         except (ValueError, OverflowError):
             continue
-        return round(at * 1000)
+        return round(timestamp * 1000)
     try:
         zoned = datetime.fromisoformat(re.sub(r"\s*UTC(?=[+-])", "", re.sub(r"\s*UTC$", "Z", until.strip())))
     except ValueError:
         zoned = None
     if zoned is None or zoned.tzinfo is None:
-        zoned = parse_time(until, datetime.fromtimestamp(now / 1000), hour=hour)  # noqa: DTZ006  # local time is meant
+        zoned = parse_time(until, datetime.fromtimestamp(now / 1000), hour=hour)  # noqa: DTZ006  # Local time is intended.
     return round(zoned.timestamp() * 1000)
 
 
@@ -81,12 +81,12 @@ def format_local_time(milliseconds: int, form: str = "%Y-%m-%d %H:%M") -> str:
 
 def format_duration(seconds: float) -> str:
     """Format a duration in its two largest units: `2 days 3 hours`."""
-    left = max(0, round(seconds))
-    out = []
+    remaining = max(0, round(seconds))
+    parts = []
     for name, size in _UNIT_NAMES:
-        number, left = divmod(left, size)
+        number, remaining = divmod(remaining, size)
         if number:
-            out.append(f"{number} {name}{'' if number == 1 else 's'}")
-        if out and (len(out) == 2 or not number):
+            parts.append(f"{number} {name}{'' if number == 1 else 's'}")
+        if parts and (len(parts) == 2 or not number):
             break
-    return " ".join(out) or "no time"
+    return " ".join(parts) or "no time"

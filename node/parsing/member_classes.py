@@ -9,38 +9,41 @@ from node.errors import Refused
 
 
 def parse_classes(
-    given: Sequence[str], shares: Sequence[str], member_of: Callable[[str], str]
+    raw_classes: Sequence[str], shares: Sequence[str], member_of: Callable[[str], str]
 ) -> dict[str, Any] | None:
     """Parse the command-line options that divide a ballot's voters into classes, such as workers and residents.
 
     Return plain dicts and lists, or None if there are no classes. Raises `Refused`, which says what to write instead.
 
-    given: the values of `--class`, each `NAME=WHO,WHO` or `NAME`.
+    raw_classes: the values of `--class`, each `NAME=WHO,WHO` or `NAME`.
     shares: the values of `--share`, such as `NAME=1/3`.
     member_of: returns the id of a person's membership as text, given their name.
     """
-    parts = dict(map(_parse_share, shares))
-    named: dict[str, dict[str, Any]] = {}
-    for text in given:
-        name, sign, members = (part.strip() for part in text.partition("="))
+    share_by_name = dict(map(_parse_share, shares))
+    classes: dict[str, dict[str, Any]] = {}
+    for text in raw_classes:
+        name, separator, members = (part.strip() for part in text.partition("="))
         name = " ".join(name.split())
-        if not name or (sign and not members):
+        if not name or (separator and not members):
             raise Refused("ballot-class", f"{text!r} is not a class. Write it like --class workers=ana,ben.")
-        if name in named:
+        if name in classes:
             raise Refused("ballot-class", f"The class {name!r} is named twice. Put all its members into one --class.")
-        listed = sorted(member_of(who.strip()) for who in members.split(",") if who.strip())
-        named[name] = {"name": name, **({"members": listed} if listed else {})}
-    if not named:
-        if parts:
+        memberships = sorted(member_of(person.strip()) for person in members.split(",") if person.strip())
+        classes[name] = {"name": name, **({"members": memberships} if memberships else {})}
+    if not classes:
+        if share_by_name:
             raise Refused("ballot-class", "Shares belong to classes. First name the classes, with --class.")
         return None
-    if set(parts) - set(named):
+    if set(share_by_name) - set(classes):
         raise Refused(
-            "ballot-class", f"There is no class {sorted(set(parts) - set(named))[0]!r} that could have a share."
+            "ballot-class",
+            f"There is no class {sorted(set(share_by_name) - set(classes))[0]!r} that could have a share.",
         )
-    for name, share in parts.items():
-        named[name]["share"] = share
-    return _check_classes({"by": "shares" if parts else "each", "of": [named[name] for name in sorted(named)]})
+    for name, share in share_by_name.items():
+        classes[name]["share"] = share
+    return _check_classes(
+        {"by": "shares" if share_by_name else "each", "of": [classes[name] for name in sorted(classes)]}
+    )
 
 
 def _parse_share(text: str) -> tuple[str, list[int]]:
@@ -58,16 +61,16 @@ def _check_classes(data: dict[str, Any]) -> dict[str, Any]:
     from protocol.council.member_classes import Classes, check_classes
     from protocol.errors import Malformed
 
-    rest = [one["name"] for one in data["of"] if "members" not in one]
-    if len(rest) != 1:
+    default_classes = [entry["name"] for entry in data["of"] if "members" not in entry]
+    if len(default_classes) != 1:
         raise Refused(
             "ballot-class", "Name one class without members, such as --class users. Everyone else is then in it."
         )
     try:
         check_classes(msgspec.convert(data, Classes, strict=True))
-    except (Malformed, msgspec.ValidationError) as fault:
-        words = str(fault)
-        raise Refused("ballot-class", f"The members cannot be divided like this: {words}") from fault
+    except (Malformed, msgspec.ValidationError) as error:
+        reason = str(error)
+        raise Refused("ballot-class", f"The members cannot be divided like this: {reason}") from error
     return data
 
 
@@ -77,17 +80,17 @@ def describe_classes(data: Mapping[str, Any], name_of: Callable[[str], str]) -> 
     data: the classes, as `parse_classes` returns them.
     name_of: returns the name of a member, given the id of the membership as text.
     """
-    named = []
-    for one in data["of"]:
-        who = ", ".join(name_of(member) for member in one.get("members", ())) or "everyone else"
-        share = f", {one['share'][0]}/{one['share'][1]} of the whole" if one.get("share") else ""
-        named.append(f"{one['name']} ({who}{share})")
-    how = (
+    parts = []
+    for entry in data["of"]:
+        members = ", ".join(name_of(member) for member in entry.get("members", ())) or "everyone else"
+        share = f", {entry['share'][0]}/{entry['share'][1]} of the whole" if entry.get("share") else ""
+        parts.append(f"{entry['name']} ({members}{share})")
+    method = (
         "votes are weighted by the shares of the classes"
         if data["by"] == "shares"
         else "each class has to approve it too"
     )
-    return f"{how}: {'; '.join(named)}"
+    return f"{method}: {'; '.join(parts)}"
 
 
 def describe_weights(record: Mapping[str, Any], stated: Sequence[tuple[Any, int, int]]) -> list[str]:
@@ -104,8 +107,8 @@ def describe_weights(record: Mapping[str, Any], stated: Sequence[tuple[Any, int,
         ]
     if not stated or record["outcome"] != "decided":
         return []
-    several: dict[Fraction, int] = {}
-    for _, a, b in stated:
-        several[Fraction(a, b)] = several.get(Fraction(a, b), 0) + 1
-    named = [f"{count} {'vote weighs' if count == 1 else 'votes weigh'} {weight}" for weight, count in several.items()]
-    return [f"{', '.join(named)}; all others weigh 1, as the person who opened the vote says"]
+    counts: dict[Fraction, int] = {}
+    for _, numerator, denominator in stated:
+        counts[Fraction(numerator, denominator)] = counts.get(Fraction(numerator, denominator), 0) + 1
+    parts = [f"{count} {'vote weighs' if count == 1 else 'votes weigh'} {weight}" for weight, count in counts.items()]
+    return [f"{', '.join(parts)}; all others weigh 1, as the person who opened the vote says"]

@@ -54,7 +54,7 @@ _FILLER_WORDS: Final = (
     "hasta|günü|kadar|sonra|tarihinde|حتى|يوم|من|و|في|@coming|@at|@in"
 )
 """Words in a date that do not change its meaning, such as `on` and `the`."""
-_DAY: Final = 86_400
+_DAY_SECONDS: Final = 86_400
 _NOON: Final = 12
 _MIDNIGHT: Final = 24
 _MONTHS: Final = 12
@@ -68,45 +68,45 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
 
     hour: the hour and minute to use if only a day is given.
     """
-    rest = _UnreadText(_replace_phrases(text))
-    length = _take_duration(rest)
-    said = _take_hour(rest)
-    day = _take_day(rest, now, text)
+    unread = _UnreadText(_replace_phrases(text))
+    duration = _take_duration(unread)
+    time_of_day = _take_hour(unread)
+    day = _take_day(unread, now, text)
     if (
-        rest.means_more()
-        or (length is None and said is None and day is None)
-        or (length is not None and day is not None)
+        unread.means_more()
+        or (duration is None and time_of_day is None and day is None)
+        or (duration is not None and day is not None)
     ):
         raise _build_time_error(text, now)
     try:
-        if length is not None:
-            days, part = divmod(length, _DAY)
+        if duration is not None:
+            days, seconds = divmod(duration, _DAY_SECONDS)
             # Adding a timedelta drops `fold`, which tells the repeated hour in autumn from the first.
-            then = now + timedelta(days=days) if days else now
-            if said is None:
+            result = now + timedelta(days=days) if days else now
+            if time_of_day is None:
                 # Days keep the time of day. Hours keep their length, even when the clocks change.
-                return datetime.fromtimestamp(then.timestamp() + part) if part else then  # noqa: DTZ006  # local, as `now`
-            if part:
+                return datetime.fromtimestamp(result.timestamp() + seconds) if seconds else result  # noqa: DTZ006  # local, as `now`
+            if seconds:
                 raise _build_time_error(text, now)
-            return _combine(then.date(), said)
+            return _combine(result.date(), time_of_day)
         if day is None:
-            assert said is not None
-            then = _combine(now.date(), said)
-            return then if then > now else then + timedelta(days=1)
+            assert time_of_day is not None
+            result = _combine(now.date(), time_of_day)
+            return result if result > now else result + timedelta(days=1)
         weekday = day if isinstance(day, int) else None
-        on = day if isinstance(day, date) else now.date() + timedelta(days=(day - now.weekday()) % 7)
-        then = _combine(on, said or hour)
-        again = weekday is not None and (then <= now or (on == now.date() and rest.coming))
-        return then + timedelta(days=7) if again else then
-    except (OverflowError, ValueError) as fault:  # no calendar has that date
-        raise _build_time_error(text, now) from fault
+        target_day = day if isinstance(day, date) else now.date() + timedelta(days=(day - now.weekday()) % 7)
+        result = _combine(target_day, time_of_day or hour)
+        is_next_week = weekday is not None and (result <= now or (target_day == now.date() and unread.coming))
+        return result + timedelta(days=7) if is_next_week else result
+    except (OverflowError, ValueError) as error:  # The date does not exist or is out of range.
+        raise _build_time_error(text, now) from error
 
 
 def parse_worded_duration(text: str) -> int | None:
     """Parse a duration in words, such as `3 days` or `eine Woche`, into seconds. Returns None for anything else."""
-    rest = _UnreadText(_replace_phrases(text))
-    length = _take_duration(rest)
-    return None if rest.means_more() else length
+    unread = _UnreadText(_replace_phrases(text))
+    duration = _take_duration(unread)
+    return None if unread.means_more() else duration
 
 
 class _UnreadText:
@@ -121,14 +121,14 @@ class _UnreadText:
 
         Return None if there is none.
         """
-        found = re.search(rf"(?<![\w@]){pattern}(?!\w)", self.text)
-        if found is not None:
-            self.leave_gap(found)
-        return found
+        match = re.search(rf"(?<![\w@]){pattern}(?!\w)", self.text)
+        if match is not None:
+            self.leave_gap(match)
+        return match
 
-    def leave_gap(self, found: re.Match[str]) -> None:
+    def leave_gap(self, match: re.Match[str]) -> None:
         """Replace a match of a regular expression with a gap, so that its words are not read again."""
-        self.text = f"{self.text[: found.start()]} ; {self.text[found.end() :]}"
+        self.text = f"{self.text[: match.start()]} ; {self.text[match.end() :]}"
 
     def means_more(self) -> bool:
         """Return whether the unread text still has a word other than filler words such as `the`."""
@@ -140,13 +140,13 @@ def _take_duration(unread: _UnreadText) -> int | None:
     total = None
     while True:
         # "20 heures" and "saat 20" are hours of the day, "dans 20 heures" and "20 saat" are not.
-        found = unread.take(rf"(?<![\d.,:/-])(\d{{1,4}}) ?({_build_word_pattern('units')})(?! ?\d)")
-        if found is None:
-            found = unread.take(r"@in (\d{1,4}) @clock")
-        if found is None:
+        match = unread.take(rf"(?<![\d.,:/-])(\d{{1,4}}) ?({_build_word_pattern('units')})(?! ?\d)")
+        if match is None:
+            match = unread.take(r"@in (\d{1,4}) @clock")
+        if match is None:
             return total
-        size = 3_600 if len(found.groups()) == 1 else _get_unit_sizes()[found[2]]
-        total = (total or 0) + int(found[1]) * size
+        unit_seconds = 3_600 if len(match.groups()) == 1 else _get_unit_sizes()[match[2]]
+        total = (total or 0) + int(match[1]) * unit_seconds
 
 
 def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
@@ -158,25 +158,25 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
     # In some languages the part of the day comes first: "akşam 8".
     evening, unread.text = "@evening" in unread.text, unread.text.replace("@evening", "@pm")
     unread.text = re.sub(r"(?<!\d )(@pm|@am) (?:@at )?(\d{1,2}(?::\d\d)?)(?![\d./-])", r"\2 \1", unread.text)
-    half = "(?: ?(@am|am|@pm))?"
-    found = (
-        unread.take(rf"(?:@at )?(?<!\.)(\d{{1,2}})(?::| ?@clock )(\d\d)(?!\.\d)(?::\d\d)?(?: ?@clock)?{half}")
+    meridiem = "(?: ?(@am|am|@pm))?"
+    match = (
+        unread.take(rf"(?:@at )?(?<!\.)(\d{{1,2}})(?::| ?@clock )(\d\d)(?!\.\d)(?::\d\d)?(?: ?@clock)?{meridiem}")
         or unread.take(r"(?:@at )?(\d{1,2})\.(\d\d) ?(@clock|@am|@pm)")
-        or unread.take(rf"(?:@at )?(\d{{1,2}})() @clock{half}")
+        or unread.take(rf"(?:@at )?(\d{{1,2}})() @clock{meridiem}")
         or unread.take(r"(?:@at )?(\d{1,2})() ?(@am|am|@pm)")
         or unread.take(r"@at (\d{1,2})()()(?! ?[\d./-])")
         or _take_hour_with_point(unread)
     )
-    if found is None:
+    if match is None:
         return (EVENING, 0) if evening and unread.take("@pm") else None
-    hour, minute = int(found[1]), int(found[2] or 0)
-    after, before = unread.take("@pm"), unread.take("@am")  # "20:00 tomorrow in the evening"
-    if (found[3] == "@pm" or after) and hour < _NOON:
+    hour, minute = int(match[1]), int(match[2] or 0)
+    pm, am = unread.take("@pm"), unread.take("@am")  # "20:00 tomorrow in the evening"
+    if (match[3] == "@pm" or pm) and hour < _NOON:
         hour += _NOON
-    elif (found[3] in ("@am", "am") or before) and hour == _NOON:
+    elif (match[3] in ("@am", "am") or am) and hour == _NOON:
         hour = 0
     if (hour, minute) != (_MIDNIGHT, 0) and (hour >= _MIDNIGHT or minute >= 60):
-        unread.text += found[0]  # it is meaningful, but no time of day
+        unread.text += match[0]  # Put the text back, since it is not a valid time of day.
         return None
     return hour, minute
 
@@ -186,16 +186,16 @@ def _take_hour_with_point(unread: _UnreadText) -> re.Match[str] | None:
 
     Return None if there is none, or if it can be a date: `8.10` alone is in October.
     """
-    for found in reversed([*re.finditer(r"(?<![\w@.])(?:@at )?(\d{1,2})\.([0-5]\d)()(?!\w|\.\d)", unread.text)]):
-        before, after = unread.text[: found.start()], unread.text[found.end() :]
+    for match in reversed([*re.finditer(r"(?<![\w@.])(?:@at )?(\d{1,2})\.([0-5]\d)()(?!\w|\.\d)", unread.text)]):
+        before, after = unread.text[: match.start()], unread.text[match.end() :]
         follows_day = re.search(r"\d|@today|@tomorrow|@after", before)
         has_day = re.search(
             rf"\d|@today|@tomorrow|@after|(?<![\w@])(?:{_build_word_pattern('days')})(?!\w)", before + after
         )
-        is_month = 0 < int(found[2]) <= _MONTHS
-        if found[0].startswith("@at") or follows_day or (not is_month and (has_day or int(found[1]) > _NOON)):
-            unread.leave_gap(found)
-            return found
+        is_month = 0 < int(match[2]) <= _MONTHS
+        if match[0].startswith("@at") or follows_day or (not is_month and (has_day or int(match[1]) > _NOON)):
+            unread.leave_gap(match)
+            return match
     return None
 
 
@@ -209,36 +209,37 @@ def _take_day(unread: _UnreadText, now: datetime, text: str) -> date | int | Non
     for ahead, word in enumerate(("@today", "@tomorrow", "@after")):
         if unread.take(word):
             return now.date() + timedelta(days=ahead)
-    found = _take_date(unread, now, text)  # dates first: "mar 3" is a day in March, "mar" alone a Tuesday
-    named = unread.take(f"({_build_word_pattern('days')})")
-    weekday = None if named is None else _load_calendar_names()["days"][named[1]]
-    if found is None or weekday is None:
-        return weekday if found is None else found
-    if found.weekday() != weekday:
+    typed_date = _take_date(unread, now, text)  # Dates come first: "mar 3" is in March, but "mar" alone is a Tuesday.
+    match = unread.take(f"({_build_word_pattern('days')})")
+    weekday = None if match is None else _load_calendar_names()["days"][match[1]]
+    if typed_date is None or weekday is None:
+        return weekday if typed_date is None else typed_date
+    if typed_date.weekday() != weekday:
         raise Refused(
-            "deadline", f"{found.isoformat()} is a {found:%A}, so {text!r} could be two days. Leave one of them out."
+            "deadline",
+            f"{typed_date.isoformat()} is a {typed_date:%A}, so {text!r} could be two days. Leave one of them out.",
         )
-    return found
+    return typed_date
 
 
 def _take_date(unread: _UnreadText, now: datetime, text: str) -> date | None:
-    if found := unread.take(r"(\d{4})[-./](\d{1,2})[-./](\d{1,2})"):
-        return _build_date(now, text, found[3], found[2], found[1])
-    if found := unread.take(r"(\d{1,2})\. ?(\d{1,2})(?:\. ?(\d{4}|\d\d)|\.?)"):
-        return _build_date(now, text, found[1], found[2], found[3])
+    if match := unread.take(r"(\d{4})[-./](\d{1,2})[-./](\d{1,2})"):
+        return _build_date(now, text, match[3], match[2], match[1])
+    if match := unread.take(r"(\d{1,2})\. ?(\d{1,2})(?:\. ?(\d{4}|\d\d)|\.?)"):
+        return _build_date(now, text, match[1], match[2], match[3])
     months = _load_calendar_names()["months"]
-    if found := unread.take(
+    if match := unread.take(
         rf"(\d{{1,2}})(?:\.| ?(?:st|nd|rd|th|er))? ?(?:of |de )?({_build_word_pattern('months')})\.?,?(?: (?:de |del )?(\d{{4}}))?"
     ):
-        return _build_date(now, text, found[1], str(months[found[2]]), found[3])
-    if found := unread.take(
+        return _build_date(now, text, match[1], str(months[match[2]]), match[3])
+    if match := unread.take(
         rf"({_build_word_pattern('months')})\.? (\d{{1,2}})(?: ?(?:st|nd|rd|th))?(?:,? (\d{{4}}))?"
     ):
-        return _build_date(now, text, found[2], str(months[found[1]]), found[3])
-    if (found := unread.take(r"(\d{1,2})([/-])(\d{1,2})(?:\2(\d{4}|\d\d))?")) is None:
+        return _build_date(now, text, match[2], str(months[match[1]]), match[3])
+    if (match := unread.take(r"(\d{1,2})([/-])(\d{1,2})(?:\2(\d{4}|\d\d))?")) is None:
         return None
-    first, second, year = found[1], found[3], found[4]
-    if int(first) != int(second) and max(int(first), int(second)) <= _NOON:  # both could be the month
+    first, second, year = match[1], match[3], match[4]
+    if int(first) != int(second) and max(int(first), int(second)) <= _NOON:  # Either could be the month.
         one, other = (_build_date(now, text, day, month, year) for day, month in ((first, second), (second, first)))
         raise Refused(
             "deadline-ambiguous",
@@ -256,13 +257,13 @@ def _build_date(now: datetime, text: str, day: str, month: str, year: str | None
     try:
         if year is not None:
             return date(int(year) + (now.year // _CENTURY * _CENTURY if len(year) == 2 else 0), int(month), int(day))
-        for ahead in range(9):  # there can be up to eight years between two 29 Februaries
+        for ahead in range(9):  # Leap days can be up to eight years apart.
             if (int(month), int(day)) == (2, 29) and not _is_leap_year(now.year + ahead):
                 continue
-            if (then := date(now.year + ahead, int(month), int(day))) >= now.date():
-                return then
-    except ValueError as fault:
-        raise _build_time_error(text, now) from fault
+            if (candidate := date(now.year + ahead, int(month), int(day))) >= now.date():
+                return candidate
+    except ValueError as error:
+        raise _build_time_error(text, now) from error
     raise _build_time_error(text, now)
 
 
@@ -280,7 +281,7 @@ def _build_time_error(text: str, now: datetime) -> Refused:
     return Refused("deadline", f"{text!r} is not a date and time. Write it like this: {example:%Y-%m-%d} 20:00")
 
 
-# --- words ------------------------------------------------------------------------------------
+# --- Words ------------------------------------------------------------------------------------
 
 
 def _fold_text(text: str) -> str:
@@ -297,8 +298,8 @@ def _replace_phrases(text: str) -> str:
     For example, `Demain à 20h` becomes `@tomorrow @at 20 @clock`.
     """
     folded = _fold_text(text)
-    for pair, two in _DUAL_FORMS.items():
-        folded = re.sub(rf"(?<!\w){_fold_text(pair)}(?!\w)", _fold_text(two), folded)
+    for dual, replacement in _DUAL_FORMS.items():
+        folded = re.sub(rf"(?<!\w){_fold_text(dual)}(?!\w)", _fold_text(replacement), folded)
     folded = re.sub(r"(?<=\d)'\w+", "", folded)  # as in "20:00'de"
     folded = re.sub(r"(tag|mittwoch)(abends?)(?!\w)", r"\1 \2", folded)
     spaced = re.sub(r"(?<=\d)(?=[^\W\d_])|(?<=[^\W\d_])(?=\d)", " ", folded)
@@ -307,7 +308,7 @@ def _replace_phrases(text: str) -> str:
     spaced = re.sub(r"(?<!\w)(dans|in) (\d{1,3}|une) heures?(?!\w)", r"\1 \2 hours", spaced)
     spaced = re.sub(r"(?<!\w)a las? (\d{1,2}) horas?(?!\w)", r"a las \1", spaced)
     spaced = re.sub(rf"(?<!\w)(?:{_ONE_WORDS}) (?=(?:{_build_word_pattern('units')})(?!\w))", "1 ", spaced)
-    return _build_phrase_pattern().sub(lambda found: _get_phrase_meanings()[found[0]], spaced)
+    return _build_phrase_pattern().sub(lambda match: _get_phrase_meanings()[match[0]], spaced)
 
 
 @cache
@@ -339,25 +340,25 @@ def _load_calendar_names() -> dict[str, dict[str, int]]:
     """
     from babel import Locale
 
-    found: dict[str, dict[str, set[int]]] = {"months": {}, "days": {}}
+    index: dict[str, dict[str, set[int]]] = {"months": {}, "days": {}}
     for code in LANGUAGES:
         locale = Locale.parse(code)
-        for sort, named in (("months", locale.months), ("days", locale.days)):
+        for kind, table in (("months", locale.months), ("days", locale.days)):
             for form in ("format", "stand-alone"):
                 for width in ("wide", "abbreviated"):
-                    for number, name in named[form][width].items():
-                        found[sort].setdefault(_fold_text(name).rstrip("."), set()).add(number)
+                    for number, name in table[form][width].items():
+                        index[kind].setdefault(_fold_text(name).rstrip("."), set()).add(number)
     return {
-        sort: {name: min(numbers) for name, numbers in names.items() if len(numbers) == 1}
-        for sort, names in found.items()
+        kind: {name: min(numbers) for name, numbers in names.items() if len(numbers) == 1}
+        for kind, names in index.items()
     }
 
 
 @cache
-def _build_word_pattern(sort: str) -> str:
+def _build_word_pattern(kind: str) -> str:
     """Return a regular expression that matches any word of one type, the longest first.
 
-    sort: `units`, `months` or `days`.
+    kind: `units`, `months` or `days`.
     """
-    words = _get_unit_sizes() if sort == "units" else _load_calendar_names()[sort]
+    words = _get_unit_sizes() if kind == "units" else _load_calendar_names()[kind]
     return "|".join(map(re.escape, sorted(words, key=len, reverse=True)))

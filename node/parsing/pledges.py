@@ -79,16 +79,15 @@ class PledgeQuestion(NamedTuple):
     shares: int | None = None
     days: tuple[date, date] | None = None
 
-    def to_marks(self, said: Sequence[Sequence[int]]) -> list[int]:
-        """Convert pledged amounts into the marks (grades) of a vote: for each need the first amount, and then two
-        increases.
+    def to_marks(self, pledged: Sequence[Sequence[int]]) -> list[int]:
+        """Convert pledged amounts into the marks (grades) of a vote: the first amount and two increases for each need.
 
-        said: three amounts for each need, none lower than the one before, and all multiples of the need's `worth`.
+        pledged: three amounts for each need, none lower than the one before, and all multiples of the need's `worth`.
         """
         return [
-            (amount - before) // need.worth
-            for need, amounts in zip(self.needs, said, strict=True)
-            for before, amount in zip((0, *amounts), amounts, strict=False)
+            (amount - previous) // need.worth
+            for need, amounts in zip(self.needs, pledged, strict=True)
+            for previous, amount in zip((0, *amounts), amounts, strict=False)
         ]
 
     def to_amounts(self, marks: Sequence[Any]) -> list[list[int]]:
@@ -96,8 +95,8 @@ class PledgeQuestion(NamedTuple):
 
         Marks are increases: 60, 15 and 5 become `[60, 75, 80]` if a mark is worth 1. A mark of None counts as 0.
         """
-        added = [0 if mark is None else int(Fraction(mark)) for mark in marks]
-        parts = [added[place : place + _AMOUNTS_PER_NEED] for place in range(0, len(added), _AMOUNTS_PER_NEED)]
+        increases = [0 if mark is None else int(Fraction(mark)) for mark in marks]
+        parts = [increases[start : start + _AMOUNTS_PER_NEED] for start in range(0, len(increases), _AMOUNTS_PER_NEED)]
         return [[sum_ * need.worth for sum_ in accumulate(part)] for need, part in zip(self.needs, parts, strict=True)]
 
 
@@ -178,14 +177,14 @@ def _build_question(
         for name, _, worth in needs
         for amount in MARK_NAMES
     ]
-    wholes = [whole for _, whole, _ in needs]
+    totals = [total for _, total, _ in needs]
     costs = [worth for *_, worth in needs for _ in MARK_NAMES]
-    budget = wholes if len(wholes) > 1 else wholes[0]
+    budget = totals if len(totals) > 1 else totals[0]
     settings: dict[str, Any] = {"best": best, "budget": budget, "costs": costs}
     if shares is not None:
         settings["shares"] = shares
     if days is not None:
-        settings["classes"] = [day.isoformat() for day in days]  # another setting that this rule ignores
+        settings["classes"] = [day.isoformat() for day in days]  # The counting rule ignores this setting too.
     return BallotQuestion(_COUNTING_RULE, options, len(options), settings)
 
 
@@ -207,9 +206,9 @@ def build_pledge_question(
     shares: the total number of shares, if some members take two.
     days: the first and the last day, if it asks for hours.
     """
-    most = max(whole for _, whole in needs)
-    worths = [(name, whole, _compute_mark_value(whole, people) if secret else 1) for name, whole in needs]
-    return _build_question(worths, MAX_GRADE if secret else most, shares, days)
+    largest = max(whole for _, whole in needs)
+    valued_needs = [(name, whole, _compute_mark_value(whole, people) if secret else 1) for name, whole in needs]
+    return _build_question(valued_needs, MAX_GRADE if secret else largest, shares, days)
 
 
 def _parse_pledge_settings(question: QuestionLike) -> PledgeQuestion | None:
@@ -219,20 +218,20 @@ def _parse_pledge_settings(question: QuestionLike) -> PledgeQuestion | None:
     """
     settings = question.settings
     budget, costs, shares = (settings.get(name) for name in ("budget", "costs", "shares"))
-    wholes, best = budget if isinstance(budget, list) else [budget], settings.get("best", 0)
-    numbers = [best, *wholes, *(costs if isinstance(costs, list) else [None]), 1 if shares is None else shares]
+    totals, best = budget if isinstance(budget, list) else [budget], settings.get("best", 0)
+    numbers = [best, *totals, *(costs if isinstance(costs, list) else [None]), 1 if shares is None else shares]
     if not all(type(number) is int and number > 0 for number in numbers):
         return None
-    if not len(costs or ()) == len(question.options) == len(wholes) * _AMOUNTS_PER_NEED:
+    if not len(costs or ()) == len(question.options) == len(totals) * _AMOUNTS_PER_NEED:
         return None
     names = [option.rpartition(f": {MARK_NAMES[0]}")[0] for option in question.options[::_AMOUNTS_PER_NEED]]
-    needs = list(zip(names, wholes, (costs or ())[::_AMOUNTS_PER_NEED], strict=True))
+    needs = list(zip(names, totals, (costs or ())[::_AMOUNTS_PER_NEED], strict=True))
     days = _parse_days(settings.get("classes"))
-    same = _build_question(needs, best, shares, days)
-    if any(getattr(same, part) != getattr(question, part) for part in ("rule", "options", "seats", "settings")):
+    rebuilt = _build_question(needs, best, shares, days)
+    if any(getattr(rebuilt, part) != getattr(question, part) for part in ("rule", "options", "seats", "settings")):
         return None
-    found = [Need(name, whole, worth, min(-(-whole // worth), best) * worth) for name, whole, worth in needs]
-    return PledgeQuestion(tuple(found), shares, days)
+    parsed = [Need(name, whole, worth, min(-(-whole // worth), best) * worth) for name, whole, worth in needs]
+    return PledgeQuestion(tuple(parsed), shares, days)
 
 
 def _parse_days(setting: Any) -> tuple[date, date] | None:
@@ -254,9 +253,9 @@ def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
     ballot whose votes have weights or are counted by classes, since the amounts would be multiplied.
     """
     question = body.question
-    hangs = body.effect is not None or body.endorses is not None
-    weighs = bool(body.weights) or body.classes is not None or charter.ballots.classes is not None
-    if hangs or weighs or _parse_pledge_settings(question) is None:
+    has_effect = body.effect is not None or body.endorses is not None
+    is_weighted = bool(body.weights) or body.classes is not None or charter.ballots.classes is not None
+    if has_effect or is_weighted or _parse_pledge_settings(question) is None:
         return question
     return PledgeRound(question.rule, question.options, question.seats, question.settings)
 
@@ -269,10 +268,10 @@ def read_pledge_question(question: QuestionLike) -> PledgeQuestion | None:
     return _parse_pledge_settings(question) if getattr(question, "round", False) else None
 
 
-def restore_question(asked: QuestionLike) -> BallotQuestion:
+def restore_question(question: QuestionLike) -> BallotQuestion:
     """Convert a ballot's question from its form in the API back into a `BallotQuestion` or `PledgeRound`."""
-    kind = BallotQuestion if read_pledge_question(asked) is None else PledgeRound
-    return kind(asked.rule, list(asked.options), asked.seats, dict(asked.settings))
+    kind = BallotQuestion if read_pledge_question(question) is None else PledgeRound
+    return kind(question.rule, list(question.options), question.seats, dict(question.settings))
 
 
 def sum_pledges(question: QuestionLike, result: Mapping[str, Any] | None) -> list[PledgeTotal]:
@@ -282,72 +281,78 @@ def sum_pledges(question: QuestionLike, result: Mapping[str, Any] | None) -> lis
 
     result: the ballot's result, as the tellers signed it.
     """
-    asked, rounds = read_pledge_question(question), (result or {}).get("rounds")
-    if asked is None or not rounds or "sums" not in rounds[0]:
+    pledge, rounds = read_pledge_question(question), (result or {}).get("rounds")
+    if pledge is None or not rounds or "sums" not in rounds[0]:
         return []
     return [
         _build_total(need.name, need.whole, sums)
-        for need, sums in zip(asked.needs, asked.to_amounts(rounds[0]["sums"]), strict=True)
+        for need, sums in zip(pledge.needs, pledge.to_amounts(rounds[0]["sums"]), strict=True)
     ]
 
 
 def subtract_votes(
-    question: QuestionLike, came: Sequence[PledgeTotal], votes: Sequence[Sequence[Any]]
+    question: QuestionLike, totals: Sequence[PledgeTotal], votes: Sequence[Sequence[Any]]
 ) -> list[PledgeTotal]:
     """Return the totals of a pledge round without some of its votes.
 
-    came: the totals with all votes.
+    totals: the totals with all votes.
     votes: the marks of each vote to subtract, as `PledgeQuestion.to_marks` returns them.
     """
-    asked = read_pledge_question(question)
-    assert asked is not None
-    said = [asked.to_amounts(vote) for vote in votes]
+    pledge = read_pledge_question(question)
+    assert pledge is not None
+    pledged = [pledge.to_amounts(vote) for vote in votes]
     return [
         _build_total(
-            one.name, one.need, [has - sum(gone[place][at] for gone in said) for at, has in enumerate(one.sums)]
+            total.name,
+            total.need,
+            [amount - sum(vote[index][level] for vote in pledged) for level, amount in enumerate(total.sums)],
         )
-        for place, one in enumerate(came)
+        for index, total in enumerate(totals)
     ]
 
 
 def _build_total(name: str, need: int, sums: Sequence[int]) -> PledgeTotal:
-    return PledgeTotal(name, need, tuple(sums), next((place for place, has in enumerate(sums) if has >= need), None))
+    return PledgeTotal(
+        name, need, tuple(sums), next((index for index, total in enumerate(sums) if total >= need), None)
+    )
 
 
 def list_gaps_without_largest(
-    question: QuestionLike, came: Sequence[PledgeTotal], votes: Sequence[Sequence[Any]]
+    question: QuestionLike, totals: Sequence[PledgeTotal], votes: Sequence[Sequence[Any]]
 ) -> list[int]:
     """Return, for each thing that members pledged for, how much would be missing without the largest single pledge.
 
     The result is 0 unless that pledge is at least half of the need, or four times an equal share of it.
 
-    came: the totals of the pledges for each thing.
+    totals: the totals of the pledges for each thing.
     votes: the marks (scores) of each vote, as `PledgeQuestion.to_marks` returns them.
     """
-    asked = read_pledge_question(question)
-    assert asked is not None
-    said = [asked.to_amounts(vote) for vote in votes]
-    found = []
-    for place, one in enumerate(came):
-        largest = max((amounts[place][one.enough] for amounts in said), default=0) if one.enough is not None else 0
-        much = 2 * largest >= one.need or largest * len(said) >= _MIN_AVERAGE_MULTIPLE * one.need
-        found.append(max(one.need - one.counted_sum + largest, 0) if much else 0)
-    return found
+    pledge = read_pledge_question(question)
+    assert pledge is not None
+    pledged = [pledge.to_amounts(vote) for vote in votes]
+    gaps = []
+    for index, total in enumerate(totals):
+        largest = (
+            max((amounts[index][total.enough] for amounts in pledged), default=0) if total.enough is not None else 0
+        )
+        is_large = 2 * largest >= total.need or largest * len(pledged) >= _MIN_AVERAGE_MULTIPLE * total.need
+        gaps.append(max(total.need - total.counted_sum + largest, 0) if is_large else 0)
+    return gaps
 
 
 _TOTAL_NAMES: Final = ("the first amounts", "the second amounts", "the most that all can give")
 
 
-def describe_totals(came: Sequence[PledgeTotal]) -> str:
+def describe_totals(totals: Sequence[PledgeTotal]) -> str:
     """Describe how much members can give together, in one sentence for each thing that is needed.
 
-    came: the totals of a pledge round, in which members say what they can give.
+    totals: the totals of a pledge round, in which members say what they can give.
     """
-    return " ".join(_describe_total(one) for one in came)
+    return " ".join(_describe_total(total) for total in totals)
 
 
-def _describe_total(came: PledgeTotal) -> str:
-    name = came.name and f" ({came.name})"
-    if came.enough is None:
-        return f"Not enough: {came.short:,} of {came.need:,}{name} is missing, even with {_TOTAL_NAMES[-1]}."
-    return f"Enough, with {_TOTAL_NAMES[came.enough]}: {came.counted_sum:,} of {came.need:,}{name}."
+def _describe_total(total: PledgeTotal) -> str:
+    name = total.name and f" ({total.name})"
+    if total.enough is None:
+        return f"Not enough: {total.short:,} of {total.need:,}{name} is missing, even with {_TOTAL_NAMES[-1]}."
+    return f"Enough, with {_TOTAL_NAMES[total.enough]}: {total.counted_sum:,} of {total.need:,}{name}."

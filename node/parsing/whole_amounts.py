@@ -1,5 +1,4 @@
-"""Whole numbers of euros, hours or other things, as people type them: how much a group needs, and how much each member
-can give.
+"""Parse whole amounts of euros, hours or other things: how much a group needs, and how much each member can give.
 
 `static/amounts.js` reads them in the same way.
 """
@@ -42,52 +41,54 @@ def parse_needs(typed: Sequence[str]) -> list[tuple[str, int]]:
     """
     if not 1 <= len(typed) <= _MAX_NEEDS:
         raise Refused("need-names", f"Ask for one to {_MAX_NEEDS} things at once.")
-    found = []
-    for one in typed:
-        name, _, amount = one.rpartition("=")
-        found.append((" ".join(name.split()), parse_whole_amount(amount)))
-        if not found[-1][1]:
+    needs = []
+    for text in typed:
+        name, _, amount = text.rpartition("=")
+        needs.append((" ".join(name.split()), parse_whole_amount(amount)))
+        if not needs[-1][1]:
             raise Refused("need-nothing", "Say how much you need. It has to be at least one.")
-    names = [name.casefold() for name, _ in found]
-    if len(found) > 1 and (not all(names) or len(set(names)) < len(names)):
+    names = [name.casefold() for name, _ in needs]
+    if len(needs) > 1 and (not all(names) or len(set(names)) < len(names)):
         raise Refused("need-names", "Give each thing a different name, such as 'Euros a month = 3500'.")
     if max(map(len, names)) > _MAX_NAME_LENGTH:
         raise Refused("need-names", f"Make the names shorter: {_MAX_NAME_LENGTH} characters are the limit.")
-    return found
+    return needs
 
 
-def parse_pledge(asked: PledgeQuestion, text: str, how: str) -> list[int]:
+def parse_pledge(question: PledgeQuestion, text: str, example: str) -> list[int]:
     """Parse a member's pledge, such as `60, 75, 80`, into the numbers that their vote stores.
 
     A pledge is three rising amounts: if the first is not enough, the next is asked for. Omitted amounts repeat the one
     before. If a ballot asks for several things, their pledges are separated by semicolons: `60, 75, 80; 2, 3`.
 
-    asked: what the ballot asks members to contribute to.
-    how: an example of valid input, for error messages.
+    question: what the ballot asks members to contribute to.
+    example: an example of valid input, for error messages.
     """
-    parts = text.split(";") if len(asked.needs) > 1 else [text]
-    if len(parts) != len(asked.needs):
-        raise Refused("choice", f"Say for each of the {len(asked.needs)} things what you can give. Write: {how}")
-    return asked.to_marks([_parse_amounts(need, part, how) for need, part in zip(asked.needs, parts, strict=True)])
+    parts = text.split(";") if len(question.needs) > 1 else [text]
+    if len(parts) != len(question.needs):
+        raise Refused("choice", f"Say for each of the {len(question.needs)} things what you can give. Write: {example}")
+    return question.to_marks(
+        [_parse_amounts(need, part, example) for need, part in zip(question.needs, parts, strict=True)]
+    )
 
 
-def _parse_amounts(need: Need, text: str, how: str) -> list[int]:
-    typed = [parse_whole_amount(one) for one in _AMOUNT_SEPARATOR.split(text.strip())]
-    if len(typed) > 3:
-        raise Refused("choice", f"Enter one to three amounts. Write: {how}")
-    if typed != sorted(typed):
+def _parse_amounts(need: Need, text: str, example: str) -> list[int]:
+    amounts = [parse_whole_amount(part) for part in _AMOUNT_SEPARATOR.split(text.strip())]
+    if len(amounts) > 3:
+        raise Refused("choice", f"Enter one to three amounts. Write: {example}")
+    if amounts != sorted(amounts):
         raise Refused(
             "choice", "Write the smallest amount first. If that is not enough, you are asked for the next one."
         )
-    if any(amount % need.worth for amount in typed):
+    if any(amount % need.worth for amount in amounts):
         raise Refused(
-            "choice", f"Amounts here are multiples of {need.worth}. Write {_round_to_steps(typed, need.worth)}."
+            "choice", f"Amounts here are multiples of {need.worth}. Write {_round_to_steps(amounts, need.worth)}."
         )
-    if typed[-1] > need.most:
-        more = " If you would give more, say so after the round." if need.most < need.whole else ""
-        raise Refused("choice", f"Each of you can offer at most {need.most} here.{more}")
-    return [*typed, *[typed[-1]] * (3 - len(typed))]
+    if amounts[-1] > need.most:
+        hint = " If you would give more, say so after the round." if need.most < need.whole else ""
+        raise Refused("choice", f"Each of you can offer at most {need.most} here.{hint}")
+    return [*amounts, *[amounts[-1]] * (3 - len(amounts))]
 
 
-def _round_to_steps(typed: Sequence[int], worth: int) -> str:
-    return ", ".join(str((2 * amount + worth) // (2 * worth) * worth) for amount in typed)
+def _round_to_steps(amounts: Sequence[int], step: int) -> str:
+    return ", ".join(str((2 * amount + step) // (2 * step) * step) for amount in amounts)

@@ -57,12 +57,12 @@ class UnconfirmedEntry(NamedTuple):
         language, book, id = snapshot.names.language, snapshot.council.book, self.entry.id
         until = book.objection_end(id)
         if until is not None:
-            words = language.until(until, snapshot.now)
+            time_left = language.until(until, snapshot.now)
         elif book.silent_times(id) is None:
-            words = language.gettext("for three days once you are back")
+            time_left = language.gettext("for three days once you are back")
         else:
-            words = language.gettext("for three days")
-        return request._replace(says=says, words=words, fresh=True)
+            time_left = language.gettext("for three days")
+        return request._replace(says=says, words=time_left, fresh=True)
 
     def list_confirmers(self, snapshot: CouncilSnapshot, among: MemberSet) -> MemberSet:
         """Return the members in `among` who may confirm this accounting entry on behalf of the whole council.
@@ -75,36 +75,36 @@ class UnconfirmedEntry(NamedTuple):
         book = snapshot.council.book
         return frozenset(who for who in among if book.may_say(Membership(who), self.entry.id))
 
-    def build_denial_requests(self, snapshot: CouncilSnapshot, sort: str) -> list[ActionRequest]:
+    def build_denial_requests(self, snapshot: CouncilSnapshot, kind: str) -> list[ActionRequest]:
         """Return a list with one notice that tells this accounting entry's author that it is disputed, or else `[]`.
 
-        sort: the key of the `ItemKind` for the notice, on whose page the author can undo the entry.
+        kind: the key of the `ItemKind` for the notice, on whose page the author can undo the entry.
         """
         author = snapshot.members & {self.entry.author}
         return (
-            [ActionRequest(sort, author, self.entry.time, min(self.denied_by), together=True, says=_ENTRY_DENIED)]
+            [ActionRequest(kind, author, self.entry.time, min(self.denied_by), together=True, says=_ENTRY_DENIED)]
             if self.denied_by
             else []
         )
 
     def build_item(
-        self, snapshot: CouncilSnapshot, requests: Collection[ActionRequest], able: MemberSet
+        self, snapshot: CouncilSnapshot, requests: Collection[ActionRequest], confirmers: MemberSet
     ) -> PendingItem:
         """Build the inbox item (pending item) that asks members to confirm this accounting entry.
 
         Until the entry is confirmed, members who disputed it can still confirm it, and its author can undo it.
 
         requests: what members are asked to do about it.
-        able: the members who may confirm it on behalf of the whole council.
+        confirmers: the members who may confirm it on behalf of the whole council.
         """
-        can = self.asked | able | self._list_possible_confirmers(snapshot, self.denied_by & snapshot.members)
-        some = tuple(ask for ask in requests if ask.members)
+        signers = self.asked | confirmers | self._list_possible_confirmers(snapshot, self.denied_by & snapshot.members)
+        active = tuple(request for request in requests if request.members)
         return PendingItem(
             format_operation_id(self.entry.id),
-            some,
-            can={"book.sign": can},
+            active,
+            can={"book.sign": signers},
             undoable={"book.entry": snapshot.members & {self.entry.author}},
-            is_optional=not some,
+            is_optional=not active,
         )
 
 
@@ -112,13 +112,18 @@ def list_unconfirmed_entries(snapshot: CouncilSnapshot) -> Iterator[UnconfirmedE
     """List all accounting entries that still have to be confirmed, the oldest first."""
     book = snapshot.council.book
     for entry in book.waiting():
-        no = frozenset(book.said(entry.id, no=True))
-        if entry.author not in no:
+        deniers = frozenset(book.said(entry.id, no=True))
+        if entry.author not in deniers:
             missing = book.missing(entry.id)
-            own = frozenset(one.name for one in missing if one.sort == MEMBER_ACCOUNT)
-            others = any(one.sort != MEMBER_ACCOUNT for one in missing)
-            asked, departed = (own & snapshot.members) - no, not own <= snapshot.members
-            yield UnconfirmedEntry(entry, asked, departed, others, no, book.needs_no_answer(entry.id))
+            member_accounts = frozenset(account.name for account in missing if account.sort == MEMBER_ACCOUNT)
+            needs_common_yes = any(account.sort != MEMBER_ACCOUNT for account in missing)
+            asked, has_departed = (
+                (member_accounts & snapshot.members) - deniers,
+                not member_accounts <= snapshot.members,
+            )
+            yield UnconfirmedEntry(
+                entry, asked, has_departed, needs_common_yes, deniers, book.needs_no_answer(entry.id)
+            )
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
@@ -128,30 +133,32 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
     member who disputed it.
     """
     language = snapshot.names.language
-    for one in list_unconfirmed_entries(snapshot):
-        body = one.entry.body
-        given = sum(amount for *_, amount in body.lines if amount > 0)
-        amount = format_duration(given, language) if body.unit == MINUTES else language.money(given, body.unit)
-        whom = language.format_list(sorted(snapshot.names.person(Membership(who)).name for who in one.asked))
-        between = all(sort == MEMBER_ACCOUNT for sort, *_ in body.lines)
-        page = "hours" if body.unit == MINUTES else "money" if between else "till"
-        wrote = gettext_noop("You recorded this, and it still has to be confirmed: %(words)s")
-        yield Responsibility(one.entry.author, wrote, page, f"{amount} ({whom})" if whom else amount)
-        by = snapshot.names.person(Membership(one.entry.author)).name
-        entry = one.entry.id
+    for pending in list_unconfirmed_entries(snapshot):
+        body = pending.entry.body
+        total = sum(amount for *_, amount in body.lines if amount > 0)
+        amount = format_duration(total, language) if body.unit == MINUTES else language.money(total, body.unit)
+        asked_names = language.format_list(sorted(snapshot.names.person(Membership(who)).name for who in pending.asked))
+        is_between_members = all(kind == MEMBER_ACCOUNT for kind, *_ in body.lines)
+        page = "hours" if body.unit == MINUTES else "money" if is_between_members else "till"
+        author_text = gettext_noop("You recorded this, and it still has to be confirmed: %(words)s")
+        yield Responsibility(
+            pending.entry.author, author_text, page, f"{amount} ({asked_names})" if asked_names else amount
+        )
+        author_name = snapshot.names.person(Membership(pending.entry.author)).name
+        entry = pending.entry.id
         yes = QuickAnswer(gettext_noop("Yes, it’s correct"), "book.sign", {"entries": [entry]}, (entry,))
         no = QuickAnswer(gettext_noop("No"), "book.sign", {"entries": [entry], "no": True}, (entry,))
         # Confirming a reversal cancels another entry, and a sum alone does not show that.
-        answers = () if find_reversed_entry(snapshot.council.book, one.entry) else (yes, no)
-        asked = gettext_noop("You have not said yet whether this is correct: %(words)s")
-        for who in one.asked:
-            yield Responsibility(who, asked, page, f"{amount} ({by})", answers=answers)
-        for who in one.denied_by & snapshot.members:  # once they have left, someone else is asked
+        answers = () if find_reversed_entry(snapshot.council.book, pending.entry) else (yes, no)
+        confirmer_text = gettext_noop("You have not said yet whether this is correct: %(words)s")
+        for who in pending.asked:
+            yield Responsibility(who, confirmer_text, page, f"{amount} ({author_name})", answers=answers)
+        for who in pending.denied_by & snapshot.members:  # Once they have left, someone else is asked.
             yield Responsibility(
                 who,
                 gettext_noop("You said this was wrong, but it is still recorded: %(words)s"),
                 page,
-                f"{amount} ({by})",
+                f"{amount} ({author_name})",
                 answers=answers[:1],
             )
 

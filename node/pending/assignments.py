@@ -29,37 +29,37 @@ def _list_assignments(snapshot: CouncilSnapshot) -> Iterator[tuple[bytes, Undert
     current members who carry it out.
     """
     for decision in list_assigned_decisions(snapshot.council):
-        found = get_assignment(snapshot.council, decision)
-        body = Undertake(decision) if found.word is None else found.word.body
-        if isinstance(body, Undertake) and (found.people or found.word is not None):
-            yield decision, body, snapshot.members & set(found.people)
+        assignment = get_assignment(snapshot.council, decision)
+        body = Undertake(decision) if assignment.word is None else assignment.word.body
+        if isinstance(body, Undertake) and (assignment.people or assignment.word is not None):
+            yield decision, body, snapshot.members & set(assignment.people)
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    for decision, said, people in _list_assignments(snapshot):
+    for decision, body, people in _list_assignments(snapshot):
         is_task = not is_rule(snapshot.council, find_subject(snapshot.council, decision))
-        if is_task and said.by is not None and said.stands != "done" and date.fromisoformat(said.by) <= snapshot.day:
-            ask = ActionRequest(
+        if is_task and body.by is not None and body.stands != "done" and date.fromisoformat(body.by) <= snapshot.day:
+            request = ActionRequest(
                 "deed",
                 people or snapshot.members,
-                _get_day_start(snapshot, said.by),
+                _get_day_start(snapshot, body.by),
                 says=None if people else _NOBODY_ASSIGNED,
             )
-            yield _build_decision_item(snapshot, decision)._replace(requests=(ask,))
-        if said.again is not None and snapshot.day - _REVIEW_PERIOD < date.fromisoformat(said.again) <= snapshot.day:
-            time = _get_day_start(snapshot, said.again)
-            spoke = list_contributors_since(snapshot.council, decision, time)
-            if waits := snapshot.members - spoke:
+            yield _build_decision_item(snapshot, decision)._replace(requests=(request,))
+        if body.again is not None and snapshot.day - _REVIEW_PERIOD < date.fromisoformat(body.again) <= snapshot.day:
+            time = _get_day_start(snapshot, body.again)
+            contributors = list_contributors_since(snapshot.council, decision, time)
+            if awaited := snapshot.members - contributors:
                 yield _build_decision_item(snapshot, decision)._replace(
-                    requests=(ActionRequest("again", waits, time),), answered=spoke
+                    requests=(ActionRequest("again", awaited, time),), answered=contributors
                 )
-    for said_so, answered in list_appeals(snapshot.council):
-        if waits := snapshot.members - answered:  # otherwise it stays as the majority wants it
-            ask = ActionRequest("folded", waits, said_so.time, said_so.author)
+    for appeal, answered in list_appeals(snapshot.council):
+        if awaited := snapshot.members - answered:  # Once all have answered, the majority's choice stands.
+            request = ActionRequest("folded", awaited, appeal.time, appeal.author)
             yield PendingItem(
-                format_operation_id(said_so.body.on),
-                (ask,),
-                can={"talk.hide": snapshot.members - {said_so.author}},
+                format_operation_id(appeal.body.on),
+                (request,),
+                can={"talk.hide": snapshot.members - {appeal.author}},
                 answered=answered,
             )
 
@@ -79,21 +79,21 @@ def _build_decision_item(snapshot: CouncilSnapshot, decision: bytes) -> PendingI
         can = {"talk.deed": snapshot.members}
         return PendingItem(format_operation_id(decision), title=find_ballot_title(service, council, ballot), can=can)
     proposal = council.talk.proposals[council.talk.proposal_of[decision]]
-    called = proposal_title(service, council, proposal, proposal.versions[decision])
+    title = proposal_title(service, council, proposal, proposal.versions[decision])
     return PendingItem(
         format_operation_id(proposal.id),
-        title=called,
+        title=title,
         can=dict.fromkeys(("talk.deed", "proposal.amend"), snapshot.members),
     )
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    for decision, said, people in _list_assignments(snapshot):
-        is_done = said.stands == "done" or is_rule(snapshot.council, find_subject(snapshot.council, decision))
+    for decision, body, people in _list_assignments(snapshot):
+        is_done = body.stands == "done" or is_rule(snapshot.council, find_subject(snapshot.council, decision))
         for who in () if is_done else people:
-            found = _build_decision_item(snapshot, decision)
+            item = _build_decision_item(snapshot, decision)
             yield Responsibility(
-                who, gettext_noop("You took this on: %(words)s"), f"p/{found.id}", found.title or "", said.by
+                who, gettext_noop("You took this on: %(words)s"), f"p/{item.id}", item.title or "", body.by
             )
 
 

@@ -51,9 +51,9 @@ def build_vote_requests(
     it before they could read that the question strongly affects someone.
     """
     return {
-        who: one.ask
-        for who, one in _get_voter_statuses(service, council, ballot, *voters).items()
-        if one.ask is not None
+        who: status.ask
+        for who, status in _get_voter_statuses(service, council, ballot, *voters).items()
+        if status.ask is not None
     }
 
 
@@ -71,37 +71,37 @@ class _VoterStatus(NamedTuple):
 def _get_voter_statuses(
     service: CouncilService, council: Council, ballot: Ballot, *voters: bytes
 ) -> dict[bytes, _VoterStatus]:
-    roll, found = ballot.roll, dict[bytes, _VoterStatus]()
-    void = list_revoked_devices(council, ballot) if ballot.casts else set()
+    roll, statuses = ballot.roll, dict[bytes, _VoterStatus]()
+    revoked = list_revoked_devices(council, ballot) if ballot.casts else set()
     represented = list_represented_voters(council, ballot) if isinstance(ballot, ItemBallot) else set[Membership]()
     for who in voters:
-        asked, own = roll.get(Membership(who)), ballot.own(Membership(who))
-        if asked is None:
+        voter, casts = roll.get(Membership(who)), ballot.own(Membership(who))
+        if voter is None:
             continue
-        again = bool(own) and max(one.revision for one in own) + 1 < ballot.share
-        if asked.seat is not None:
+        can_change = bool(casts) and max(cast.revision for cast in casts) + 1 < ballot.share
+        if voter.seat is not None:
             seat = build_seat_vote(service, council, ballot, Membership(who))
             # Another delegate voted for the seat, or this one did with another key, so that vote no longer counts.
             if seat.asked and seat.before:
                 says = _DELEGATE_KEY_CHANGED if seat.delegate in seat.before else _DELEGATE_CHANGED
-                found[who] = _VoterStatus(
+                statuses[who] = _VoterStatus(
                     ActionRequest("vote", [who], words=", ".join(seat.before), says=says, urgency=3)
                 )
             elif seat.asked:
-                found[who] = _VoterStatus(ActionRequest("vote", [who]))
+                statuses[who] = _VoterStatus(ActionRequest("vote", [who]))
             else:
-                found[who] = _VoterStatus(None, again and seat.delegate is not None and seat.says is None)
+                statuses[who] = _VoterStatus(None, can_change and seat.delegate is not None and seat.says is None)
             continue
-        good = choose_casts([one for one in own if (one.voter, one.device) not in void])
-        if not good and who in represented:
-            found[who] = _VoterStatus(None)
-        elif not good:
-            found[who] = _VoterStatus(ActionRequest("vote-again" if own else "vote", [who]))
-        elif again and (said := list_unseen_annotations(council, ballot, Membership(who))):
-            found[who] = _VoterStatus(ActionRequest("touched", [who], by=said[-1].author))
+        valid = choose_casts([cast for cast in casts if (cast.voter, cast.device) not in revoked])
+        if not valid and who in represented:
+            statuses[who] = _VoterStatus(None)
+        elif not valid:
+            statuses[who] = _VoterStatus(ActionRequest("vote-again" if casts else "vote", [who]))
+        elif can_change and (annotations := list_unseen_annotations(council, ballot, Membership(who))):
+            statuses[who] = _VoterStatus(ActionRequest("touched", [who], by=annotations[-1].author))
         else:
-            found[who] = _VoterStatus(None, again)
-    return found
+            statuses[who] = _VoterStatus(None, can_change)
+    return statuses
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -119,22 +119,22 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         time, asked = signed_at(service, council, ballot.id), ballot.roll.keys() & snapshot.members
         voters = _get_voter_statuses(service, council, ballot, *asked)
-        found = {who: one.ask for who, one in voters.items() if one.ask is not None}
-        plain = [who for who, ask in found.items() if ask == ActionRequest("vote", [who])]
-        others = [ask for who, ask in found.items() if who not in plain]
+        requests = {who: status.ask for who, status in voters.items() if status.ask is not None}
+        first_time_voters = [who for who, request in requests.items() if request == ActionRequest("vote", [who])]
+        others = [request for who, request in requests.items() if who not in first_time_voters]
         yield PendingItem(
             format_operation_id(ballot.id),
             tuple(
-                one._replace(time=time, by=ballot.opener if one.by is None else one.by)
-                for one in (ActionRequest("vote", plain), *others)
+                request._replace(time=time, by=ballot.opener if request.by is None else request.by)
+                for request in (ActionRequest("vote", first_time_voters), *others)
             ),
             title,
             until,
-            can={"ballot.cast": frozenset(who for who, one in voters.items() if one.can)},
+            can={"ballot.cast": frozenset(who for who, status in voters.items() if status.can)},
             undoable={
                 "ballot.open": snapshot.members & {ballot.opener} if _is_unused_by_others(ballot) else NO_MEMBERS
             },
-            answered=frozenset(asked - found.keys()),
+            answered=frozenset(asked - requests.keys()),
             participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
             page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
             how=None
@@ -156,18 +156,18 @@ def _build_unopened_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingIt
 
     The member who opened it is asked to try again, or everyone if that member has left.
     """
-    whom = snapshot.members & {ballot.opener} or snapshot.members
-    later = [
-        one
-        for one in snapshot.council.box.running.values()
-        if one.opener in whom and _is_repeated_question(snapshot, one, ballot)
+    members = snapshot.members & {ballot.opener} or snapshot.members
+    retries = [
+        other
+        for other in snapshot.council.box.running.values()
+        if other.opener in members and _is_repeated_question(snapshot, other, ballot)
     ]
-    ask = ActionRequest("unopened", [] if later else whom, ballot.current.deadline, ballot.opener)
+    request = ActionRequest("unopened", [] if retries else members, ballot.current.deadline, ballot.opener)
     return PendingItem(
         format_operation_id(ballot.id),
-        (ask,),
+        (request,),
         until=ballot.current.deadline + _UNOPENED_NOTICE_MS,
-        can={"ballot.open": whom},
+        can={"ballot.open": members},
     )
 
 
@@ -178,8 +178,8 @@ def _is_repeated_question(snapshot: CouncilSnapshot, candidate: Ballot, ballot: 
     """
     if candidate is ballot or candidate.refused():
         return False
-    same = candidate.body.effect is not None and candidate.body.effect == ballot.body.effect
-    return same or find_ballot_title(snapshot.service, snapshot.council, candidate) == find_ballot_title(
+    has_same_effect = candidate.body.effect is not None and candidate.body.effect == ballot.body.effect
+    return has_same_effect or find_ballot_title(snapshot.service, snapshot.council, candidate) == find_ballot_title(
         snapshot.service, snapshot.council, ballot
     )
 
