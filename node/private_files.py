@@ -1,7 +1,7 @@
 """Read and write files that only their owner can read, such as secrets, tokens and keys.
 
 They are written completely or not at all: a new file is on disk before it replaces the old one, so a power cut leaves
-one of the two. They are read only if no one else on the computer could.
+one of the two. They are read only if no other user has access to them.
 """
 
 import contextlib
@@ -42,10 +42,10 @@ def give_to_owner(*paths: Path) -> None:
         return
     for path in paths:
         with contextlib.suppress(FileNotFoundError):
-            owner, made = path.parent.stat(), path.lstat()
-            # Another hard link to the file may have been created to get at one of root's files.
-            if owner.st_uid and not made.st_uid and (stat.S_ISDIR(made.st_mode) or made.st_nlink == 1):
-                os.chown(path, owner.st_uid, owner.st_gid, follow_symlinks=False)
+            parent_status, status = path.parent.stat(), path.lstat()
+            # Skip files with several hard links: one could have been planted to take over a file of root's.
+            if parent_status.st_uid and not status.st_uid and (stat.S_ISDIR(status.st_mode) or status.st_nlink == 1):
+                os.chown(path, parent_status.st_uid, parent_status.st_gid, follow_symlinks=False)
 
 
 def read(path: Path) -> bytes:
@@ -53,8 +53,8 @@ def read(path: Path) -> bytes:
 
     Raise `FileNotFoundError`, or `Refused` if others on this computer could read or change the file, or replace it.
     """
-    above = path.parent.stat().st_mode
-    if above & stat.S_IWOTH and not above & stat.S_ISVTX:
+    parent_mode = path.parent.stat().st_mode
+    if parent_mode & stat.S_IWOTH and not parent_mode & stat.S_ISVTX:
         raise _build_mode_error(path.parent, "change what is in", "700")
     if path.is_dir():
         raise _build_folder_error(path)
@@ -62,12 +62,12 @@ def read(path: Path) -> bytes:
         raise _build_mode_error(path, "read", "600")
     try:
         return path.read_bytes()
-    except PermissionError as fault:
-        raise build_access_error(path) from fault
-    except OSError as fault:
+    except PermissionError as error:
+        raise build_access_error(path) from error
+    except OSError as error:
         raise Refused(
-            "private-disk", f"{path} cannot be read ({fault.strerror}). Check whether the disk is failing."
-        ) from fault
+            "private-disk", f"{path} cannot be read ({error.strerror}). Check whether the disk is failing."
+        ) from error
 
 
 def build_access_error(path: Path) -> Refused:
@@ -78,10 +78,10 @@ def build_access_error(path: Path) -> Refused:
     folder = path.parent
     owner = folder.stat().st_uid
     if owner == os.geteuid():
-        # Change only root's files: a database that is already hers would count as a copy, and its teller would not
-        # sign.
-        take = f"sudo chown -R --from=root {owner} {shlex.quote(str(folder))}"
-        advice = f"perhaps because someone used sudo. To get it back, type: {take}"
+        # Change only root's files. If the user's own database were touched, it would count as a copy, and its teller
+        # would not sign.
+        command = f"sudo chown -R --from=root {owner} {shlex.quote(str(folder))}"
+        advice = f"perhaps because someone used sudo. To get it back, type: {command}"
     else:
         advice = f"because {folder} belongs to another user. To run this command as that user, put 'sudo -u \\#{owner} MOOT_HOME=FOLDER' before it"
     return Refused("private-owner", f"You are not allowed to use {path}, {advice}")
@@ -89,13 +89,13 @@ def build_access_error(path: Path) -> Refused:
 
 def write(path: Path, data: bytes) -> None:
     """Write `data` to `path` with mode 0600, replacing an existing file. A missing folder is created with mode 0700."""
-    new = _write_temporary(path, data)
+    temporary = _write_temporary(path, data)
     try:
-        new.replace(path)
-    except IsADirectoryError as fault:
-        raise _build_folder_error(path) from fault
+        temporary.replace(path)
+    except IsADirectoryError as error:
+        raise _build_folder_error(path) from error
     finally:
-        new.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
     sync_folder(path.parent)
 
 
@@ -104,36 +104,36 @@ def create(path: Path, data: bytes) -> None:
 
     If two programs try at once, one succeeds.
     """
-    new = _write_temporary(path, data)
+    temporary = _write_temporary(path, data)
     try:
-        link(path, new)
+        link(path, temporary)
     finally:
-        new.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
     sync_folder(path.parent)
 
 
-def link(path: Path, there: Path) -> None:
-    """Create `path` as a hard link to the file `there`, completely or not at all.
+def link(path: Path, target: Path) -> None:
+    """Create `path` as a hard link to the file `target`, completely or not at all.
 
     Raise `FileExistsError` if `path` exists. Some disks, such as USB sticks and network shares, do not support hard
     links: there the file is copied.
     """
     try:
-        path.hardlink_to(there)
-    except OSError as fault:
-        if fault.errno not in _UNSUPPORTED_ERRORS:
+        path.hardlink_to(target)
+    except OSError as error:
+        if error.errno not in _UNSUPPORTED_ERRORS:
             raise
         # If two programs try at once, one gets the name.
         os.close(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
-        new = path.with_name(f".{path.name}.copy")
+        temporary = path.with_name(f".{path.name}.copy")
         try:
-            shutil.copyfile(there, new)
-            new.chmod(0o600)
-            with new.open("rb") as file:
+            shutil.copyfile(target, temporary)
+            temporary.chmod(0o600)
+            with temporary.open("rb") as file:
                 os.fsync(file.fileno())
-            new.replace(path)
+            temporary.replace(path)
         except BaseException:
-            new.unlink(missing_ok=True)
+            temporary.unlink(missing_ok=True)
             path.unlink()
             raise
 
@@ -142,10 +142,10 @@ def _build_folder_error(path: Path) -> Refused:
     return Refused("private-kind", f"{path} is a folder, but has to be a file. Move the folder somewhere else.")
 
 
-def _build_mode_error(place: Path, could: str, mode: str) -> Refused:
+def _build_mode_error(path: Path, action: str, mode: str) -> Refused:
     return Refused(
         "private-mode",
-        f"Other users of this computer could {could} {place}, so Folkmoot does not use it. To fix this, type: chmod {mode} {shlex.quote(str(place))}",
+        f"Other users of this computer could {action} {path}, so Folkmoot does not use it. To fix this, type: chmod {mode} {shlex.quote(str(path))}",
     )
 
 
@@ -154,29 +154,29 @@ def _write_temporary(path: Path, data: bytes) -> Path:
     try:
         create_folder(path.parent)
         descriptor, name = tempfile.mkstemp(prefix=f".{path.name}.", suffix=".new", dir=path.parent)
-    except OSError as fault:
-        if fault.errno in _DISK_FULL_ERRORS:
-            raise _build_write_error(path, fault) from fault
+    except OSError as error:
+        if error.errno in _DISK_FULL_ERRORS:
+            raise _build_write_error(path, error) from error
         raise Refused(
             "private-folder",
-            f"{path} cannot be written ({fault.strerror}). Set MOOT_HOME to a folder that you can write to.",
-        ) from fault
+            f"{path} cannot be written ({error.strerror}). Set MOOT_HOME to a folder that you can write to.",
+        ) from error
     try:
         with os.fdopen(descriptor, "wb") as file:
             file.write(data)
             file.flush()
             os.fsync(file.fileno())
         give_to_owner(Path(name))
-    except OSError as fault:
-        with contextlib.suppress(OSError):  # the disk may accept nothing more
+    except OSError as error:
+        with contextlib.suppress(OSError):  # The disk may refuse this too.
             Path(name).unlink()
-        raise _build_write_error(path, fault) from fault
+        raise _build_write_error(path, error) from error
     return Path(name)
 
 
-def _build_write_error(path: Path, fault: OSError) -> Refused:
-    advice = " Free some disk space, and try again." if fault.errno in _DISK_FULL_ERRORS else ""
-    return Refused("private-disk", f"{path} cannot be written ({fault.strerror}). Nothing was changed.{advice}")
+def _build_write_error(path: Path, error: OSError) -> Refused:
+    advice = " Free some disk space, and try again." if error.errno in _DISK_FULL_ERRORS else ""
+    return Refused("private-disk", f"{path} cannot be written ({error.strerror}). Nothing was changed.{advice}")
 
 
 def sync_folder(folder: Path) -> None:
@@ -184,25 +184,25 @@ def sync_folder(folder: Path) -> None:
     with _open_folder(folder) as descriptor:
         try:
             os.fsync(descriptor)
-        except OSError as fault:
-            if fault.errno not in _UNSUPPORTED_ERRORS:
+        except OSError as error:
+            if error.errno not in _UNSUPPORTED_ERRORS:
                 raise
 
 
 @contextlib.contextmanager
-def open_temporary_folder(place: Path) -> Iterator[Path]:
-    """Create a private folder in `place`, and delete it when the context ends. Raise `OSError` if that fails.
+def open_temporary_folder(parent: Path) -> Iterator[Path]:
+    """Create a private folder in `parent`, and delete it when the context ends. Raise `OSError` if that fails.
 
     Folders that an interrupted process left there are deleted too.
     """
-    for left in place.glob(f"{_TEMPORARY_PREFIX}*"):
-        with contextlib.suppress(OSError), _open_folder(left) as descriptor:
-            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)  # a process that is still using it holds the lock
-            shutil.rmtree(left)
+    for stale in parent.glob(f"{_TEMPORARY_PREFIX}*"):
+        with contextlib.suppress(OSError), _open_folder(stale) as descriptor:
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)  # This fails if the folder is still in use.
+            shutil.rmtree(stale)
     with contextlib.ExitStack() as stack:
         while True:
             name = stack.enter_context(
-                tempfile.TemporaryDirectory(prefix=_TEMPORARY_PREFIX, dir=place, ignore_cleanup_errors=True)
+                tempfile.TemporaryDirectory(prefix=_TEMPORARY_PREFIX, dir=parent, ignore_cleanup_errors=True)
             )
             with contextlib.suppress(FileNotFoundError):
                 descriptor = stack.enter_context(_open_folder(Path(name)))
@@ -211,24 +211,24 @@ def open_temporary_folder(place: Path) -> Iterator[Path]:
                     fcntl.flock(descriptor, fcntl.LOCK_EX)
                 if os.path.exists(name):
                     break
-            # Another process cleaned up in between, and took this folder for one that was left.
+            # Another process mistook this folder for a stale one, and deleted it before it was locked.
         yield Path(name)
 
 
 @contextlib.contextmanager
-def lock_folder(place: Path, waits: Callable[[], None]) -> Iterator[None]:
-    """Context manager: hold an exclusive lock on the folder `place`, after waiting for other processes to release it.
+def lock_folder(folder: Path, on_wait: Callable[[], None]) -> Iterator[None]:
+    """Context manager: hold an exclusive lock on the folder `folder`, after waiting for other processes to release it.
 
     If the disk does not support locks, like some network disks, no process waits. Raise `OSError` if there is no such
     folder.
 
-    waits: called before waiting, if another process holds the lock.
+    on_wait: called before waiting, if another process holds the lock.
     """
-    with _open_folder(place) as descriptor:
+    with _open_folder(folder) as descriptor:
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            waits()
+            on_wait()
             fcntl.flock(descriptor, fcntl.LOCK_EX)
         except OSError:
             pass
@@ -249,8 +249,8 @@ def find_unused_path(folder: Path, pattern: str) -> Path:
 
     pattern: the file name, in which `*` is replaced with the lowest unused number from 1 on.
     """
-    places = (folder / pattern.replace("*", str(number)) for number in count(1))
-    return next(place for place in places if not place.exists())
+    candidates = (folder / pattern.replace("*", str(number)) for number in count(1))
+    return next(path for path in candidates if not path.exists())
 
 
 def set_aside(path: Path) -> None:

@@ -43,8 +43,8 @@ def _refuse_malformed() -> Iterator[None]:
     """Raise `Refused` instead of `Malformed`, so that programs have to catch only one exception."""
     try:
         yield
-    except Malformed as fault:
-        raise Refused(fault.rule, fault.message) from fault
+    except Malformed as error:
+        raise Refused(error.rule, error.message) from error
 
 
 class Program:
@@ -56,22 +56,24 @@ class Program:
         key: the path of that file.
         home: the node's data folder; None for `MOOT_HOME` or the usual one.
         """
-        held = read_key_file(key)
-        seed = bytes.fromhex(held.seed)
+        key_file = read_key_file(key)
+        seed = bytes.fromhex(key_file.seed)
         self.client = Client(load_config(None if home is None else Path(home)))
-        self.council = held.council
-        own = format_did_key(derive_public_key(seed))
+        self.council = key_file.council
+        did = format_did_key(derive_public_key(seed))
         roll = self.get("/roll", list[MemberAnswer])
-        me = next((member for member in roll if own in member.devices or own in member.programs), None)
+        me = next((member for member in roll if did in member.devices or did in member.programs), None)
         if me is None:
             raise Refused(
                 "not-enrolled",
-                f"The council does not list the key of {held.name}: it has not been recorded yet, or was removed. To see it: moot device list",
+                f"The council does not list the key of {key_file.name}: it has not been recorded yet, or was removed. To see it: moot device list",
             )
-        line = next(line for line in self.client.get("/v1/councils", list[CouncilLine]) if line.council == held.council)
+        line = next(
+            line for line in self.client.get("/v1/councils", list[CouncilLine]) if line.council == key_file.council
+        )
         self.me = me
         """The member in whose name the program writes."""
-        self._signer = Signer(self.client, line, me, held.name, lambda: Secrets(b"", seed), cached_roll=roll)
+        self._signer = Signer(self.client, line, me, key_file.name, lambda: Secrets(b"", seed), cached_roll=roll)
 
     def get(self, path: str, answer: type[Any] = object, **query: str | int | None) -> Any:
         """Send `GET /v1/councils/{council}PATH` to the node's API, and return the decoded response.
@@ -81,8 +83,8 @@ class Program:
         """
         try:
             return self.client.get(f"/v1/councils/{self.council}{path}", answer, **query)
-        except UnknownPath as fault:
-            raise Refused("unknown-path", f"A council has no path {path}. docs/reference/api.md lists all.") from fault
+        except UnknownPath as error:
+            raise Refused("unknown-path", f"A council has no path {path}. docs/reference/api.md lists all.") from error
 
     def events(self) -> Iterator[Event]:
         """Yield what happens in the council from now on, such as each new operation in its log.
@@ -116,9 +118,9 @@ class Program:
         from node.parsing.choice import parse_choice
         from node.parsing.pledges import restore_question
 
-        place = f"/v1/councils/{self.council}/ballots/{ballot}"
-        question = restore_question(self.client.get(place, BallotAnswer).question)
-        draft = self.client.post(f"{place}/draft", CastAsked(membership=self.me.membership), CastDraft)
+        path = f"/v1/councils/{self.council}/ballots/{ballot}"
+        question = restore_question(self.client.get(path, BallotAnswer).question)
+        draft = self.client.post(f"{path}/draft", CastAsked(membership=self.me.membership), CastDraft)
         with _refuse_malformed():
             return cast_vote(self._signer, ballot, draft, parse_choice(question, choice), None)
 
@@ -129,11 +131,11 @@ class Program:
         """
         if kind not in OPERATION_KINDS:
             raise Refused("kind", f"There is no kind of operation called {kind!r}.")
-        known = msgspec.structs.fields(OPERATION_KINDS[kind])
-        names = [field.name for field in known]
+        kind_fields = msgspec.structs.fields(OPERATION_KINDS[kind])
+        names = [field.name for field in kind_fields]
         if unknown := sorted(fields.keys() - {*names, "needs"}):
             raise Refused("field", f"{kind} has no field {unknown[0]!r}. Its fields are: {', '.join(names)}.")
-        if missing := [field.name for field in known if field.required and field.name not in fields]:
+        if missing := [field.name for field in kind_fields if field.required and field.name not in fields]:
             raise Refused("field", f"{kind} needs the field {missing[0]!r}.")
         with _refuse_malformed():
             return self._signer.sign(kind, **fields)

@@ -13,11 +13,11 @@ HALL_PORT: Final = 4749
 
 If it is in use, the node chooses a free one.
 """
-_FIRST: Final = 3
+_FIRST_LISTEN_FD: Final = 3
 log: Final = logging.getLogger("folkmoot")
 
 
-class _Reading:
+class _LoadProgress:
     """The progress of a starting node in loading its councils' logs, shown to people who wait for its pages.
 
     percent: None if there is no progress to show.
@@ -26,7 +26,7 @@ class _Reading:
     percent: int | None = None
 
 
-READ_PROGRESS: Final = _Reading()
+READ_PROGRESS: Final = _LoadProgress()
 
 
 def is_run_by_systemd() -> bool:
@@ -41,13 +41,13 @@ def is_system_service() -> bool:
 
 def notify_systemd(state: bytes) -> None:
     """Send a state such as `READY=1` to systemd, if it started this program, as sd_notify(3) does."""
-    place = os.environ.get("NOTIFY_SOCKET")
-    if place:
-        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as out:
+    address = os.environ.get("NOTIFY_SOCKET")
+    if address:
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sock:
             try:
-                out.sendto(state, f"\0{place[1:]}" if place.startswith("@") else place)
-            except OSError as fault:
-                log.warning("systemd could not be notified (%s): %s", state.decode(), fault)
+                sock.sendto(state, f"\0{address[1:]}" if address.startswith("@") else address)
+            except OSError as error:
+                log.warning("systemd could not be notified (%s): %s", state.decode(), error)
 
 
 def list_inherited_sockets(port: int) -> list[socket.socket]:
@@ -57,14 +57,14 @@ def list_inherited_sockets(port: int) -> list[socket.socket]:
     another version replaces it. The copies do not block.
     """
     if os.environ.get("LISTEN_PID") != str(os.getpid()):
-        return []  # they were for another program, which started this one
-    number = os.environ.get("LISTEN_FDS", "")
-    found = []
-    for descriptor in range(_FIRST, _FIRST + int(number if number.isdecimal() else 0)):
-        one = socket.socket(fileno=os.dup(descriptor))
-        if one.family in (socket.AF_INET, socket.AF_INET6) and one.getsockname()[1] == port:
-            one.setblocking(False)
-            found.append(one)
+        return []  # The sockets were meant for the process that started this one.
+    count = os.environ.get("LISTEN_FDS", "")
+    sockets = []
+    for descriptor in range(_FIRST_LISTEN_FD, _FIRST_LISTEN_FD + int(count if count.isdecimal() else 0)):
+        sock = socket.socket(fileno=os.dup(descriptor))
+        if sock.family in (socket.AF_INET, socket.AF_INET6) and sock.getsockname()[1] == port:
+            sock.setblocking(False)
+            sockets.append(sock)
         else:
-            one.close()
-    return found
+            sock.close()
+    return sockets

@@ -52,7 +52,7 @@ def give_keys(config: Config, keys: NodeKeys) -> None:
     """Give a test node a chosen identity: store its secret `keys` in its data folder, unless that has keys already."""
     if not config.node_key_path.exists():
         config.prepare()
-        Store(config.database_path).close()  # keys without a database are those of a home that lost it
+        Store(config.database_path).close()  # Keys without a database would look like a lost database.
         seeds = iter((keys.host_seed, keys.teller_seed))
         NodeKeys.load_or_create(config.node_key_path, entropy=lambda _: next(seeds))
 
@@ -90,8 +90,8 @@ async def nodes_in(folder: Path, *keys: NodeKeys | None, pace: RetryIntervals = 
     """
     async with AsyncExitStack() as stack:
         yield [
-            await stack.enter_async_context(node_at(folder / f"node-{n}", keys=each, pace=pace, chance=n))
-            for n, each in enumerate(keys)
+            await stack.enter_async_context(node_at(folder / f"node-{n}", keys=node_keys, pace=pace, chance=n))
+            for n, node_keys in enumerate(keys)
         ]
 
 
@@ -163,12 +163,12 @@ def hall_at(folder: Path, founder: str, *others: str, name: str = "Mill Street")
         home, people = village["hall"], [founder, *others]
         for person in people:
             home.moot("key", "new", person)
-        spans = ("--notice", "0", "--discussion", "0", "--grace", "1s")
-        size = ("--min", str(len(people)), "--reason", "an app tries itself")
-        council = home.moot_as(founder, "council", "found", "--name", name, *size, *spans)["council"]
-        for place, person in enumerate(others, 1):
+        period_options = ("--notice", "0", "--discussion", "0", "--grace", "1s")
+        size_options = ("--min", str(len(people)), "--reason", "an app tries itself")
+        council = home.moot_as(founder, "council", "found", "--name", name, *size_options, *period_options)["council"]
+        for member_count, person in enumerate(others, 1):
             home.moot_as(person, "join", home.moot_as(founder, "invite", "-c", council)["ticket"])
-            *first, last = people[: place // 2 + 1]  # more than half of the members
+            *first, last = people[: member_count // 2 + 1]  # More than half of the members have to agree.
             for member in first:
                 home.moot_as(member, "admit", person, "-c", council)
             home.moot_as(last, "admit", person, "-c", council, "--wait")

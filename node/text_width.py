@@ -11,6 +11,6 @@ def measure_width(text: str) -> int:
     )
 
 
-def pad_text(text: str, wide: int) -> str:
-    """Return `text` with spaces after it, so that it takes `wide` columns."""
-    return text + " " * (wide - measure_width(text))
+def pad_text(text: str, width: int) -> str:
+    """Return `text` with spaces after it, so that it takes `width` columns."""
+    return text + " " * (width - measure_width(text))

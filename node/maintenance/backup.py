@@ -111,8 +111,8 @@ class Backup:
 def create_backup(config: Config, file: Path, now: int, on_wait: Callable[[], None] = lambda: None) -> Backup:
     """Write a backup of a node's data folder to `file`, completely or not at all. The node may be running.
 
-    If the existing backup was made before the database was repaired, it is kept beside the new one, since it may
-    be all that is left of the lost data. Backups to the same folder run one at a time. Otherwise the older state could
+    If the existing backup was made before the database was repaired, it is kept beside the new one, since it may be
+    all that is left of the lost data. Backups to the same folder run one at a time. Otherwise the older state could
     replace the newer one.
 
     Raise `Refused` if there is nothing to back up, the database is damaged or lost, or `file` cannot be written or is

@@ -58,11 +58,11 @@ class _Download:
 class CouncilDownloads:
     """Fetches councils that are not on this node yet.
 
-    ward: the nursery that runs the tasks.
-    chance: the random source that varies the delays.
-    pace: the delays between attempts.
+    nursery: the nursery that runs the tasks.
+    rng: the random source that varies the delays.
+    intervals: the delays between attempts.
     sync: syncs a council with a peer, and returns the report, or None if that was not possible.
-    broke: called when a peer violates the protocol.
+    on_violation: called when a peer violates the protocol.
     """
 
     def __init__(

@@ -82,8 +82,8 @@ class _PeerQueue:
 class Gossip:
     """Sends new operations to other nodes, and receives theirs.
 
-    missed: called with a council and a peer if the peer did not get something and has to be synced.
-    broke: called for a peer that broke the protocol.
+    request_sync: called with a council and a peer if the peer did not get something and has to be synced.
+    on_violation: called for a peer that broke the protocol.
     """
 
     def __init__(

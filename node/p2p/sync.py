@@ -123,8 +123,8 @@ class _PeerState:
 class Syncer:
     """Keeps the councils of this node in sync with its peers.
 
-    watcher: is notified of the outcome of each sync.
-    chance: the random source that varies the times of syncs.
+    observer: is notified of the outcome of each sync.
+    rng: the random source that varies the times of syncs.
     """
 
     PEERS_PER_ROUND: Final = 3

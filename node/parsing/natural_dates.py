@@ -85,7 +85,7 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
             result = now + timedelta(days=days) if days else now
             if time_of_day is None:
                 # Days keep the time of day. Hours keep their length, even when the clocks change.
-                return datetime.fromtimestamp(result.timestamp() + seconds) if seconds else result  # noqa: DTZ006  # local, as `now`
+                return datetime.fromtimestamp(result.timestamp() + seconds) if seconds else result  # noqa: DTZ006  # Local time, like `now`.
             if seconds:
                 raise _build_time_error(text, now)
             return _combine(result.date(), time_of_day)

@@ -74,9 +74,7 @@ class ItemKind(NamedTuple):
     """
 
     urgency: int
-    """The place of votes, questions or tasks of this kind in the list of what a member is asked: those with 1 come
-    first.
-    """
+    """The rank of items of this kind in a member's inbox, where 1 comes first."""
     says: str
     """The sentence beside the title, marked with `gettext_noop`.
 
@@ -85,15 +83,12 @@ class ItemKind(NamedTuple):
     can: tuple[str, ...]
     """The labels of the buttons with which members answer: keys of `ACTION_LABELS`."""
     page: str
-    """The address of the page where members answer a question of this kind, relative to the council's pages. It may
-    contain `{id}`.
+    """The path of the page where members answer an item of this kind, relative to the council's pages.
 
-    Empty if each has a page of its own.
+    It may contain `{id}`. Empty if each item has a page of its own.
     """
     command: str
-    """The command with which members answer a question of this kind in a terminal. It may contain `{id}` and
-    `{how}`.
-    """
+    """The terminal command with which members answer an item of this kind. It may contain `{id}` and `{how}`."""
     shown_on_page: bool = False
     """True if votes, questions or tasks of this kind also appear, for everyone, on the page about their subject."""
     vote: bool = False
@@ -151,9 +146,7 @@ class PendingItem(NamedTuple):
     """
 
     id: str
-    """The id of this vote, question or task in the API, which is that of an operation, such as a proposal, whose page
-    shows it.
-    """
+    """The item's id in the API. It is the id of the operation, such as a proposal, whose page shows the item."""
     requests: tuple[ActionRequest, ...] = ()
     title: str | None = None
     until: int | None = None
@@ -245,6 +238,6 @@ class Feature(NamedTuple):
 
     item_kinds: Mapping[str, ItemKind]
     list_items: Callable[[CouncilSnapshot], Iterator[PendingItem]]
-    list_responsibilities: Callable[[CouncilSnapshot], Iterator[Responsibility]] = _list_nothing  # type: ignore[assignment]  # it gives none of anything
-    list_debts: Callable[[CouncilSnapshot], Iterator[Debt]] = _list_nothing  # type: ignore[assignment]  # the same
+    list_responsibilities: Callable[[CouncilSnapshot], Iterator[Responsibility]] = _list_nothing  # type: ignore[assignment]  # An empty iterator fits any type.
+    list_debts: Callable[[CouncilSnapshot], Iterator[Debt]] = _list_nothing  # type: ignore[assignment]  # As above.
     undo_operations: Mapping[str, str] = {}

@@ -37,30 +37,34 @@ def list_inbox_items(
     only: restrict the list to these kinds (`ItemKind`).
     """
     names, now = PeopleNames(service, council), service.clock()
-    waits, told = find_open_requests(service, council, seen, zone, only)
-    every = [(one, ask) for one in waits for ask in _find_request(one, me, seen)]
-    last = {ask.kind: one.id for one, ask in every}
-    found = list[TurnAnswer]()
-    for one, ask in every:
-        if (only is None or ask.kind in only) and not (ask.together and last[ask.kind] != one.id):
-            turn = told.get((id(one), id(ask)))
-            if turn is None:
-                with service.faults.isolate("features", f"a pending item of the kind {ask.kind}"):
-                    turn = _build_inbox_item(council, names, one, ask, now)
-                    if not load_item_kinds()[ask.kind].vote:  # votes become more urgent with time
-                        told[id(one), id(ask)] = turn
-            if turn is not None:
-                found.append(turn)
-    found.sort(key=lambda turn: (turn.urgency, turn.until or turn.time, turn.id))
-    together = {one.page for one, _ in every if one.page}
-    first = {turn.page: turn for turn in reversed(found) if turn.page in together}
-    return [turn for turn in found if first.get(turn.page, turn) is turn]
+    items, cached = find_open_requests(service, council, seen, zone, only)
+    pairs = [(item, request) for item in items for request in _find_request(item, me, seen)]
+    last_id_by_kind = {request.kind: item.id for item, request in pairs}
+    entries = list[TurnAnswer]()
+    for item, request in pairs:
+        if (only is None or request.kind in only) and not (
+            request.together and last_id_by_kind[request.kind] != item.id
+        ):
+            entry = cached.get((id(item), id(request)))
+            if entry is None:
+                with service.faults.isolate("features", f"a pending item of the kind {request.kind}"):
+                    entry = _build_inbox_item(council, names, item, request, now)
+                    if not load_item_kinds()[request.kind].vote:  # Votes are not cached, since their urgency changes.
+                        cached[id(item), id(request)] = entry
+            if entry is not None:
+                entries.append(entry)
+    entries.sort(key=lambda entry: (entry.urgency, entry.until or entry.time, entry.id))
+    shared_pages = {item.page for item, _ in pairs if item.page}
+    first_by_page = {entry.page: entry for entry in reversed(entries) if entry.page in shared_pages}
+    return [entry for entry in entries if first_by_page.get(entry.page, entry) is entry]
 
 
 def list_votes_to_cast(service: CouncilService, council: Council, me: bytes) -> list[TurnAnswer]:
     """List the inbox items that ask the member `me` to cast a vote, the earliest deadline first."""
-    found = list_inbox_items(service, council, me, only=[name for name, sort in load_item_kinds().items() if sort.vote])
-    return sorted(found, key=lambda turn: (turn.until or 0, turn.id))
+    entries = list_inbox_items(
+        service, council, me, only=[name for name, kind in load_item_kinds().items() if kind.vote]
+    )
+    return sorted(entries, key=lambda entry: (entry.until or 0, entry.id))
 
 
 def _find_request(item: PendingItem, me: bytes | None, seen: int) -> Iterator[ActionRequest]:
@@ -68,43 +72,45 @@ def _find_request(item: PendingItem, me: bytes | None, seen: int) -> Iterator[Ac
 
     seen: when the member last looked (ms). Requests that only inform are skipped unless they are newer.
     """
-    for ask in item.requests:
-        if (ask.members if me is None else me in ask.members) and not (ask.fresh and ask.time <= seen):
-            yield ask
+    for request in item.requests:
+        if (request.members if me is None else me in request.members) and not (request.fresh and request.time <= seen):
+            yield request
             return
 
 
 def _build_inbox_item(
-    council: Council, names: PeopleNames, one: PendingItem, ask: ActionRequest, now: int
+    council: Council, names: PeopleNames, item: PendingItem, request: ActionRequest, now: int
 ) -> TurnAnswer:
-    sort = load_item_kinds()[ask.kind]
-    urgency = sort.urgency if ask.urgency is None else ask.urgency
-    if sort.vote and one.until is not None and one.until - now < _URGENT_PERIOD_MS:
+    kind = load_item_kinds()[request.kind]
+    urgency = kind.urgency if request.urgency is None else request.urgency
+    if kind.vote and item.until is not None and item.until - now < _URGENT_PERIOD_MS:
         urgency = 2
     return TurnAnswer(
-        kind=ask.kind,
+        kind=request.kind,
         urgency=urgency,
         council=format_operation_id(council.id),
         council_name=" ".join(council.charter.name.split()),
-        id=one.id,
-        title=one.title,
-        words=ask.words,
-        who=ask.by if ask.by is None or isinstance(ask.by, PersonAnswer) else names.person(Membership(ask.by)),
-        time=ask.time,
-        until=one.until,
-        agree=one.agree,
-        needed=one.needed,
-        how=one.how,
-        idle=one.idle,
-        says=ask.says or sort.says,
-        can=list(sort.can),
-        page=one.page or sort.page.format(id=one.id) or _get_item_page(council, parse_operation_id(one.id)),
-        command=" ".join(sort.command.format(id=one.id, how=one.how or "").split()),
-        section=sort.section or ("news" if ask.fresh else "waiting"),
+        id=item.id,
+        title=item.title,
+        words=request.words,
+        who=request.by
+        if request.by is None or isinstance(request.by, PersonAnswer)
+        else names.person(Membership(request.by)),
+        time=request.time,
+        until=item.until,
+        agree=item.agree,
+        needed=item.needed,
+        how=item.how,
+        idle=item.idle,
+        says=request.says or kind.says,
+        can=list(kind.can),
+        page=item.page or kind.page.format(id=item.id) or _get_item_page(council, parse_operation_id(item.id)),
+        command=" ".join(kind.command.format(id=item.id, how=item.how or "").split()),
+        section=kind.section or ("news" if request.fresh else "waiting"),
     )
 
 
 def _get_item_page(council: Council, id: bytes) -> str:
     """Return the path of the page of a ballot, proposal or motion, relative to the council's URL, such as `b/ID`."""
-    sort = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
-    return f"{sort}/{format_operation_id(id)}"
+    prefix = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
+    return f"{prefix}/{format_operation_id(id)}"

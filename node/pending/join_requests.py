@@ -16,35 +16,36 @@ from protocol.ids import format_operation_id, parse_operation_id
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council, motions = snapshot.council, snapshot.council.pending().motions
     requests = councils.list_join_requests(snapshot.service, council)
-    answered = PriorVotes(council, min((one.time for one in requests), default=snapshot.now))
-    for one in requests:
-        request = parse_operation_id(one.request)
-        counts = {id: council.count(motions[id]) for id in map(parse_operation_id, one.motions)}
+    prior_votes = PriorVotes(council, min((join.time for join in requests), default=snapshot.now))
+    for join in requests:
+        request = parse_operation_id(join.request)
+        counts = {id: council.count(motions[id]) for id in map(parse_operation_id, join.motions)}
         best = max(counts.values(), key=lambda count: len(count.yes), default=None)
-        said = answered.voters_since(request, Admit(request)) | set(
+        answered = prior_votes.voters_since(request, Admit(request)) | set(
             list_objections(snapshot.service, council, [request])
         )
         if best is not None and not best.idle:
-            said |= best.yes  # `said` lacks those who agreed at the same time to another motion for the same person
-        waits = NO_MEMBERS if best is not None and best.met else snapshot.members - said
-        too_few = not waits and not (best is not None and best.met) and not council.head.forming
-        wants = snapshot.members & {council.membership_of(parse_operation_id(one.invitation)) or b""}
+            # Add those who agreed at the same time to another motion for the same person.
+            answered |= best.yes
+        awaited = NO_MEMBERS if best is not None and best.met else snapshot.members - answered
+        too_few = not awaited and not (best is not None and best.met) and not council.head.forming
+        inviter = snapshot.members & {council.membership_of(parse_operation_id(join.invitation)) or b""}
         # Members who agreed to any of several motions to admit the person can withdraw that.
-        given = NO_MEMBERS.union(*(count.yes for motion, count in counts.items() if not council.passed(motion)))
-        who = PersonAnswer(name=one.name, person=one.person, membership=None, petname=None, own_name=None)
+        supporters = NO_MEMBERS.union(*(count.yes for motion, count in counts.items() if not council.passed(motion)))
+        person = PersonAnswer(name=join.name, person=join.person, membership=None, petname=None, own_name=None)
         yield PendingItem(
-            one.request,
+            join.request,
             (
-                ActionRequest("stuck", wants or said, one.time, who)
+                ActionRequest("stuck", inviter or answered, join.time, person)
                 if too_few
-                else ActionRequest("join", waits, one.time, who),
+                else ActionRequest("join", awaited, join.time, person),
             ),
             can={
                 "motion.assent": snapshot.members if best is None or best.idle else snapshot.members - best.yes,
                 "comment.write": snapshot.members,
             },
-            undoable={"motion.assent": given},
-            answered=frozenset(said) & snapshot.members,
+            undoable={"motion.assent": supporters},
+            answered=frozenset(answered) & snapshot.members,
             participants=NO_MEMBERS if best is None else best.yes,
             # Show no count if no one agrees, whether or not someone agreed before.
             agree=len(best.yes) if best is not None and best.yes else None,

@@ -12,18 +12,22 @@ _OWN_NEW_PHONE: Final = gettext_noop("There is a new phone in your name. Is it y
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    moved = {one.effect.person for one in snapshot.council.pending().motions.values() if isinstance(one.effect, Rekey)}
-    for one in snapshot.service.list_unlisted_keys(snapshot.council):
-        owner = snapshot.members & {one.membership}
-        others, id = snapshot.members - owner, format_operation_id(one.device)
-        if not one.person:
-            asks = (
-                ActionRequest("phone", owner, by=one.membership, says=_OWN_NEW_PHONE),
-                ActionRequest("phone", others, by=one.membership),
+    proposed_keys = {
+        motion.effect.person
+        for motion in snapshot.council.pending().motions.values()
+        if isinstance(motion.effect, Rekey)
+    }
+    for key in snapshot.service.list_unlisted_keys(snapshot.council):
+        owner = snapshot.members & {key.membership}
+        others, id = snapshot.members - owner, format_operation_id(key.device)
+        if not key.person:
+            requests = (
+                ActionRequest("phone", owner, by=key.membership, says=_OWN_NEW_PHONE),
+                ActionRequest("phone", others, by=key.membership),
             )
-            yield PendingItem(id, asks, can={"device.enrol": snapshot.members})
-        elif one.person not in moved:  # otherwise the motion itself is the pending item
-            yield PendingItem(id, (ActionRequest("renewed", others, by=one.membership),), can={"motion.move": others})
+            yield PendingItem(id, requests, can={"device.enrol": snapshot.members})
+        elif key.person not in proposed_keys:  # Otherwise the motion itself is the pending item.
+            yield PendingItem(id, (ActionRequest("renewed", others, by=key.membership),), can={"motion.move": others})
 
 
 FEATURE: Final = Feature(

@@ -38,20 +38,20 @@ def list_unsettled_items(
 ) -> list[UnsettledItem]:
     """List a member's responsibilities, the earliest date first, and then what they owe and are owed."""
     language, now = names.language, service.clock()
-    found = []
-    for one in sorted(list_responsibilities(service, council, zone), key=lambda one: (one.day or "", one.words)):
-        if one.who == me:
-            words = language.gettext(one.says, words=one.words)
-            when = "" if one.day is None or one.dated else f" ({language.format_weekday_date(one.day, now)})"
-            found.append(UnsettledItem(f"{words}{when}", one.page, one.answers))
-    return [*found, *(_build_debt_item(names, one, me) for one in list_debts(service, council, me))]
+    items = []
+    for duty in sorted(list_responsibilities(service, council, zone), key=lambda duty: (duty.day or "", duty.words)):
+        if duty.who == me:
+            text = language.gettext(duty.says, words=duty.words)
+            date_suffix = "" if duty.day is None or duty.dated else f" ({language.format_weekday_date(duty.day, now)})"
+            items.append(UnsettledItem(f"{text}{date_suffix}", duty.page, duty.answers))
+    return [*items, *(_build_debt_item(names, debt, me) for debt in list_debts(service, council, me))]
 
 
-def _build_debt_item(names: PeopleNames, one: Debt, me: bytes) -> UnsettledItem:
-    other = one.whom if one.who == me else one.who
+def _build_debt_item(names: PeopleNames, debt: Debt, me: bytes) -> UnsettledItem:
+    other = debt.whom if debt.who == me else debt.who
     name = names.person(Membership(other)).name if other else ""
-    words = names.language.gettext(_DEBT_TEXTS[one.who == me, not other], name=name, amount=one.words())
-    return UnsettledItem(words, "hours" if one.unit == MINUTES else "money" if other else "till")
+    text = names.language.gettext(_DEBT_TEXTS[debt.who == me, not other], name=name, amount=debt.words())
+    return UnsettledItem(text, "hours" if debt.unit == MINUTES else "money" if other else "till")
 
 
 def list_forfeited_votes(service: CouncilService, council: Council, me: Membership) -> list[str]:
@@ -59,9 +59,9 @@ def list_forfeited_votes(service: CouncilService, council: Council, me: Membersh
 
     These are the ballots in which they can vote, and the texts towards which their consent counts.
     """
-    said = (
-        one
-        for one in list_pending_items(service, council)
-        if me in one.participants or me in one.can.get("ballot.cast", ())
+    affected = (
+        item
+        for item in list_pending_items(service, council)
+        if me in item.participants or me in item.can.get("ballot.cast", ())
     )
-    return list(dict.fromkeys(one.title for one in said if one.title is not None))
+    return list(dict.fromkeys(item.title for item in affected if item.title is not None))

@@ -36,25 +36,31 @@ from protocol.ids import format_operation_id
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     motions = [
-        one for one in council.pending().motions.values() if not isinstance(one.effect, Admit | Adopt | Instruct)
+        motion
+        for motion in council.pending().motions.values()
+        if not isinstance(motion.effect, Admit | Adopt | Instruct)
     ]
-    answered = PriorVotes(council, min((one.time for one in motions), default=snapshot.now))
+    prior_votes = PriorVotes(council, min((motion.time for motion in motions), default=snapshot.now))
     counts = {
-        one.id: council.count(one) for one in motions if find_superseded_reason(council, one, snapshot.now) is None
+        motion.id: council.count(motion)
+        for motion in motions
+        if find_superseded_reason(council, motion, snapshot.now) is None
     }
     # Members who agree assent to all motions with the same effect, and the one that needs the fewest is decided first.
     nearest = dict[bytes, MotionCount]()
     for motion in motions:
         if motion.id in counts:
-            same = encode_normalized_effect(motion.effect)
-            nearest[same] = min(nearest.get(same, counts[motion.id]), counts[motion.id], key=_get_remaining_assents)
+            effect_key = encode_normalized_effect(motion.effect)
+            nearest[effect_key] = min(
+                nearest.get(effect_key, counts[motion.id]), counts[motion.id], key=_get_remaining_assents
+            )
     for motion in motions:
         if motion.id in counts:
-            whom = _list_possible_supporters(snapshot, motion, counts[motion.id])
-            found = _build_item(snapshot, motion, counts[motion.id], whom, answered)
+            asked = _list_possible_supporters(snapshot, motion, counts[motion.id])
+            item = _build_item(snapshot, motion, counts[motion.id], asked, prior_votes)
             best = nearest[encode_normalized_effect(motion.effect)]
-            found = found._replace(agree=len(best.yes), needed=best.needed, idle=best.idle)
-            yield found if whom else found._replace(requests=(), is_optional=True)
+            item = item._replace(agree=len(best.yes), needed=best.needed, idle=best.idle)
+            yield item if asked else item._replace(requests=(), is_optional=True)
 
 
 def _get_remaining_assents(count: MotionCount) -> tuple[int, int]:
@@ -71,48 +77,50 @@ def _list_possible_supporters(snapshot: CouncilSnapshot, motion: Motion, count: 
     If no signature under the motion counts any more, return only the members whose signature was cancelled by a later
     decision or vote. All members are still asked if the motion admits a council, or a supporter just lost their phone.
     """
-    # the council that asked for a seat is still waiting, even if no one supports it now
+    # A council that asked for a seat is still waiting, even if no one supports it now.
     if count.yes or isinstance(motion.effect, SeatChild):
         return snapshot.members
     others = snapshot.members - {_find_subject_member(motion)}
-    if any(member in others and one not in motion.withdrawn for one, (member, _) in motion.assents.items()):
-        return snapshot.members  # a supporter lost the phone that signed the consent, and did not withdraw it
-    ended = {member for one, (member, _) in motion.assents.items() if snapshot.council.ended(motion, one) is not None}
+    if any(member in others and assent not in motion.withdrawn for assent, (member, _) in motion.assents.items()):
+        return snapshot.members  # A supporter lost the phone that signed the assent, but did not withdraw it.
+    ended = {
+        member for assent, (member, _) in motion.assents.items() if snapshot.council.ended(motion, assent) is not None
+    }
     return frozenset(ended) & snapshot.members
 
 
 def _build_item(
-    snapshot: CouncilSnapshot, motion: Motion, count: MotionCount, whom: MemberSet, answered: PriorVotes
+    snapshot: CouncilSnapshot, motion: Motion, count: MotionCount, asked: MemberSet, prior_votes: PriorVotes
 ) -> PendingItem:
     council, concerned = snapshot.council, _find_subject_member(motion)
-    said = answered.voters_since(motion.id, motion.effect) | set(
+    answered = prior_votes.voters_since(motion.id, motion.effect) | set(
         list_objections(snapshot.service, council, [motion.id])
     )
-    said |= NO_MEMBERS if count.idle else count.yes
+    answered |= NO_MEMBERS if count.idle else count.yes
     if (first := find_prior_join_motion(council, motion)) is not None:
-        said |= council.count(first).yes  # they have answered both, and this motion waits for the first
-    able = snapshot.members - ({concerned} if concerned else set())
-    waits = NO_MEMBERS if count.met else (whom & able) - said
-    words = describe_motion(snapshot.service, council, snapshot.names, motion.effect)
+        answered |= council.count(first).yes  # They have answered both, and this motion waits for the first.
+    eligible = snapshot.members - ({concerned} if concerned else set())
+    awaited = NO_MEMBERS if count.met else (asked & eligible) - answered
+    description = describe_motion(snapshot.service, council, snapshot.names, motion.effect)
     mover = council.membership_of(motion.id)
-    too_few = not waits and not count.met and not council.head.forming
-    final = council.passed(motion.id)
-    sort, by = ("keys", concerned) if isinstance(motion.effect, Rekey) else ("motion", mover)
-    about = [] if concerned is None else [ActionRequest("mine", [concerned], motion.time, mover, words)]
+    too_few = not awaited and not count.met and not council.head.forming
+    has_passed = council.passed(motion.id)
+    kind, by = ("keys", concerned) if isinstance(motion.effect, Rekey) else ("motion", mover)
+    notices = [] if concerned is None else [ActionRequest("mine", [concerned], motion.time, mover, description)]
     return PendingItem(
         format_operation_id(motion.id),
         (
-            *about,
+            *notices,
             ActionRequest("stuck", count.yes, motion.time, by)
             if too_few
-            else ActionRequest(sort, waits, motion.time, by, words),
+            else ActionRequest(kind, awaited, motion.time, by, description),
         ),
         can={
-            "motion.assent": NO_MEMBERS if final else able if count.idle else able - count.yes,
+            "motion.assent": NO_MEMBERS if has_passed else eligible if count.idle else eligible - count.yes,
             "comment.write": snapshot.members,
         },
-        undoable={"motion.assent": NO_MEMBERS if final else count.yes},
-        answered=frozenset(said) & snapshot.members,
+        undoable={"motion.assent": NO_MEMBERS if has_passed else count.yes},
+        answered=frozenset(answered) & snapshot.members,
         participants=count.yes,
         agree=len(count.yes),
         needed=count.needed,
@@ -128,17 +136,17 @@ def _find_subject_member(motion: Motion) -> bytes | None:
     That member's own consent does not count. None for other motions, such as one to adopt a text.
     """
     match motion.effect:
-        case Remove(membership=whom) | Rekey(membership=whom):
-            return whom
-        case Suspend(seat=whom) | Believe(seat=whom):
-            return whom
+        case Remove(membership=member) | Rekey(membership=member):
+            return member
+        case Suspend(seat=member) | Believe(seat=member):
+            return member
     return None
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    """Yield a duty for each office and committee seat that a member holds, for others to deal with if she leaves."""
+    """Yield a duty for each office and committee seat that a member holds, for others to deal with if they leave."""
     for office, holders in snapshot.council.head.offices.items():
-        page, words = f"tasks?task={quote(office)}", format_task(office, snapshot.names.language)
+        page, task_name = f"tasks?task={quote(office)}", format_task(office, snapshot.names.language)
         for member in holders:
             if is_treasurer_office(office):
                 alone = gettext_noop("You are our only treasurer.")
@@ -146,11 +154,13 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
                     member, alone if len(holders) == 1 else gettext_noop("You are one of our treasurers."), page
                 )
             else:
-                yield Responsibility(member, gettext_noop("You have this task: %(words)s"), page, words)
-    for committee, one in snapshot.council.head.committees.items():
+                yield Responsibility(member, gettext_noop("You have this task: %(words)s"), page, task_name)
+    for committee, record in snapshot.council.head.committees.items():
         with_others = gettext_noop("With some others, you decide this for all of us: %(words)s")
-        says = with_others if len(one.members) > 1 else gettext_noop("You alone decide this for all of us: %(words)s")
-        for member in one.members:
+        says = (
+            with_others if len(record.members) > 1 else gettext_noop("You alone decide this for all of us: %(words)s")
+        )
+        for member in record.members:
             yield Responsibility(member, says, f"committee?name={quote(committee)}", committee)
 
 

@@ -62,29 +62,31 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     yield from _list_missing_delegates(snapshot)
     for id in sorted(council.head.parents & service.councils.keys()):
         yield from _list_parent_votes(snapshot, service.councils[id])
-    found = build_endorsements(service, council)
-    for text in found.waits:
+    endorsements = build_endorsements(service, council)
+    for text in endorsements.waits:
         # If the charter sets a period, the teller asks by itself (node/federation/endorsement_ballots.py).
         if text.state == "waits" and not text.notice and text.councils:
-            ask = ActionRequest("ask", snapshot.members, text.since or 0)
-            yield PendingItem(text.subject, (ask,), text.title, can={"ballot.open": snapshot.members})
-    for asked in found.asked:
+            request = ActionRequest("ask", snapshot.members, text.since or 0)
+            yield PendingItem(text.subject, (request,), text.title, can={"ballot.open": snapshot.members})
+    for asked in endorsements.asked:
         text = asked.endorsement
         if (
             not asked.passes
             and text.ballot is not None
             and not snapshot.has_passed(text.deadline or snapshot.valid_until)
         ):
-            said = asked.answer.state != "deciding"
-            ask = ActionRequest("endorse", NO_MEMBERS, words=text.council_name, says=_ANSWER_DISPUTED if said else None)
-            yield _build_instruction_item(snapshot, parse_operation_id(text.ballot), ask, said)._replace(
+            is_decided = asked.answer.state != "deciding"
+            request = ActionRequest(
+                "endorse", NO_MEMBERS, words=text.council_name, says=_ANSWER_DISPUTED if is_decided else None
+            )
+            yield _build_instruction_item(snapshot, parse_operation_id(text.ballot), request, is_decided)._replace(
                 title=text.title, until=text.deadline
             )
     for review in list_reviews(service, council):
         for question in review.questions if review.council == format_operation_id(council.id) else []:
             if question.state == "open":
-                ask = ActionRequest("question", snapshot.members, words=question.text)
-                yield PendingItem(question.question, (ask,), review.words, can={"motion.move": snapshot.members})
+                request = ActionRequest("question", snapshot.members, words=question.text)
+                yield PendingItem(question.question, (request,), review.words, can={"motion.move": snapshot.members})
 
 
 def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -93,42 +95,49 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     There is no item if a new delegate has been proposed already.
     """
     service, council = snapshot.service, snapshot.council
-    moved = [one for one in council.pending().motions.values() if isinstance(one.effect, Mandated)]
+    motions = [motion for motion in council.pending().motions.values() if isinstance(motion.effect, Mandated)]
     # Ignore motions that were superseded, that no one supports any more, or whose mandate would be over.
-    asked = {
-        one.effect.parent
-        for one in moved
-        if not snapshot.has_passed(one.effect.until)
-        and council.count(one).yes
-        and not find_superseded_reason(council, one, snapshot.now)
+    handled = {
+        motion.effect.parent
+        for motion in motions
+        if not snapshot.has_passed(motion.effect.until)
+        and council.count(motion).yes
+        and not find_superseded_reason(council, motion, snapshot.now)
     }
     # No one has to volunteer while a vote to choose the delegate is open.
     for ballot in council.box.running.values():
-        chosen = read_effect(ballot.body.effect)
-        if isinstance(chosen, Mandated | ElectDelegates) and is_open(service, council, ballot):
-            asked.add(chosen.parent)
-    for one in list_mandates(service, council) if council.head.parents - asked else ():
-        parent, can = parse_operation_id(one.parent), {"motion.move": snapshot.members}
-        runs = (
-            one.state == "running"
-            and not one.void
-            and bool(one.delegates)
-            and not snapshot.has_passed((one.until or 0) + 1)
+        effect = read_effect(ballot.body.effect)
+        if isinstance(effect, Mandated | ElectDelegates) and is_open(service, council, ballot):
+            handled.add(effect.parent)
+    for mandate in list_mandates(service, council) if council.head.parents - handled else ():
+        parent, can = parse_operation_id(mandate.parent), {"motion.move": snapshot.members}
+        is_running = (
+            mandate.state == "running"
+            and not mandate.void
+            and bool(mandate.delegates)
+            and not snapshot.has_passed((mandate.until or 0) + 1)
         )
-        if parent in asked:
+        if parent in handled:
             continue
-        if not runs:
-            above = service.councils.get(parent)
-            sort = "joining" if above is None or find_seat(above, council.id) is None else "speaker"
-            yield PendingItem(one.parent, (ActionRequest(sort, snapshot.members, words=one.parent_name),), can=can)
-        elif one.until is not None and snapshot.has_passed(one.until - MANDATE_WARNING_MS):
-            since = max(one.until - MANDATE_WARNING_MS, one.since or 0)
-            yield PendingItem(one.parent, tuple(_build_ending_requests(snapshot, one, since)), until=one.until, can=can)
-        elif is_delegate_key_lost(council, parent):
-            ask = ActionRequest(
-                "speaker", _find_delegate_membership(snapshot, one), words=one.parent_name, says=_DELEGATE_PHONE_LOST
+        if not is_running:
+            parent_council = service.councils.get(parent)
+            kind = "joining" if parent_council is None or find_seat(parent_council, council.id) is None else "speaker"
+            yield PendingItem(
+                mandate.parent, (ActionRequest(kind, snapshot.members, words=mandate.parent_name),), can=can
             )
-            yield PendingItem(one.parent, (ask,), can=can, is_optional=True)
+        elif mandate.until is not None and snapshot.has_passed(mandate.until - MANDATE_WARNING_MS):
+            since = max(mandate.until - MANDATE_WARNING_MS, mandate.since or 0)
+            yield PendingItem(
+                mandate.parent, tuple(_build_ending_requests(snapshot, mandate, since)), until=mandate.until, can=can
+            )
+        elif is_delegate_key_lost(council, parent):
+            request = ActionRequest(
+                "speaker",
+                _find_delegate_membership(snapshot, mandate),
+                words=mandate.parent_name,
+                says=_DELEGATE_PHONE_LOST,
+            )
+            yield PendingItem(mandate.parent, (request,), can=can, is_optional=True)
 
 
 def _build_ending_requests(snapshot: CouncilSnapshot, mandate: MandateAnswer, since: int) -> Iterator[ActionRequest]:
@@ -137,13 +146,13 @@ def _build_ending_requests(snapshot: CouncilSnapshot, mandate: MandateAnswer, si
     mandate: the delegate's term in a parent council.
     since: when members begin to see these requests (ms since 1970).
     """
-    first = mandate.delegates[0]
-    own = _find_delegate_membership(snapshot, mandate)
-    if first.person not in mandate.resting:
-        yield ActionRequest("speaker", own, since, words=mandate.parent_name, says=_ASK_TO_CONTINUE)
-    who = PersonAnswer(name=first.name, person=first.person, membership=None, petname=None, own_name=None)
+    delegate = mandate.delegates[0]
+    membership = _find_delegate_membership(snapshot, mandate)
+    if delegate.person not in mandate.resting:
+        yield ActionRequest("speaker", membership, since, words=mandate.parent_name, says=_ASK_TO_CONTINUE)
+    person = PersonAnswer(name=delegate.name, person=delegate.person, membership=None, petname=None, own_name=None)
     yield ActionRequest(
-        "speaker", snapshot.members - own, since, who, mandate.parent_name, fresh=True, says=_MANDATE_ENDS
+        "speaker", snapshot.members - membership, since, person, mandate.parent_name, fresh=True, says=_MANDATE_ENDS
     )
 
 
@@ -160,7 +169,9 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
     """
     service, council = snapshot.service, snapshot.council
     for ballot in parent.box.running.values():
-        seat = next((member for member, one in ballot.roll.items() if one.seat and one.person == council.id), None)
+        seat = next(
+            (member for member, voter in ballot.roll.items() if voter.seat and voter.person == council.id), None
+        )
         until = ballot.current.deadline
         if seat is None or ballot.drawn or ballot.endorsing:
             continue
@@ -170,26 +181,34 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
         if ballot.body.hidden:
             yield _build_hidden_vote_item(snapshot, parent, ballot, vote)
             continue
-        decided = vote.told is not None or vote.later is not None
+        is_decided = vote.told is not None or vote.later is not None
         # Delegates vote there themselves, so they are never asked for an instruction. Once they have voted, they have
         # answered.
-        speaks = _list_voting_delegates(snapshot, parent, vote)
-        away = bool(speaks) and vote.said is None and speaks <= list_absent_members(council)
+        delegates = _list_voting_delegates(snapshot, parent, vote)
+        is_away = bool(delegates) and vote.said is None and delegates <= list_absent_members(council)
         says = (
-            _ANSWER_DISPUTED if decided else _NO_DELEGATE if vote.delegate is None else _DELEGATE_AWAY if away else None
+            _ANSWER_DISPUTED
+            if is_decided
+            else _NO_DELEGATE
+            if vote.delegate is None
+            else _DELEGATE_AWAY
+            if is_away
+            else None
         )
-        ask = ActionRequest(
+        request = ActionRequest(
             "instruct",
             NO_MEMBERS,
             signed_at(service, parent, ballot.id),
             words=snapshot.names.council(parent.id),
             says=says,
         )
-        found = _build_instruction_item(
-            snapshot, ballot.id, ask, decided, speaks if vote.said is not None else NO_MEMBERS
+        item = _build_instruction_item(
+            snapshot, ballot.id, request, is_decided, delegates if vote.said is not None else NO_MEMBERS
         )
-        yield found._replace(
-            requests=tuple(one._replace(members=frozenset(one.members) - speaks) for one in found.requests),
+        yield item._replace(
+            requests=tuple(
+                request._replace(members=frozenset(request.members) - delegates) for request in item.requests
+            ),
             title=find_ballot_title(service, parent, ballot),
             until=until,
             how=describe_answer_format(get_ballot_question(ballot.body, ballot.charter), len(ballot.roll)),
@@ -203,12 +222,12 @@ def _build_hidden_vote_item(snapshot: CouncilSnapshot, parent: Council, ballot: 
 
     vote: the state of this council's vote in that ballot.
     """
-    whom = snapshot.members - _list_voting_delegates(snapshot, parent, vote)
+    readers = snapshot.members - _list_voting_delegates(snapshot, parent, vote)
     says = _VOTE_MISSING if vote.delegate is None else None
     time, name = signed_at(snapshot.service, parent, ballot.id), snapshot.names.council(parent.id)
     return PendingItem(
         format_operation_id(ballot.id),
-        (ActionRequest("unseen", whom, time, words=name, fresh=True, says=says),),
+        (ActionRequest("unseen", readers, time, words=name, fresh=True, says=says),),
         title=find_ballot_title(snapshot.service, parent, ballot),
         until=ballot.current.deadline,
         is_optional=True,
@@ -226,33 +245,37 @@ def _list_voting_delegates(snapshot: CouncilSnapshot, parent: Council, vote: Sea
     return frozenset(
         who
         for who in snapshot.members
-        if any(above is parent for above, _ in list_delegate_seats(snapshot.service, snapshot.council, who))
+        if any(other is parent for other, _ in list_delegate_seats(snapshot.service, snapshot.council, who))
     )
 
 
 def _build_instruction_item(
-    snapshot: CouncilSnapshot, ballot: bytes, ask: ActionRequest, decided: bool, besides: frozenset[bytes] = NO_MEMBERS
+    snapshot: CouncilSnapshot,
+    ballot: bytes,
+    request: ActionRequest,
+    is_decided: bool,
+    delegates: frozenset[bytes] = NO_MEMBERS,
 ) -> PendingItem:
     """Build the inbox item that asks members how their council should vote in a parent council's ballot.
 
     ballot: the id of that ballot.
-    ask: the request to the members.
-    decided: whether the council has already decided how to vote. The question is then open only if some members propose
-        another vote.
-    besides: members who are not asked, since they have already voted in that ballot as delegates.
+    request: the request to the members.
+    is_decided: whether the council has already decided how to vote. The question is then open only if some members
+        propose another vote.
+    delegates: members who are not asked, since they have already voted in that ballot as delegates.
     """
-    wanted = list_proposed_instructions(snapshot.council, ballot)
-    best = wanted[0] if wanted else None
-    yes = frozenset[bytes]().union(*(one.yes for one in wanted if not one.idle))
-    apart = frozenset[bytes]().union(*(one.apart for one in wanted))
-    answered = (yes - apart) | besides
-    met = any(len(one.yes) >= one.needed and not one.idle for one in wanted)
-    waits = NO_MEMBERS if met or (decided and not wanted) else snapshot.members - answered
+    proposed = list_proposed_instructions(snapshot.council, ballot)
+    best = proposed[0] if proposed else None
+    yes = frozenset[bytes]().union(*(option.yes for option in proposed if not option.idle))
+    apart = frozenset[bytes]().union(*(option.apart for option in proposed))
+    answered = (yes - apart) | delegates
+    is_met = any(len(option.yes) >= option.needed and not option.idle for option in proposed)
+    awaited = NO_MEMBERS if is_met or (is_decided and not proposed) else snapshot.members - answered
     return PendingItem(
         format_operation_id(ballot),
-        (ask._replace(members=waits),),
+        (request._replace(members=awaited),),
         can={"motion.assent": snapshot.members},
-        answered=snapshot.members if decided and not wanted else answered,
+        answered=snapshot.members if is_decided and not proposed else answered,
         agree=0 if best is None else len(best.yes),
         needed=None if best is None else best.needed,
         idle=best is not None and best.idle,

@@ -24,17 +24,17 @@ _CHANGED_SINCE_OBJECTION: Final = gettext_noop("%(name)s changed the text after 
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    council, standings = snapshot.council, ProposalStatuses(snapshot.service, snapshot.council, snapshot.names)
-    quiet = _QuietProposals(snapshot, standings)
+    council, statuses = snapshot.council, ProposalStatuses(snapshot.service, snapshot.council, snapshot.names)
+    quiet = _QuietProposals(snapshot, statuses)
     for proposal in council.talk.proposals.values():
-        if (one := quiet.build_item(proposal)) is not None:
-            yield one
+        if (quick_item := quiet.build_item(proposal)) is not None:
+            yield quick_item
             continue
         adopted = council.head.adopted.get(proposal.id)
         if adopted is None and council.withdrawn(proposal.id):
             continue
         latest = list_latest_versions(council, proposal)
-        if adopted is not None and any(one.id == adopted.version for one in latest):
+        if adopted is not None and any(version.id == adopted.version for version in latest):
             continue
         if is_erased(council, proposal):
             own = NO_MEMBERS if adopted is not None else snapshot.members & {proposal.author}
@@ -44,16 +44,16 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 format_operation_id(proposal.id), can=can, undoable={"proposal.open": own}, is_optional=True
             )
             continue
-        tally = standings.tally(proposal)
-        found = _build_item(snapshot, standings, proposal, latest, tally)
+        tally = statuses.tally(proposal)
+        item = _build_item(snapshot, statuses, proposal, latest, tally)
         if tally.ballot is not None:
             snapshot.has_vote_ended(tally.ballot.current.deadline)
-            found = found._replace(requests=(), is_optional=True)  # everyone is asked to vote instead
-        yield found
+            item = item._replace(requests=(), is_optional=True)  # Everyone is asked to vote instead.
+        yield item
 
 
 _QUIET_ITEM_CACHE: "WeakKeyDictionary[Council, CachedValue[dict[bytes, PendingItem]]]" = WeakKeyDictionary()
-"""The questions on members' first pages about proposals that no one has agreed or objected to, by proposal.
+"""The pending items of proposals that no one has agreed or objected to, by council and proposal.
 
 They are kept while the members stay the same, since their titles are read from the disk.
 """
@@ -66,26 +66,26 @@ class _QuietProposals:
     open proposals are of this kind.
     """
 
-    def __init__(self, snapshot: CouncilSnapshot, standings: ProposalStatuses) -> None:
-        self._look, self._council = snapshot, snapshot.council
+    def __init__(self, snapshot: CouncilSnapshot, statuses: ProposalStatuses) -> None:
+        self._snapshot, self._council = snapshot, snapshot.council
         head = self._council.head
         self._erased = self._council.talk.erasures.keys() | {operation for operation, _ in head.erased}
-        held = snapshot.council.coming().adopted.keys() | snapshot.council.head.adopted.keys()
-        fell = {
+        adopted = snapshot.council.coming().adopted.keys() | snapshot.council.head.adopted.keys()
+        voided = {
             id
-            for id, moved in standings.adoptions.items()
-            if any(_is_motion_void(snapshot.council, fact) for fact in moved)
+            for id, motions in statuses.adoptions.items()
+            if any(_is_motion_void(snapshot.council, fact) for fact in motions)
         }
-        self._awake = (
-            standings.list_active() | list_objected_proposals(snapshot.service, snapshot.council) | held | fell
+        self._active = (
+            statuses.list_active() | list_objected_proposals(snapshot.service, snapshot.council) | adopted | voided
         )
-        self._needed = standings.needed
+        self._needed = statuses.needed
         self._can = dict.fromkeys(("motion.assent", "comment.write", "proposal.amend"), snapshot.members)
         self._can["ballot.open"] = (
             NO_MEMBERS if snapshot.council.head.forming else list_allowed_openers(snapshot.council)
         )
-        self._but = cache(lambda author: snapshot.members - {author})
-        self._back = cache(lambda author: {"proposal.open": snapshot.members & {author}})
+        self._members_except = cache(lambda author: snapshot.members - {author})
+        self._undoable_by = cache(lambda author: {"proposal.open": snapshot.members & {author}})
         self._known = _QUIET_ITEM_CACHE.setdefault(self._council, CachedValue()).of((head.members, self._needed), dict)
 
     def build_item(self, proposal: Proposal) -> PendingItem | None:
@@ -94,33 +94,33 @@ class _QuietProposals:
         It does not apply, for example, if the proposal has several versions, or if someone agreed or objected.
         """
         id, council = proposal.id, self._council
-        if id in self._erased or id in self._awake or len(proposal.versions) > 1 or proposal.withdrawn:
+        if id in self._erased or id in self._active or len(proposal.versions) > 1 or proposal.withdrawn:
             return None
         if id not in proposal.versions or council.box.adopting.get(id) or self._needed <= 1:
             return None
         if id in self._known:
             return self._known[id]
-        whom = self._but(proposal.author)
-        if not whom:
+        asked = self._members_except(proposal.author)
+        if not asked:
             return None
         time = proposal.versions[id].time
-        asks = (
-            ActionRequest("proposal", whom, time, proposal.author, fresh=True),
+        requests = (
+            ActionRequest("proposal", asked, time, proposal.author, fresh=True),
             ActionRequest("changed", NO_MEMBERS, time, proposal.author),
         )
-        called = proposal_title(self._look.service, council, proposal, proposal.versions[id])
-        back = self._back(proposal.author)
-        found = PendingItem(
-            format_operation_id(id), asks, called, can=self._can, undoable=back, agree=0, needed=self._needed
+        title = proposal_title(self._snapshot.service, council, proposal, proposal.versions[id])
+        undoable = self._undoable_by(proposal.author)
+        item = PendingItem(
+            format_operation_id(id), requests, title, can=self._can, undoable=undoable, agree=0, needed=self._needed
         )
-        if called is not None:
-            self._known[id] = found
-        return found
+        if title is not None:
+            self._known[id] = item
+        return item
 
 
 def _build_item(
     snapshot: CouncilSnapshot,
-    standings: ProposalStatuses,
+    statuses: ProposalStatuses,
     proposal: Proposal,
     latest: Sequence[Version],
     tally: ProposalTally,
@@ -128,28 +128,29 @@ def _build_item(
     council, best = snapshot.council, tally.best
     yes = frozenset[bytes]() if best is None or best.idle else best.yes
     answered = yes | _list_objectors(snapshot, latest) | _list_ballot_voters(council, latest)
-    waits = frozenset() if best is not None and best.met else snapshot.members - answered
-    final, holds = _is_final(council, proposal), proposal.id in council.head.adopted  # an earlier version of it
+    awaited = frozenset() if best is not None and best.met else snapshot.members - answered
+    # If the proposal is in force, that is an earlier version of it.
+    is_final, is_in_force = _is_final(council, proposal), proposal.id in council.head.adopted
     # With several versions, members can switch to another one. If one more consent is needed, anyone can give it again.
     agree = NO_MEMBERS if best is None or best.idle or len(latest) > 1 else best.yes
     can = {
-        "motion.assent": NO_MEMBERS if final else snapshot.members - agree,
+        "motion.assent": NO_MEMBERS if is_final else snapshot.members - agree,
         "comment.write": snapshot.members,
         "proposal.amend": snapshot.members,
         "ballot.open": NO_MEMBERS
-        if final or holds or tally.ballot or council.head.forming
+        if is_final or is_in_force or tally.ballot or council.head.forming
         else list_allowed_openers(council),
-        "talk.deed": snapshot.members if holds else NO_MEMBERS,
+        "talk.deed": snapshot.members if is_in_force else NO_MEMBERS,
     }
-    found = PendingItem(
+    item = PendingItem(
         format_operation_id(proposal.id),
         title=proposal_title(snapshot.service, council, proposal),
         can=can,
         undoable={}
-        if final
+        if is_final
         else {
             "motion.assent": NO_MEMBERS if best is None else best.yes,
-            "proposal.open": NO_MEMBERS if holds else snapshot.members & {proposal.author},
+            "proposal.open": NO_MEMBERS if is_in_force else snapshot.members & {proposal.author},
             "proposal.amend": NO_MEMBERS if tally.ballot else _list_latest_editors(snapshot, latest),
         },
         answered=answered & snapshot.members,
@@ -158,31 +159,33 @@ def _build_item(
         needed=tally.needed,
         idle=best is not None and best.idle,
     )
-    if not waits and not (best is not None and best.met) and not council.head.forming:
-        return _build_stuck_item(snapshot, found, proposal, latest)
-    if not found.decides:
-        waits -= _list_silent_authors(council, standings, proposal, latest)
+    if not awaited and not (best is not None and best.met) and not council.head.forming:
+        return _build_stuck_item(snapshot, item, proposal, latest)
+    if not item.decides:
+        awaited -= _list_silent_authors(council, statuses, proposal, latest)
     by, time = latest[-1].author, latest[-1].time
-    agreed = waits & (tally.earlier | (_list_adopters(council, standings, proposal) - {one.author for one in latest}))
+    agreed = awaited & (
+        tally.earlier | (_list_adopters(council, statuses, proposal) - {version.author for version in latest})
+    )
     if best is not None:
         agreed -= best.yes
-    spoke = {
-        who: words for who, words in _find_earlier_comments(snapshot, proposal, latest).items() if who in waits - agreed
+    comments = {
+        who: text for who, text in _find_earlier_comments(snapshot, proposal, latest).items() if who in awaited - agreed
     }
-    again = [
+    repeat_requests = [
         ActionRequest(
             "changed",
             [who],
             time,
             by,
-            words,
-            says=_CHANGED_SINCE_COMMENT if parse_objection(words) is None else _CHANGED_SINCE_OBJECTION,
+            text,
+            says=_CHANGED_SINCE_COMMENT if parse_objection(text) is None else _CHANGED_SINCE_OBJECTION,
         )
-        for who, words in spoke.items()
+        for who, text in comments.items()
     ]
-    fresh = not found.decides  # members whose consent would decide it are asked until they answer
-    rest = ActionRequest("proposal", waits - agreed - spoke.keys(), time, by, fresh=fresh)
-    return found._replace(requests=(rest, ActionRequest("changed", agreed, time, by), *again))
+    fresh = not item.decides  # Members whose consent would decide it are asked until they answer.
+    first_request = ActionRequest("proposal", awaited - agreed - comments.keys(), time, by, fresh=fresh)
+    return item._replace(requests=(first_request, ActionRequest("changed", agreed, time, by), *repeat_requests))
 
 
 def _list_latest_editors(snapshot: CouncilSnapshot, latest: Sequence[Version]) -> MemberSet:
@@ -190,7 +193,7 @@ def _list_latest_editors(snapshot: CouncilSnapshot, latest: Sequence[Version]) -
 
     They can undo their amendment, which restores the previous text.
     """
-    return snapshot.members & {one.author for one in latest if one.replaces is not None}
+    return snapshot.members & {version.author for version in latest if version.replaces is not None}
 
 
 def _is_final(council: Council, proposal: Proposal) -> bool:
@@ -205,36 +208,36 @@ def _build_stuck_item(
 
     The item then asks the authors to amend or withdraw the proposal. If they have left, it asks the supporters.
     """
-    wrote = snapshot.members & {proposal.versions[proposal.id].author, *(one.author for one in latest)}
-    best = wrote or item.answered - _list_objectors(snapshot, latest)
+    authors = snapshot.members & {proposal.versions[proposal.id].author, *(version.author for version in latest)}
+    asked = authors or item.answered - _list_objectors(snapshot, latest)
     # If no current member wrote or supports it, no one is asked: it is as good as withdrawn.
     return item._replace(
-        requests=(ActionRequest("stuck", best, latest[-1].time, latest[-1].author),), is_optional=not best
+        requests=(ActionRequest("stuck", asked, latest[-1].time, latest[-1].author),), is_optional=not asked
     )
 
 
 def _list_objectors(snapshot: CouncilSnapshot, latest: Sequence[Version]) -> MemberSet:
-    return frozenset(list_objections(snapshot.service, snapshot.council, [one.id for one in latest]))
+    return frozenset(list_objections(snapshot.service, snapshot.council, [version.id for version in latest]))
 
 
 def _list_ballot_voters(council: Council, latest: Sequence[Version]) -> MemberSet:
     """Return the members who voted, in any way, in a ballot on adopting one of a proposal's `latest` versions."""
-    ballots = (council.box.ballots[id] for one in latest for id in council.box.adopting.get(one.id, ()))
+    ballots = (council.box.ballots[id] for version in latest for id in council.box.adopting.get(version.id, ()))
     return frozenset(cast.voter for ballot in ballots for cast in ballot.casts.values())
 
 
 def _list_silent_authors(
-    council: Council, standings: ProposalStatuses, proposal: Proposal, latest: Sequence[Version]
+    council: Council, statuses: ProposalStatuses, proposal: Proposal, latest: Sequence[Version]
 ) -> MemberSet:
     """Return the members who wrote one of a proposal's latest versions, but never signed their consent to any of them.
 
     These members know the text already.
     """
-    texts, pending = {one.id for one in latest}, council.pending().motions
-    about = [fact for fact in standings.adoptions.get(proposal.id, ()) if get_adoption(fact).version in texts]
-    gave = {member for fact in about if fact.id in pending for member, _ in pending[fact.id].assents.values()}
-    gave |= {fact.membership for fact in about if fact.membership and _is_motion_void(council, fact)}
-    return frozenset(one.author for one in latest) - gave
+    version_ids, pending = {version.id for version in latest}, council.pending().motions
+    adoptions = [fact for fact in statuses.adoptions.get(proposal.id, ()) if get_adoption(fact).version in version_ids]
+    signers = {member for fact in adoptions if fact.id in pending for member, _ in pending[fact.id].assents.values()}
+    signers |= {fact.membership for fact in adoptions if fact.membership and _is_motion_void(council, fact)}
+    return frozenset(version.author for version in latest) - signers
 
 
 def _is_motion_void(council: Council, fact: GoverningOperation) -> bool:
@@ -242,15 +245,15 @@ def _is_motion_void(council: Council, fact: GoverningOperation) -> bool:
     return fact.id not in council.settled and fact.id not in council.pending().motions
 
 
-def _list_adopters(council: Council, standings: ProposalStatuses, proposal: Proposal) -> MemberSet:
+def _list_adopters(council: Council, statuses: ProposalStatuses, proposal: Proposal) -> MemberSet:
     """Return the members whose consent adopted the version of a proposal that is now in force. Empty if none is."""
     adopted = council.head.adopted.get(proposal.id)
     if adopted is None:
         return frozenset()
-    settled = [council.settled.get(fact.id) for fact in standings.adoptions.get(proposal.id, ())]
-    effects = [one[1] for one in settled if one is not None and one[1].get("version") == adopted.version]
-    who = (council.membership_of(assent) for one in effects for assent in one.get("assents", ()))
-    return frozenset(one for one in who if one is not None)
+    settled = [council.settled.get(fact.id) for fact in statuses.adoptions.get(proposal.id, ())]
+    effects = [entry[1] for entry in settled if entry is not None and entry[1].get("version") == adopted.version]
+    members = (council.membership_of(assent) for effect in effects for assent in effect.get("assents", ()))
+    return frozenset(member for member in members if member is not None)
 
 
 def _find_earlier_comments(
@@ -262,19 +265,19 @@ def _find_earlier_comments(
 
     latest: the latest versions.
     """
-    talk, now = snapshot.council.talk, {one.id for one in latest}
-    known = {one.author for one in latest}
-    known |= {talk.remarks[id].author for one in now for id in talk.thread.get(one, ())}
-    found = dict[bytes, str]()
-    for version in proposal.ordered() if len(proposal.versions) > len(now) else ():
-        for id in talk.thread.get(version.id, ()) if version.id not in now else ():
-            said = talk.remarks[id]
-            words = None if said.author in known else comment_text(snapshot.service, snapshot.council, id)
-            if words is not None and (
-                parse_objection(words) is not None or parse_objection(found.get(said.author)) is None
+    talk, latest_ids = snapshot.council.talk, {version.id for version in latest}
+    up_to_date = {version.author for version in latest}
+    up_to_date |= {talk.remarks[id].author for version_id in latest_ids for id in talk.thread.get(version_id, ())}
+    comments = dict[bytes, str]()
+    for version in proposal.ordered() if len(proposal.versions) > len(latest_ids) else ():
+        for id in talk.thread.get(version.id, ()) if version.id not in latest_ids else ():
+            remark = talk.remarks[id]
+            text = None if remark.author in up_to_date else comment_text(snapshot.service, snapshot.council, id)
+            if text is not None and (
+                parse_objection(text) is not None or parse_objection(comments.get(remark.author)) is None
             ):
-                found[said.author] = words
-    return found
+                comments[remark.author] = text
+    return comments
 
 
 FEATURE: Final = Feature(

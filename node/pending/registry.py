@@ -72,26 +72,26 @@ class OpenRequests(NamedTuple):
 
 
 _ITEM_CACHE: "WeakKeyDictionary[object, dict[tuple[object, ...], _CachedItems]]" = WeakKeyDictionary()
-"""The pending items (votes, questions and tasks) of councils, by the service's `changed` event. After each change, that
-is a new event.
-"""
+"""The cached pending items of councils, keyed by the service's `changed` event, which each change replaces."""
 
 
 @cache
 def load_features() -> Mapping[str, Feature]:
     """Return what each module in `node/pending/` and each feature's `pending.py` declares, by the module's name."""
-    house = [import_module(f"{node.pending.__name__}.{one.name}") for one in iter_modules(node.pending.__path__)]
+    core_modules = [
+        import_module(f"{node.pending.__name__}.{module.name}") for module in iter_modules(node.pending.__path__)
+    ]
     return {
-        one.__name__: one.FEATURE
-        for one in (*house, *node_features.feature_modules("pending"))
-        if hasattr(one, "FEATURE")
+        module.__name__: module.FEATURE
+        for module in (*core_modules, *node_features.feature_modules("pending"))
+        if hasattr(module, "FEATURE")
     }
 
 
 @cache
 def load_item_kinds() -> Mapping[str, ItemKind]:
     """Return each kind of vote, question or task that the page "Now" can list, by its name."""
-    return {name: sort for feature in load_features().values() for name, sort in feature.item_kinds.items()}
+    return {name: kind for feature in load_features().values() for name, kind in feature.item_kinds.items()}
 
 
 def list_pending_items(
@@ -122,12 +122,12 @@ def get_member_actions(
     id: the item's id in the API.
     me: the id of the membership.
     """
-    found = _load_items(service, council, zone)
-    every = [found.open[place] for place in found.by_id.get(id, ())]
+    cached = _load_items(service, council, zone)
+    items = [cached.open[index] for index in cached.by_id.get(id, ())]
     return MemberActions(
-        frozenset(deed for one in every for deed, who in one.can.items() if me in who),
-        frozenset(deed for one in every for deed, who in one.undoable.items() if me in who),
-        tuple(ask.kind for one in every for ask in one.requests if me in ask.members),
+        frozenset(action for item in items for action, members in item.can.items() if me in members),
+        frozenset(action for item in items for action, members in item.undoable.items() if me in members),
+        tuple(request.kind for item in items for request in item.requests if me in request.members),
     )
 
 
@@ -143,47 +143,43 @@ def find_open_requests(
     seen: when the member last looked, ms.
     only: if given, return all items of these kinds (`ItemKind`) instead, whatever their age.
     """
-    found = _load_items(service, council, zone)
+    cached = _load_items(service, council, zone)
     if only is not None:
-        places = sorted({place for sort in only for place in found.by_sort.get(sort, ())})
+        indexes = sorted({index for kind in only for index in cached.by_sort.get(kind, ())})
     else:
-        new = found.fresh[bisect_left(found.fresh, (seen + 1, 0)) :]
-        places = sorted([*found.asking, *(place for _, place in new)])
-    return OpenRequests([found.open[place] for place in places], found.told)
+        news = cached.fresh[bisect_left(cached.fresh, (seen + 1, 0)) :]
+        indexes = sorted([*cached.asking, *(index for _, index in news)])
+    return OpenRequests([cached.open[index] for index in indexes], cached.told)
 
 
 def _load_items(service: CouncilService, council: Council, zone: tzinfo | None) -> _CachedItems:
-    kept, now, size, language = (
+    by_key, now, size, language = (
         _ITEM_CACHE.setdefault(service.changed, {}),
         service.clock(),
         len(council),
         audience_language(service),
     )
-    place = (
-        council.id,
-        zone,
-        language.code,
-        language.is_precise,
-    )  # in precise languages, texts have the names that this home gives people
-    found = kept.get(place)
-    if found is None or found.size != size or not found.since <= now < found.until:
+    # In a precise language, texts contain the names that this node's users have given people.
+    key = (council.id, zone, language.code, language.is_precise)
+    cached = by_key.get(key)
+    if cached is None or cached.size != size or not cached.since <= now < cached.until:
         snapshot = CouncilSnapshot(service, council, zone)
-        every = tuple(_collect(snapshot, "list_items"))
-        fresh, asks, by_sort = list[tuple[int, int]](), list[int](), defaultdict[str, list[int]](list)
+        items = tuple(_collect(snapshot, "list_items"))
+        fresh, asking, by_kind = list[tuple[int, int]](), list[int](), defaultdict[str, list[int]](list)
         by_id = defaultdict[str, list[int]](list)
-        for number, one in enumerate(every):
-            by_id[one.id].append(number)
-            some = [ask for ask in one.requests if ask.members]
-            for ask in some:
-                by_sort[ask.kind].append(number)
-            if some and all(ask.fresh for ask in some):
-                fresh.append((max(ask.time for ask in some), number))
-            elif some:
-                asks.append(number)
-        found = kept[place] = _CachedItems(
-            size, snapshot.now, snapshot.valid_until, every, sorted(fresh), asks, dict(by_sort), dict(by_id), {}
+        for index, item in enumerate(items):
+            by_id[item.id].append(index)
+            requests = [request for request in item.requests if request.members]
+            for request in requests:
+                by_kind[request.kind].append(index)
+            if requests and all(request.fresh for request in requests):
+                fresh.append((max(request.time for request in requests), index))
+            elif requests:
+                asking.append(index)
+        cached = by_key[key] = _CachedItems(
+            size, snapshot.now, snapshot.valid_until, items, sorted(fresh), asking, dict(by_kind), dict(by_id), {}
         )
-    return found
+    return cached
 
 
 def list_responsibilities(
@@ -191,7 +187,7 @@ def list_responsibilities(
 ) -> Iterator[Responsibility]:
     """Yield the future duties of a council's current members, such as shifts and offices."""
     snapshot = CouncilSnapshot(service, council, zone)
-    yield from (one for one in _collect(snapshot, "list_responsibilities") if one.who in snapshot.members)
+    yield from (duty for duty in _collect(snapshot, "list_responsibilities") if duty.who in snapshot.members)
 
 
 def list_debts(service: CouncilService, council: Council, me: Membership | None = None) -> Iterator[Debt]:
@@ -200,20 +196,20 @@ def list_debts(service: CouncilService, council: Council, me: Membership | None 
     me: only what this member owes or is owed.
     """
     snapshot = CouncilSnapshot(service, council, me=me)
-    yield from (one for one in _collect(snapshot, "list_debts") if me is None or me in (one.who, one.whom))
+    yield from (debt for debt in _collect(snapshot, "list_debts") if me is None or me in (debt.who, debt.whom))
 
 
 def _collect(
-    snapshot: CouncilSnapshot, what: Literal["list_items", "list_responsibilities", "list_debts"]
+    snapshot: CouncilSnapshot, method: Literal["list_items", "list_responsibilities", "list_debts"]
 ) -> list[Any]:
     """Collect a council's open votes and tasks (pending items), responsibilities or debts from all features.
 
     If a feature raises an exception, that is logged and counted, and the feature is skipped.
 
-    what: the name of the function of `Feature` to call.
+    method: the name of the function of `Feature` to call.
     """
-    found = list[Any]()
+    results = list[Any]()
     for name, feature in load_features().items():
-        with snapshot.service.faults.isolate("features", f"{what} of {name}"):
-            found.extend(getattr(feature, what)(snapshot))
-    return found
+        with snapshot.service.faults.isolate("features", f"{method} of {name}"):
+            results.extend(getattr(feature, method)(snapshot))
+    return results

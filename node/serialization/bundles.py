@@ -86,42 +86,44 @@ def list_missing(council: Council, have: Iterable[bytes]) -> list[bytes]:
     have: the ids of its latest operations. It also has everything on which these build.
     """
     dag = council.dag
-    todo = [row for row in map(dag.rows.get, have) if row is not None]
-    known = set(todo)
-    while todo:
-        for dep in dag.deps(todo.pop()):
+    stack = [row for row in map(dag.rows.get, have) if row is not None]
+    known = set(stack)
+    while stack:
+        for dep in dag.deps(stack.pop()):
             if dep not in known:
                 known.add(dep)
-                todo.append(dep)
+                stack.append(dep)
     return [dag.ids[row] for row in dag.kept_rows() if row not in known]
 
 
-def add_dependencies(service: CouncilService, council: Council, operations: Iterable[bytes], room: int) -> list[bytes]:
-    """Return the ids of `operations`, plus as many of their dependencies as fit into a bundle file of `room` bytes.
+def add_dependencies(
+    service: CouncilService, council: Council, operations: Iterable[bytes], max_bytes: int
+) -> list[bytes]:
+    """Return the ids of `operations`, plus as many of their dependencies as fit into a bundle file of `max_bytes`.
 
     Operations by the same authors are added first, then the latest ones by others that no signed state (epoch) of the
     council contains yet, since other nodes may lack them. The result is in the log's `(depth, id)` order.
     """
     dag = council.dag
     rows = {dag.rows[id] for id in operations if id in council}
-    own = {dag.standing[row] for row in rows}
-    room -= len(pack_header(BundleHeader(council.id, 1 << 16, tuple(council.heads()))))
-    todo, seen, chosen = [(0, 0, row) for row in rows], set(rows), []
-    while todo:
-        rank, _, row = heappop(todo)
+    authors = {dag.standing[row] for row in rows}
+    max_bytes -= len(pack_header(BundleHeader(council.id, 1 << 16, tuple(council.heads()))))
+    heap, seen, chosen = [(0, 0, row) for row in rows], set(rows), []
+    while heap:
+        rank, _, row = heappop(heap)
         envelope = service.find_envelope(council.id, dag.ids[row])
-        assert envelope is not None  # it is in the log
+        assert envelope is not None  # The operation is in the log.
         size = len(pack_envelope(envelope))
-        if rank and size > room:
+        if rank and size > max_bytes:
             continue
-        room -= size
+        max_bytes -= size
         chosen.append(row)
         for dep in set(dag.deps(row)) - seen:
             seen.add(dep)
-            if dag.standing[dep] in own:
-                heappush(todo, (1, -dag.depth[dep], dep))
+            if dag.standing[dep] in authors:
+                heappush(heap, (1, -dag.depth[dep], dep))
             elif dag.absorbed[dep] == NOT_ABSORBED:
-                heappush(todo, (2, -dag.depth[dep], dep))
+                heappush(heap, (2, -dag.depth[dep], dep))
     return [dag.ids[row] for row in sorted(chosen, key=lambda row: (dag.depth[row], dag.ids[row]))]
 
 
@@ -153,8 +155,8 @@ def pack_join_requests(council: bytes, requests: Iterable[bytes]) -> bytes:
     requests: the encoded envelopes of the requests.
     """
     envelopes = [decode_envelope(request) for request in requests]
-    head = BundleHeader(council, len(envelopes), tuple(envelope.operation.id for envelope in envelopes))
-    return b"".join([pack_header(head), *map(pack_envelope, envelopes)])
+    header = BundleHeader(council, len(envelopes), tuple(envelope.operation.id for envelope in envelopes))
+    return b"".join([pack_header(header), *map(pack_envelope, envelopes)])
 
 
 def format_slip(bundle: bytes) -> str:
@@ -170,11 +172,11 @@ def parse_slip(text: str) -> bytes:
     return _decode_text(SLIP_PREFIX, text, "a slip")
 
 
-def _decode_text(head: str, text: str, what: str) -> bytes:
+def _decode_text(prefix: str, text: str, description: str) -> bytes:
     compact = "".join(filter(str.isalnum, text))
-    if not compact.startswith(head):
-        raise Malformed("slip", f"This is not {what}, which would start with '{head}'.")
+    if not compact.startswith(prefix):
+        raise Malformed("slip", f"This is not {description}, which would start with '{prefix}'.")
     if len(compact) > 2 * MAX_SLIP_BYTES:
-        raise Malformed("slip", f"This is too long to be {what}.")
-    words = "The text has a typing error. Copy all of it again, and put it in quotes if it has several lines."
-    return decode_checksummed(head, compact, Malformed("slip-checksum", words))
+        raise Malformed("slip", f"This is too long to be {description}.")
+    message = "The text has a typing error. Copy all of it again, and put it in quotes if it has several lines."
+    return decode_checksummed(prefix, compact, Malformed("slip-checksum", message))

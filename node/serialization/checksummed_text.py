@@ -9,27 +9,27 @@ from protocol.ids import b58decode, b58encode
 _CHECKSUM_BYTES: Final = 4
 
 
-def encode_checksummed(head: str, data: bytes) -> str:
+def encode_checksummed(prefix: str, data: bytes) -> str:
     """Return bytes as a text to copy, with a checksum.
 
-    head: the word with which this type of text begins.
+    prefix: the word with which this type of text begins.
     """
-    return head + b58encode(data + _compute_checksum(head, data))
+    return prefix + b58encode(data + _compute_checksum(prefix, data))
 
 
-def decode_checksummed(head: str, text: str, mistyped: Malformed) -> bytes:
+def decode_checksummed(prefix: str, text: str, mistyped: Malformed) -> bytes:
     """Verify the checksum of a text from `encode_checksummed`, and return the bytes that the text encodes.
 
-    head: the word with which `text` begins, such as `mootslip1`.
+    prefix: the word with which `text` begins, such as `mootslip1`.
     text: the whole text, without spaces.
     mistyped: the error to raise if the checksum does not match, because a letter is wrong or missing.
     """
-    whole = b58decode(text[len(head) :])
-    data, check = whole[:-_CHECKSUM_BYTES], whole[-_CHECKSUM_BYTES:]
-    if _compute_checksum(head, data) != check:
+    decoded = b58decode(text[len(prefix) :])
+    data, checksum = decoded[:-_CHECKSUM_BYTES], decoded[-_CHECKSUM_BYTES:]
+    if _compute_checksum(prefix, data) != checksum:
         raise mistyped
     return data
 
 
-def _compute_checksum(head: str, data: bytes) -> bytes:
-    return sha256(head.encode() + data).digest()[:_CHECKSUM_BYTES]
+def _compute_checksum(prefix: str, data: bytes) -> bytes:
+    return sha256(prefix.encode() + data).digest()[:_CHECKSUM_BYTES]

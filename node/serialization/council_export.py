@@ -12,4 +12,4 @@ def pack_council(service: CouncilService, council: Council) -> Iterator[bytes]:
     """Yield the whole log of a council in pieces, in the format of `node.serialization.log_export`."""
     head = LogHead(council.id, len(council), council.digest())
     envelopes = service.list_envelopes(council.id)
-    return pack_log(head, ((each, pack_large_attachments(service, council.id, each)) for each in envelopes))
+    return pack_log(head, ((envelope, pack_large_attachments(service, council.id, envelope)) for envelope in envelopes))

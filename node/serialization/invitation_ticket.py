@@ -46,8 +46,8 @@ _RULES_VERSIONS: Final = {
 _ALPHABET: Final = "0123456789abcdefghjkmnpqrstvwxyz"
 # Letters that are easily confused have the same value.
 _LETTER_VALUES: Final = {letter: value for value, letter in enumerate(_ALPHABET)} | {"o": 0, "i": 1, "l": 1}
-_CHECKSUM_BYTES: Final = 5  # bytes: one wrong ticket in 2^40 is accepted
-_MAX_TICKET_BYTES: Final = 4096  # bytes
+_CHECKSUM_BYTES: Final = 5  # One mistyped ticket in 2^40 passes the check.
+_MAX_TICKET_BYTES: Final = 4096
 _LENGTH_LETTERS: Final = 4
 _MAX_ADDRESS_LETTERS: Final = 224
 """The highest total length of one node's addresses in a ticket (an invitation to join a council), in characters.
@@ -114,7 +114,7 @@ class Ticket:
             ]
         )
         try:
-            _decode(data)
+            _decode_ticket(data)
         except Malformed as error:
             raise Misuse(error.message) from error
         return data
@@ -136,23 +136,23 @@ def select_addresses(key: bytes, addresses: Iterable[str]) -> tuple[str, ...]:
 
     key: the node's key.
     """
-    out: list[str] = []
+    selected: list[str] = []
     for address in addresses:
         with contextlib.suppress(Malformed):
-            room = len(out) < MAX_ADDRESSES and len("".join(out) + address) <= _MAX_ADDRESS_LETTERS
-            if room and parse_address(address).peer in (None, key):
-                out.append(address)
-    return tuple(out)
+            fits = len(selected) < MAX_ADDRESSES and len("".join(selected) + address) <= _MAX_ADDRESS_LETTERS
+            if fits and parse_address(address).peer in (None, key):
+                selected.append(address)
+    return tuple(selected)
 
 
 def format_ticket(ticket: Ticket) -> str:
     """Return the ticket (an invitation to join a council) as a text, `moot1...`, without spaces."""
     data = ticket.encode()
     data += sha256(_PREFIX.encode() + data).digest()[:_CHECKSUM_BYTES]
-    letters = len(data) * 8 // 5 + (1 if len(data) * 8 % 5 else 0)
-    number = int.from_bytes(data, "big") << (letters * 5 - len(data) * 8)
-    body = "".join([_ALPHABET[number >> 5 * (letters - 1 - place) & 31] for place in range(letters)])
-    length = "".join([_ALPHABET[letters >> 5 * place & 31] for place in range(_LENGTH_LETTERS - 1, -1, -1)])
+    letter_count = len(data) * 8 // 5 + (1 if len(data) * 8 % 5 else 0)
+    number = int.from_bytes(data, "big") << (letter_count * 5 - len(data) * 8)
+    body = "".join([_ALPHABET[number >> 5 * (letter_count - 1 - index) & 31] for index in range(letter_count)])
+    length = "".join([_ALPHABET[letter_count >> 5 * index & 31] for index in range(_LENGTH_LETTERS - 1, -1, -1)])
     return _PREFIX + length + body
 
 
@@ -161,10 +161,10 @@ def parse_ticket(text: str) -> Ticket:
     if len(text) > 4 * _MAX_TICKET_BYTES:
         raise Malformed("ticket", "This is too long to be an invitation. Enter only the invitation.")
     compact = "".join(filter(str.isalnum, text.lower()))
-    head = compact[: len(_PREFIX)].replace("0", "o").replace("l", "1").replace("i", "1")
-    if head != _PREFIX and head.startswith("moot") and head[4:].isdigit():
+    prefix = compact[: len(_PREFIX)].replace("0", "o").replace("l", "1").replace("i", "1")
+    if prefix != _PREFIX and prefix.startswith("moot") and prefix[4:].isdigit():
         raise _build_version_error()
-    if head != _PREFIX:
+    if prefix != _PREFIX:
         raise Malformed("ticket", "This is not an invitation. Invitations start with 'moot1'.")
     values = []
     for letter in compact[len(_PREFIX) :]:
@@ -178,21 +178,24 @@ def parse_ticket(text: str) -> Ticket:
     for value in values[:_LENGTH_LETTERS]:
         length = length << 5 | value
     if len(body) != length:
-        wrong = "Part of the invitation is missing" if len(body) < length else "The invitation has too many characters"
+        problem = (
+            "Part of the invitation is missing" if len(body) < length else "The invitation has too many characters"
+        )
         raise Malformed(
-            "ticket-length", f"{wrong}. Copy it from 'moot1' to the end, and put it in quotes if it has several lines."
+            "ticket-length",
+            f"{problem}. Copy it from 'moot1' to the end, and put it in quotes if it has several lines.",
         )
     number = 0
     for value in body:
         number = number << 5 | value
     size = length * 5 // 8
     data = (number >> length * 5 - size * 8).to_bytes(size, "big")
-    data, check = data[:-_CHECKSUM_BYTES], data[-_CHECKSUM_BYTES:]
-    if sha256(_PREFIX.encode() + data).digest()[:_CHECKSUM_BYTES] != check:
+    data, checksum = data[:-_CHECKSUM_BYTES], data[-_CHECKSUM_BYTES:]
+    if sha256(_PREFIX.encode() + data).digest()[:_CHECKSUM_BYTES] != checksum:
         raise Malformed(
             "ticket-checksum", "The ticket has a typing error. Compare it letter by letter, or copy it again."
         )
-    return _decode(data)
+    return _decode_ticket(data)
 
 
 def qr_text(ticket: Ticket, *, quiet: int = 2) -> str:
@@ -220,13 +223,13 @@ def qr_png(ticket: Ticket) -> bytes:
 
 
 def _make_qr_code(ticket: Ticket) -> "segno.QRCode":
-    import segno  # imported here since it is rarely needed
+    import segno  # Imported here, since it is rarely needed.
 
     # Capital letters and digits take 5.5 bits each in a QR code, small letters 8.
     return segno.make_qr(format_ticket(ticket).upper(), error="l", boost_error=True)
 
 
-def _decode(data: bytes) -> Ticket:
+def _decode_ticket(data: bytes) -> Ticket:
     value = decode(data, _MAX_TICKET_BYTES)
     if (
         type(value) is not list

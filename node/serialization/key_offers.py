@@ -20,7 +20,7 @@ from protocol.errors import Malformed
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, verify
 from protocol.light_client.mandate import Delegate
 
-_MAX_OFFER_BYTES: Final = 4096  # bytes
+_MAX_OFFER_BYTES: Final = 4096
 _MAX_ADDRESSES: Final = 16
 _MAX_NODES: Final = 8
 _MAX_PIECES: Final = 40
@@ -67,23 +67,25 @@ class DeviceOffer:
         Raises `Malformed` if it is something else, was mistyped, or has invalid signatures.
         """
         value = _decode_text(_DEVICE_PREFIX, "a device offer", text)
-        if len(value) != 8 or not _all_bytes(value[:3], 32) or not _all_bytes(value[3:5], 64):
+        if len(value) != 8 or not _are_bytes(value[:3], 32) or not _are_bytes(value[3:5], 64):
             raise _build_content_error("a device offer")
         *keys, node, node_possession, addresses = value
-        if node is not None and not (_all_bytes([node], 32) and _all_bytes([node_possession], 64)):
+        if node is not None and not (_are_bytes([node], 32) and _are_bytes([node_possession], 64)):
             raise _build_content_error("a device offer")
         if not _are_addresses(addresses):
             raise _build_content_error("a device offer")
         membership, person, device, grant, possession = keys
-        listed = (node, node_possession, tuple(addresses)) if node is not None else (None, None, ())
-        offer = cls(membership, person, device, grant, possession, *listed)
+        node_fields = (node, node_possession, tuple(addresses)) if node is not None else (None, None, ())
+        offer = cls(membership, person, device, grant, possession, *node_fields)
         message = enrolment_message(offer.membership, offer.person, offer.device)
-        proven = verify(offer.person, ENROLMENT_DOMAIN, message, offer.grant) and verify(
+        is_valid = verify(offer.person, ENROLMENT_DOMAIN, message, offer.grant) and verify(
             offer.device, POSSESSION_DOMAIN, message, offer.possession
         )
-        if proven and offer.node is not None and offer.node_possession is not None:
-            proven = verify(offer.node, NODE_DOMAIN, node_message(offer.membership, offer.node), offer.node_possession)
-        if not proven:
+        if is_valid and offer.node is not None and offer.node_possession is not None:
+            is_valid = verify(
+                offer.node, NODE_DOMAIN, node_message(offer.membership, offer.node), offer.node_possession
+            )
+        if not is_valid:
             raise _build_content_error("a device offer")
         return offer
 
@@ -112,7 +114,7 @@ class TellerOffer:
         Raises `Malformed` if it is something else, was mistyped, or is not signed by its key.
         """
         value = _decode_text(_TELLER_PREFIX, "a teller offer", text)
-        if len(value) != 5 or not _all_bytes(value[:3], 32) or not _all_bytes(value[3:4], 64):
+        if len(value) != 5 or not _are_bytes(value[:3], 32) or not _are_bytes(value[3:4], 64):
             raise _build_content_error("a teller offer")
         addresses = value[4]
         if not _are_addresses(addresses):
@@ -134,9 +136,10 @@ class DelegateOffer:
 
     def text(self) -> str:
         """Return this offer to represent a council as a text, `mootdelegate1...`."""
-        one = self.delegate
+        delegate = self.delegate
         return _encode_text(
-            DELEGATE_PREFIX, [self.child, self.parent, one.person, one.device, one.grant, one.possession, self.name]
+            DELEGATE_PREFIX,
+            [self.child, self.parent, delegate.person, delegate.device, delegate.grant, delegate.possession, self.name],
         )
 
     @classmethod
@@ -149,8 +152,8 @@ class DelegateOffer:
         value = _decode_text(DELEGATE_PREFIX, "a delegate's offer", text)
         if (
             len(value) != 7
-            or not _all_bytes(value[:4], 32)
-            or not _all_bytes(value[4:6], 64)
+            or not _are_bytes(value[:4], 32)
+            or not _are_bytes(value[4:6], 64)
             or type(value[6]) is not str
         ):
             raise _build_content_error("a delegate's offer")
@@ -198,9 +201,11 @@ class DevicePass:
 
         Raises `Malformed` if it is something else, or was mistyped.
         """
-        newer = next((age for age, head in enumerate(_PASS_PREFIXES) if _remove_separators(text).startswith(head)), 0)
+        newer = next(
+            (index for index, prefix in enumerate(_PASS_PREFIXES) if _remove_separators(text).startswith(prefix)), 0
+        )
         value = _decode_text(_PASS_PREFIXES[newer], "a pass", text)
-        if len(value) != 7 or not _all_bytes([value[0], *value[2:5]], 32) or type(value[1]) is not str:
+        if len(value) != 7 or not _are_bytes([value[0], *value[2:5]], 32) or type(value[1]) is not str:
             raise _build_content_error("a pass")
         council, name, membership, device, operation, depth, nodes = value
         if type(depth) is not int or depth < 0:
@@ -209,9 +214,7 @@ class DevicePass:
 
     @staticmethod
     def is_pass(text: str) -> bool:
-        """Return whether a text begins like a device pass, with which a new device gets a council's log, and not like
-        an invitation.
-        """
+        """Return whether a text begins like a device pass rather than an invitation."""
         return _remove_separators(text).startswith(_PASS_PREFIXES)
 
 
@@ -240,7 +243,7 @@ class CouncilAddress:
         Raises `Malformed` if it is something else, or was mistyped.
         """
         value = _decode_text(WAY_PREFIX, "an invitation to a common council", text)
-        if len(value) != 3 or not _all_bytes(value[:1], 32) or type(value[1]) is not str:
+        if len(value) != 3 or not _are_bytes(value[:1], 32) or type(value[1]) is not str:
             raise _build_content_error("an invitation to a common council")
         council, name, nodes = value
         return cls(council, name, _read_nodes(nodes, "an invitation to a common council"))
@@ -251,12 +254,12 @@ def parse_seat_invitation(letter: str) -> tuple[CouncilAddress, str]:
 
     These are the parent's address and the text before it. Raises `Malformed` if the letter contains no address.
     """
-    words, head, rest = letter.partition(WAY_PREFIX)
-    parts = (head + rest).split()
-    for number in range(1, min(len(parts), _MAX_PIECES) + 1):  # a mail program may have broken it into lines
+    intro, prefix, rest = letter.partition(WAY_PREFIX)
+    parts = (prefix + rest).split()
+    for count in range(1, min(len(parts), _MAX_PIECES) + 1):  # A mail program may have wrapped the address.
         with contextlib.suppress(Malformed):
-            return CouncilAddress.parse("".join(parts[:number])), words.strip()
-    return CouncilAddress.parse("".join(parts[:1]) if head else letter), words.strip()
+            return CouncilAddress.parse("".join(parts[:count])), intro.strip()
+    return CouncilAddress.parse("".join(parts[:1]) if prefix else letter), intro.strip()
 
 
 DELEGATE_PREFIX: Final = "mootdelegate1"
@@ -283,39 +286,41 @@ _COMMANDS: Final = {
 """The command that prints a text with a certain prefix, usually on someone else's computer."""
 
 
-def _read_nodes(value: Any, what: str) -> tuple[tuple[bytes, tuple[str, ...]], ...]:
+def _read_nodes(value: Any, description: str) -> tuple[tuple[bytes, tuple[str, ...]], ...]:
     if type(value) is not list or not 0 < len(value) <= _MAX_NODES:
-        raise _build_content_error(what)
-    named = []
+        raise _build_content_error(description)
+    nodes = []
     for node in value:
-        if type(node) is not list or len(node) != 2 or not _all_bytes(node[:1], 32) or not _are_addresses(node[1]):
-            raise _build_content_error(what)
-        named.append((node[0], tuple(node[1])))
-    return tuple(named)
+        if type(node) is not list or len(node) != 2 or not _are_bytes(node[:1], 32) or not _are_addresses(node[1]):
+            raise _build_content_error(description)
+        nodes.append((node[0], tuple(node[1])))
+    return tuple(nodes)
 
 
-def _encode_text(head: str, value: list[Any]) -> str:
-    return encode_checksummed(head, encode(value))
+def _encode_text(prefix: str, value: list[Any]) -> str:
+    return encode_checksummed(prefix, encode(value))
 
 
 def _remove_separators(text: str) -> str:
     return "".join(filter(str.isalnum, text))
 
 
-def _decode_text(head: str, what: str, text: str) -> list[Any]:
+def _decode_text(prefix: str, what: str, text: str) -> list[Any]:
     compact = _remove_separators(text)
-    if not compact.startswith(head):
-        raise Malformed("offer", f"This is not {what}, which would start with '{head}'. To make one: {_COMMANDS[head]}")
+    if not compact.startswith(prefix):
+        raise Malformed(
+            "offer", f"This is not {what}, which would start with '{prefix}'. To make one: {_COMMANDS[prefix]}"
+        )
     if len(compact) > 2 * _MAX_OFFER_BYTES:
         raise Malformed("offer", f"This is too long to be {what}. Enter nothing else.")
-    words = f"There is a typing error in {what}. Copy all of it again, and put it in quotes if it has several lines."
-    value = decode(decode_checksummed(head, compact, Malformed("offer-checksum", words)), _MAX_OFFER_BYTES)
+    message = f"There is a typing error in {what}. Copy all of it again, and put it in quotes if it has several lines."
+    value = decode(decode_checksummed(prefix, compact, Malformed("offer-checksum", message)), _MAX_OFFER_BYTES)
     if type(value) is not list:
         raise _build_content_error(what)
     return value
 
 
-def _all_bytes(values: list[Any], size: int) -> bool:
+def _are_bytes(values: list[Any], size: int) -> bool:
     return all(type(value) is bytes and len(value) == size for value in values)
 
 

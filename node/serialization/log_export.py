@@ -161,17 +161,17 @@ def check_log(file: Readable) -> LogCheck:
     if first is None:
         raise Malformed("archive", "The file is empty.")
     head = _decode_head(first)
-    found = LogCheck(head.council)
-    log = _CheckedLog(found)
+    result = LogCheck(head.council)
+    log = _CheckedLog(result)
     last: Envelope | None = None
     absent: dict[bytes, set[int]] = {}
     for item in items:
-        if item[:1] == b"\x83" and item[1:2] < b"\x20":  # [index, ...]: an envelope begins with bytes
-            _check_content(item, last, absent, found)
+        if item[:1] == b"\x83" and item[1:2] < b"\x20":  # An attachment starts with an index, an envelope with bytes.
+            _check_content(item, last, absent, result)
             continue
         if len(item) > MAX_ENVELOPE:
             raise Malformed("archive", "The exported log is damaged: an envelope is too long.")
-        found.operations += 1
+        result.operations += 1
         last = log.check_envelope(item)
         if last is not None:
             missing = {
@@ -179,24 +179,24 @@ def check_log(file: Readable) -> LogCheck:
                 for index, (reference, content) in enumerate(zip(last.operation.contents, last.contents, strict=True))
                 if reference.sort == ATTACHMENT and content is None
             }
-            found.contents += sum(content is not None and bool(content.salt) for content in last.contents)
+            result.contents += sum(content is not None and bool(content.salt) for content in last.contents)
             if missing:
                 absent[last.operation.id] = missing
-    found.absent = sum(len(missing) for missing in absent.values())
-    if found.operations != head.operations:
+    result.absent = sum(len(missing) for missing in absent.values())
+    if result.operations != head.operations:
         raise Malformed(
             "archive-cut",
-            f"The exported log is incomplete: it has {found.operations} of {head.operations} operations. Copy the file again.",
+            f"The exported log is incomplete: it has {result.operations} of {head.operations} operations. Copy the file again.",
         )
     log.conclude(head)
-    return found
+    return result
 
 
 class _CheckedLog:
     """Verifies an exported log one operation at a time, by rebuilding the council. Errors go to a `LogCheck`."""
 
-    def __init__(self, found: LogCheck) -> None:
-        self._found = found
+    def __init__(self, result: LogCheck) -> None:
+        self._result = result
         self._council: Council | None = None
         self._audit: LogAudit | None = None
 
@@ -208,18 +208,18 @@ class _CheckedLog:
         try:
             envelope = decode_envelope(item)
         except Malformed as error:
-            self._found.fault(f"Operation {self._found.operations} is damaged: {error}")
+            self._result.fault(f"Operation {self._result.operations} is damaged: {error}")
             return None
-        named = format_operation_id(envelope.operation.id)
+        id_text = format_operation_id(envelope.operation.id)
         try:
             if self._audit is None:
-                self._begin(envelope)
-            elif self._found.unknown_rules or self._council is None:
+                self._check_founding(envelope)
+            elif self._result.unknown_rules or self._council is None:
                 self._check_without_rules(envelope)
             else:
                 self._check_in_council(envelope, self._council, self._audit)
         except Malformed as error:
-            self._found.fault(f"{named} cannot be checked: {error}")
+            self._result.fault(f"{id_text} cannot be checked: {error}")
         return envelope
 
     def conclude(self, head: LogHead) -> None:
@@ -227,27 +227,27 @@ class _CheckedLog:
 
         head: the first item of the file, with the number of operations and the digest of the final state.
         """
-        found = self._found
+        result = self._result
         if self._audit is None:
             return
-        found.epochs = self._audit.chain.tip.number
+        result.epochs = self._audit.chain.tip.number
         if self._audit.chain.tip.council != head.council:
-            found.fault("The file names a different council than the one in the log.")
-        if found.unknown_rules or self._council is None:
-            found.unverified = self._audit.unverified
+            result.fault("The file names a different council than the one in the log.")
+        if result.unknown_rules or self._council is None:
+            result.unverified = self._audit.unverified
             return
-        found.state_digest = self._council.digest()
-        if found.state_digest != head.state_digest:
-            found.fault("The operations lead to a different state than the one that the file names.")
+        result.state_digest = self._council.digest()
+        if result.state_digest != head.state_digest:
+            result.fault("The operations lead to a different state than the one that the file names.")
 
-    def _begin(self, envelope: Envelope) -> None:
+    def _check_founding(self, envelope: Envelope) -> None:
         try:
             founded = Council.found(envelope)
-        except UnknownRules as rules:
-            self._found.unknown_rules = str(rules)
+        except UnknownRules as error:
+            self._result.unknown_rules = str(error)
         else:
             if not isinstance(founded, Council):
-                self._found.fault(f"{format_operation_id(envelope.operation.id)} does not found a council: {founded}")
+                self._result.fault(f"{format_operation_id(envelope.operation.id)} does not found a council: {founded}")
                 return
             self._council = founded
         self._audit = LogAudit(envelope)
@@ -256,51 +256,51 @@ class _CheckedLog:
         assert self._audit is not None
         refusal = self._audit.take(envelope)
         if refusal is not None:
-            self._found.fault(f"{format_operation_id(envelope.operation.id)} breaks a rule: {refusal}")
+            self._result.fault(f"{format_operation_id(envelope.operation.id)} breaks a rule: {refusal}")
 
     def _check_in_council(self, envelope: Envelope, council: Council, audit: LogAudit) -> None:
-        named = format_operation_id(envelope.operation.id)
+        id_text = format_operation_id(envelope.operation.id)
         match council.insert(envelope):
             case operation_outcomes.InsertedOperation() | operation_outcomes.KnownOperation():
                 audit.take(envelope, is_signed=True)
             case operation_outcomes.RefusedOperation(refusal):
-                self._found.fault(f"{named} breaks a rule: {refusal}")
+                self._result.fault(f"{id_text} breaks a rule: {refusal}")
             case operation_outcomes.WaitingOperation(missing, rules):
                 if rules:
-                    self._found.unknown_rules = rules
+                    self._result.unknown_rules = rules
                     self._check_without_rules(envelope)
                 else:
-                    self._found.fault(
-                        f"{named} depends on operations that are not in the log before it ({len(missing)} missing)."
+                    self._result.fault(
+                        f"{id_text} depends on operations that are not in the log before it ({len(missing)} missing)."
                     )
             case operation_outcomes.RivalEpoch(number):
-                self._found.fault(f"{named} is a second, contradictory epoch {number}.")
+                self._result.fault(f"{id_text} is a second, contradictory epoch {number}.")
 
 
-def _check_content(item: bytes, last: Envelope | None, absent: dict[bytes, set[int]], found: LogCheck) -> None:
+def _check_content(item: bytes, last: Envelope | None, absent: dict[bytes, set[int]], result: LogCheck) -> None:
     try:
         value = decode(item, _MAX_ITEM_BYTES)
     except Malformed as error:
-        found.fault(f"An attachment after operation {found.operations} is damaged: {error}")
+        result.fault(f"An attachment after operation {result.operations} is damaged: {error}")
         return
     if last is None:
-        found.fault("An attachment does not belong to any operation.")
+        result.fault("An attachment does not belong to any operation.")
         return
     if len(value) != 3 or type(value[1]) is not bytes or type(value[2]) is not bytes:
-        found.fault(f"The data after operation {found.operations} is not one of its attachments.")
+        result.fault(f"The data after operation {result.operations} is not one of its attachments.")
         return
     index, salt, data = value
     id = last.operation.id
     if type(index) is not int or index not in absent.get(id, ()):
-        found.fault(f"{format_operation_id(id)} has no separate attachment {index}.")
+        result.fault(f"{format_operation_id(id)} has no separate attachment {index}.")
         return
     try:
         verify_content(data, salt, last.operation.contents[index])
     except Malformed as error:
-        found.fault(f"Attachment {index} of {format_operation_id(id)} is damaged: {error}")
+        result.fault(f"Attachment {index} of {format_operation_id(id)} is damaged: {error}")
         return
     absent[id].discard(index)
-    found.contents += 1
+    result.contents += 1
 
 
 def pack_log(head: LogHead, log: Iterable[tuple[Envelope, Iterable[bytes]]]) -> Iterator[bytes]:
@@ -310,6 +310,6 @@ def pack_log(head: LogHead, log: Iterable[tuple[Envelope, Iterable[bytes]]]) -> 
     log: each envelope, with the encoded items of its larger attachments.
     """
     yield pack_head(head)
-    for envelope, larger in log:
+    for envelope, attachments in log:
         yield pack_envelope(envelope)
-        yield from larger
+        yield from attachments

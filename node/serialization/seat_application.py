@@ -22,12 +22,12 @@ _FORMAT: Final = "folkmoot application"
 _MAX_APPLICATION_BYTES: Final = 64 * 1024 * 1024
 
 
-def pack_application(paper: ApplicationParts) -> bytes:
+def pack_application(application: ApplicationParts) -> bytes:
     """Encode a council's application to become a member of another council as the contents of a file.
 
-    paper: the applying council's founding operation and signed states (epochs).
+    application: the applying council's founding operation and signed states (epochs).
     """
-    return encode({"version": 1, "sort": _FORMAT, "founding": paper.founding, "epochs": list(paper.epochs)})
+    return encode({"version": 1, "sort": _FORMAT, "founding": application.founding, "epochs": list(application.epochs)})
 
 
 def format_application(data: bytes) -> str | None:
@@ -73,8 +73,8 @@ def read_application(data: bytes) -> ApplicationParts:
 def _parse_text(text: str) -> bytes:
     if len(text) > 2 * MAX_TEXT:
         raise _build_content_error()
-    words = "The application is incomplete, or has a typing error. Copy it again."
-    return decode_checksummed(APPLICATION_PREFIX, text, Malformed("application", words))
+    message = "The application is incomplete, or has a typing error. Copy it again."
+    return decode_checksummed(APPLICATION_PREFIX, text, Malformed("application", message))
 
 
 def _build_content_error() -> Malformed:

@@ -32,14 +32,14 @@ class AmountReader:
         line: the cell's line, for this error.
         """
         text = " ".join(cell.split()).removeprefix("'").lstrip("+ ")
-        text = text.removesuffix("+").rstrip() or text  # banks that write the minus at the end write a plus there too
+        text = text.removesuffix("+").rstrip() or text  # Some banks put the sign at the end, even a plus.
         if match := _CURRENCY_FIRST.fullmatch(text):
             text = f"{match['rest']} {match['money']}"
         minus = _NEGATIVE_AMOUNT.fullmatch(text)
         if minus is not None:
             text = next(filter(None, minus.groups()), "")
         if "/" in text:
-            return None  # a date
+            return None  # The cell is a date.
         value = parse_money(text, self._point)
         if value is not None:
             return Fraction(-value if minus else value)

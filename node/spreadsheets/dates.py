@@ -10,11 +10,11 @@ from .text_files import normalize_digits, raise_file_error, shorten_text
 
 _YEAR_FIRST: Final = re.compile(r"(\d{4}|1\d\d(?=[-./]))([-./]?)(\d{1,2})\2(\d{1,2})\.?(?:[T ].*)?", re.ASCII)
 _YEAR_LAST: Final = re.compile(r"(\d{1,2})([-./])(\d{1,2})\2(\d{4}|\d{2})\.?(?:[T ,-].*)?", re.ASCII)
-_NAMED: Final = re.compile(
+_DAY_FIRST_NAMED: Final = re.compile(
     r"(?:\w+,? )?(\d{1,2})\.?[- /]?(?:de )?([^\W\d_]+)\.?[- /,]*(?:de )?(\d{4}|\d{2})(?:[ ,].*)?"
 )
-_MONTH_FIRST: Final = re.compile(r"(?:\w+,? )?([^\W\d_]+)\.? (\d{1,2}),? (\d{4})(?:[ ,].*)?")
-_YEAR_NAMED: Final = re.compile(r"(\d{4})[- /]([^\W\d_]+)\.?[- /](\d{1,2})(?: .*)?")
+_MONTH_FIRST_NAMED: Final = re.compile(r"(?:\w+,? )?([^\W\d_]+)\.? (\d{1,2}),? (\d{4})(?:[ ,].*)?")
+_YEAR_FIRST_NAMED: Final = re.compile(r"(\d{4})[- /]([^\W\d_]+)\.?[- /](\d{1,2})(?: .*)?")
 _EAST_ASIAN_DATE: Final = re.compile(r"(\d+) ?[年년] ?(\d+) ?[月월] ?(\d+) ?[日일]?")
 _SPACED_DATE: Final = re.compile(r"^(\d{1,4}[-./]) ?(\d{1,2}[-./]) ?(?=\d)")
 _BUDDHIST_OFFSET: Final = 543
@@ -31,8 +31,8 @@ class DateReader:
     """
 
     def __init__(self, cells: Iterable[str]) -> None:
-        found = {bool(order) for cell in cells if (order := _is_month_first(cell)) is not None}
-        self._month_first = found.pop() if len(found) == 1 else None
+        orders = {bool(order) for cell in cells if (order := _is_month_first(cell)) is not None}
+        self._month_first = orders.pop() if len(orders) == 1 else None
 
     def read(self, cell: str, line: int) -> date | None:
         """Return the date in a cell, or None if the cell is not a date.
@@ -44,17 +44,17 @@ class DateReader:
         text = _normalize_date(cell)
         if match := _YEAR_FIRST.fullmatch(text):
             return _build_date(match[1], match[3], match[4])
-        if match := _NAMED.fullmatch(text):
+        if match := _DAY_FIRST_NAMED.fullmatch(text):
             return _build_date(match[3], str(find_month(match[2])), match[1])
-        if match := _MONTH_FIRST.fullmatch(text):
+        if match := _MONTH_FIRST_NAMED.fullmatch(text):
             return _build_date(match[3], str(find_month(match[1])), match[2])
-        if match := _YEAR_NAMED.fullmatch(text):
+        if match := _YEAR_FIRST_NAMED.fullmatch(text):
             return _build_date(match[1], str(find_month(match[2])), match[3])
         match = _YEAR_LAST.fullmatch(text)
         if match is None:
             return None
-        first, sign, second, year = match.groups()
-        if sign != "/" or first == second:
+        first, separator, second, year = match.groups()
+        if separator != "/" or first == second:
             return _build_date(year, second, first)
         if self._month_first is None:
             raise_file_error(

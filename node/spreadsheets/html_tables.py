@@ -36,9 +36,9 @@ class _TableParser(HTMLParser):
             self._open = False
         elif tag in _CELL_TAGS and self.rows:
             cells = self.rows[-1][1]
-            at = dict(attrs).get("ss:index") or ""
-            if at.isdecimal() and len(cells) < int(at) <= _MAX_COLUMNS:
-                cells += [""] * (int(at) - 1 - len(cells))
+            column = dict(attrs).get("ss:index") or ""
+            if column.isdecimal() and len(cells) < int(column) <= _MAX_COLUMNS:
+                cells += [""] * (int(column) - 1 - len(cells))
             cells.append("")
             self._open = True
         elif tag in _BREAK_TAGS:

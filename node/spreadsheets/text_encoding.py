@@ -62,14 +62,14 @@ def decode_lines(data: bytes) -> tuple[list[str], bool]:
     """
     try:
         lines, notes = split_lines(data)
-    except Malformed as fault:
-        if fault.rule != "file.encoding":
+    except Malformed as error:
+        if error.rule != "file.encoding":
             raise
         return _decode_by_words(data) or _raise_unknown_encoding()
     if not notes or _MONEY_SIGN.sub(b"", data).isascii():
         return lines, False
-    if (found := _decode_by_words(data)) is not None:
-        return found
+    if (decoded := _decode_by_words(data)) is not None:
+        return decoded
     turkish = [line.translate(_TURKISH_LETTERS) for line in lines]
     if any(not _TURKISH_HEADINGS.isdisjoint(normalize_words(line).split()) for line in turkish):
         return turkish, False
@@ -85,22 +85,26 @@ def _decode_by_words(data: bytes) -> tuple[list[str], bool] | None:
     """
     if _DOS_UMLAUT.search(data):
         return split_lines(data.decode("cp850").encode())[0], not _SHARED_DOS_TEXT.fullmatch(data)
-    told = next(filter(None, (_decode_as(data, name, words) for name, words in _ENCODING_WORDS.items())), None)
-    return None if told is None else (told, False)
+    lines = next(
+        filter(None, (_decode_as(data, encoding, headings) for encoding, headings in _ENCODING_WORDS.items())), None
+    )
+    return None if lines is None else (lines, False)
 
 
-def _decode_as(data: bytes, name: str, words: Collection[str]) -> list[str] | None:
-    """Return the lines of a text in the encoding `name`, or None if it cannot be in that encoding.
+def _decode_as(data: bytes, encoding: str, headings: Collection[str]) -> list[str] | None:
+    """Return the lines of a text in the encoding `encoding`, or None if it cannot be in that encoding.
 
-    words: typical headings in that encoding. One of them has to be in the first lines.
+    headings: typical headings in that encoding. One of them has to be in the first lines.
     """
     try:
-        lines = split_lines(data.decode(name).encode())[0]
+        lines = split_lines(data.decode(encoding).encode())[0]
     except UnicodeDecodeError:
         return None
     return (
         lines
-        if any(f" {word} " in f" {normalize_words(line)} " for line in lines[:_MAX_HEADING_LINE] for word in words)
+        if any(
+            f" {heading} " in f" {normalize_words(line)} " for line in lines[:_MAX_HEADING_LINE] for heading in headings
+        )
         else None
     )
 

@@ -110,20 +110,20 @@ def _decode(data: bytes) -> tuple[str, tuple[str, ...]]:
         return _decode_by_line(data.removeprefix(b"\xef\xbb\xbf"))
 
 
-def _decode_utf16(data: bytes, name: str) -> str:
+def _decode_utf16(data: bytes, encoding: str) -> str:
     try:
-        return data.decode(name)
+        return data.decode(encoding)
     except UnicodeDecodeError:
         raise Malformed("file.encoding", "The file starts like UTF-16, but is not. Save it as UTF-8.") from None
 
 
-def _decode_windows_1252(fault: UnicodeError) -> tuple[str, int]:
+def _decode_windows_1252(error: UnicodeError) -> tuple[str, int]:
     """Return the bytes that are not valid UTF-8 as Windows-1252 text, and the position after them.
 
     This is an error handler for `bytes.decode`, so the rest of the line is read as UTF-8.
     """
-    assert isinstance(fault, UnicodeDecodeError)
-    return fault.object[fault.start : fault.end].decode("windows-1252"), fault.end
+    assert isinstance(error, UnicodeDecodeError)
+    return error.object[error.start : error.end].decode("windows-1252"), error.end
 
 
 codecs.register_error("folkmoot-windows-1252", _decode_windows_1252)
@@ -135,13 +135,13 @@ def _decode_by_line(data: bytes) -> tuple[str, tuple[str, ...]]:
     Also returns a note for the user if there are such lines.
     """
     lines: list[str] = []
-    odd: list[int] = []
+    non_utf8: list[int] = []
     for number, match in enumerate(_RAW_LINE.finditer(data), 1):
         try:
             lines.append(match[0].decode("utf-8"))
             continue
         except UnicodeDecodeError:
-            odd.append(number)
+            non_utf8.append(number)
         try:
             line = match[0].decode("utf-8", "folkmoot-windows-1252")
         except UnicodeDecodeError:
@@ -149,9 +149,9 @@ def _decode_by_line(data: bytes) -> tuple[str, tuple[str, ...]]:
         if _CONTROL.search(line):
             raise Malformed("file.encoding", f"Line {number}: the text is not UTF-8. Save the file as UTF-8.")
         lines.append(line)
-    others = f" (and {len(odd) - 1} more lines)" if len(odd) > 1 else ""
+    others = f" (and {len(non_utf8) - 1} more lines)" if len(non_utf8) > 1 else ""
     note = (
-        f"Line {odd[0]}{others}: the text is not UTF-8, so it was read as Windows-1252 (Latin-1). "
+        f"Line {non_utf8[0]}{others}: the text is not UTF-8, so it was read as Windows-1252 (Latin-1). "
         "If names look wrong: iconv -f ITS-ENCODING -t UTF-8 OLD > NEW"
     )
     return "".join(lines), (note,)
@@ -214,9 +214,9 @@ def parse_number(text: str) -> int | Fraction | None:
     if _WHOLE_NUMBER.fullmatch(text):
         return int(text)
     if match := _AMOUNT.fullmatch(text):
-        before, after, only, exponent = match.groups()
-        digits = after or only or ""
-        value = Fraction(int((before or "0") + digits), 10 ** len(digits))
+        integer, fraction, bare_fraction, exponent = match.groups()
+        digits = fraction or bare_fraction or ""
+        value = Fraction(int((integer or "0") + digits), 10 ** len(digits))
         if exponent:
             value *= Fraction(10) ** int(exponent)
     elif (match := _RATIO.fullmatch(text)) and int(match[2]):
@@ -253,16 +253,16 @@ def parse_money(text: str, point: str | None = None) -> int | Fraction | None:
 
 def find_decimal_point(texts: Iterable[str]) -> str | None:
     """Return the decimal separator, `.` or `,`, of the amounts in `texts`. None if it is unclear or both are used."""
-    found = set()
+    points = set()
     for text in texts:
         match = _MONEY.fullmatch(" ".join(normalize_digits(text).split()).lstrip("+-\u2212( "))
         number = match[2] if match else ""
-        signs = re.findall("[.,]", number)
-        if len(signs) == 1 and not is_ambiguous(number):
-            found.add(signs[0])
-        elif len(signs) > 1:
-            found.add(signs[-1] if len(set(signs)) > 1 else "," if signs[0] == "." else ".")
-    return found.pop() if len(found) == 1 else None
+        separators = re.findall("[.,]", number)
+        if len(separators) == 1 and not is_ambiguous(number):
+            points.add(separators[0])
+        elif len(separators) > 1:
+            points.add(separators[-1] if len(set(separators)) > 1 else "," if separators[0] == "." else ".")
+    return points.pop() if len(points) == 1 else None
 
 
 def suggest_money_format(text: str, example: str) -> str:
@@ -286,10 +286,10 @@ def _strip_currency(text: str) -> str:
     number = match[2]
     if _SPACED_THOUSANDS.fullmatch(number):
         number = re.sub(r"[ '\u2019]", "", number)
-    signs = re.findall("[.,]", number)
-    if len(signs) > 1 and _THOUSANDS_MARKED.fullmatch(number):
+    separators = re.findall("[.,]", number)
+    if len(separators) > 1 and _THOUSANDS_MARKED.fullmatch(number):
         # The last separator is the decimal one, unless all are the same.
-        whole_part = number if len(set(signs)) == 1 else number[: number.rindex(signs[-1])]
+        whole_part = number if len(set(separators)) == 1 else number[: number.rindex(separators[-1])]
         return re.sub("[.,]", "", whole_part) + number[len(whole_part) :]
     return number
 

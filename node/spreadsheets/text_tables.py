@@ -42,7 +42,7 @@ def parse_rows(lines: list[str], *, lists: bool = True) -> list[Row]:
 
     lists: whether the table can be a single column whose cells have several names, separated by semicolons.
     """
-    sign = None
+    separator = None
     start = next((number for number, line in enumerate(lines) if line.strip()), None)
     if len(lines) > _MAX_ROWS:
         raise Malformed(
@@ -50,18 +50,18 @@ def parse_rows(lines: list[str], *, lists: bool = True) -> list[Row]:
         )
     if start is None:
         raise Malformed("table.empty", "The table is empty. Check that it was saved or copied completely.")
-    # Excel uses such a line, and people write it for Excel.
+    # A first line such as `sep=;` is Excel's way to declare the separator.
     if lines[start].casefold().strip('" ').startswith("sep=") and len(lines[start].strip('" ')) == 5:
-        sign = lines[start].strip('" ')[4]
+        separator = lines[start].strip('" ')[4]
         lines = [*lines[:start], "", *lines[start + 1 :]]
     rows = collect_rows(
         _parse_drawn_rows(lines)
-        if sign is None and _is_drawn(lines[start:])
-        else _parse_csv_rows(lines, sign or _find_separator(lines))
+        if separator is None and _is_drawn(lines[start:])
+        else _parse_csv_rows(lines, separator or _find_separator(lines))
     )
     if not rows:
         raise Malformed("table.empty", "The table has no text. Check that it was saved or copied completely.")
-    if lists and sign is None and _is_one_column(rows):
+    if lists and separator is None and _is_one_column(rows):
         return [(number, [line.strip()]) for number, line in enumerate(lines, 1) if line.strip()]
     return rows
 
@@ -70,8 +70,8 @@ def _is_drawn(lines: list[str]) -> bool:
     """Return whether a table is drawn with characters such as | between its cells and - between its rows."""
     filled = [line for line in lines[:_SAMPLE_LINES] if line.strip()]
     rows = [line for line in filled if not _HORIZONTAL_LINE.fullmatch(line)]
-    divided = any(len(line.strip()) > 2 and _HORIZONTAL_LINE.fullmatch(line) for line in filled)
-    return divided and sum(bool(_VERTICAL_LINE.search(line)) for line in rows) > max(1, len(rows) // 2)
+    has_rule = any(len(line.strip()) > 2 and _HORIZONTAL_LINE.fullmatch(line) for line in filled)
+    return has_rule and sum(bool(_VERTICAL_LINE.search(line)) for line in rows) > max(1, len(rows) // 2)
 
 
 def _parse_drawn_rows(lines: list[str]) -> Iterator[Row]:
@@ -85,9 +85,9 @@ def _parse_drawn_rows(lines: list[str]) -> Iterator[Row]:
         if _VERTICAL_LINE.search(line) and not _HORIZONTAL_LINE.fullmatch(line)
     ]
     # If all rows begin or end with a line, that is the border of the table, with nothing outside of it.
-    first, last = (not any(cells[place].strip() for _, cells in rows) for place in (0, -1))
+    has_left_border, has_right_border = (not any(cells[index].strip() for _, cells in rows) for index in (0, -1))
     for number, cells in rows:
-        yield number, [clean_cell(cell) for cell in cells[first : len(cells) - last]]
+        yield number, [clean_cell(cell) for cell in cells[has_left_border : len(cells) - has_right_border]]
 
 
 def _is_one_column(rows: list[Row]) -> bool:
@@ -118,8 +118,8 @@ def collect_rows(rows: Iterable[Row]) -> list[Row]:
     return kept
 
 
-def _parse_csv_rows(lines: Iterable[str], sign: str) -> Iterator[Row]:
-    reader = csv.reader((line + "\n" for line in lines), delimiter=sign, strict=True, skipinitialspace=True)
+def _parse_csv_rows(lines: Iterable[str], separator: str) -> Iterator[Row]:
+    reader = csv.reader((line + "\n" for line in lines), delimiter=separator, strict=True, skipinitialspace=True)
     while True:
         start = reader.line_num + 1
         try:
@@ -158,24 +158,25 @@ def _find_separator(lines: list[str]) -> str:
     It is the one that splits the most rows into the same number of cells, including the heading. Tabs win if they split
     every row that is examined.
     """
-    best = (False, 0.0, 0)
-    found = _SEPARATORS[0]
-    for sign in _SEPARATORS:
+    best_score = (False, 0.0, 0)
+    best = _SEPARATORS[0]
+    for separator in _SEPARATORS:
         widths: list[int] = []
         try:
-            for _, row in _parse_csv_rows(islice(lines, _SAMPLE_LINES), sign):
+            for _, row in _parse_csv_rows(islice(lines, _SAMPLE_LINES), separator):
                 if any(row):
                     widths.append(len(row))
-        except Malformed as fault:
+        except Malformed as error:
             # The last of these lines may be in the middle of a cell.
-            if fault.rule != "table.quotes":
+            if error.rule != "table.quotes":
                 raise
         if not widths:
             continue
-        if sign == "\t" and min(widths) > 1:
-            return sign  # copied from a spreadsheet: no one types a tab into a cell, while amounts contain commas
-        width, many = Counter(widths).most_common(1)[0]
-        fit = (width > 1, many / len(widths), width)
-        if fit > best:
-            best, found = fit, sign
-    return found
+        if separator == "\t" and min(widths) > 1:
+            # The text was copied from a spreadsheet: no one types a tab into a cell, but amounts contain commas.
+            return separator
+        width, count = Counter(widths).most_common(1)[0]
+        score = (width > 1, count / len(widths), width)
+        if score > best_score:
+            best_score, best = score, separator
+    return best

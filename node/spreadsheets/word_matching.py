@@ -41,11 +41,11 @@ def remove_accents(text: str) -> str:
 
 def split_joined_words(text: str) -> str:
     """Split identifiers such as ``pollID`` and ``RowNumber`` into words."""
-    found = text[:1]
+    result = text[:1]
     for before, letter, after in zip(text, text[1:], f"{text[2:]} ", strict=False):
-        begins = letter.isupper() and (before.islower() or (before.isupper() and after.islower()))
-        found += f" {letter}" if begins else letter
-    return found
+        starts_word = letter.isupper() and (before.islower() or (before.isupper() and after.islower()))
+        result += f" {letter}" if starts_word else letter
+    return result
 
 
 def parse_phrases(text: str) -> frozenset[str]:

@@ -34,17 +34,17 @@ def read_sheets(data: bytes) -> list[tuple[str, list[Row]]]:
     """
     from python_calamine import CalamineError, PasswordError, SheetVisibleEnum, load_workbook
 
-    safe = _repack_checked(data)
+    checked = _repack_checked(data)
     sheets: list[tuple[str, list[Row]]] = []
     try:
-        with load_workbook(safe) as book:
-            for index, about in enumerate(book.sheets_metadata):
-                if about.visible is not SheetVisibleEnum.Visible:
+        with load_workbook(checked) as book:
+            for index, metadata in enumerate(book.sheets_metadata):
+                if metadata.visible is not SheetVisibleEnum.Visible:
                     continue
                 sheet = book.get_sheet_by_index(index)
                 rows = collect_rows(_list_rows(sheet))
                 if rows:
-                    sheets.append((about.name, rows))
+                    sheets.append((metadata.name, rows))
     except PasswordError:
         raise Malformed("workbook.locked", "The file is protected by a password. Save a copy without one.") from None
     except CalamineError:
@@ -88,17 +88,17 @@ def _repack_checked(data: bytes) -> BytesIO:
             "The file is protected by a password, or has the old .xls format. Save it as .xlsx without a password.",
         )
     packed = BytesIO()
-    large = Malformed(
+    size_error = Malformed(
         "workbook.size",
         f"The file unpacks to more than {MAX_UNPACKED_BYTES // 2**20} MB. Save the sheet that you need as .csv.",
     )
     try:
-        with ZipFile(BytesIO(data)) as given, ZipFile(packed, "w") as kept:
-            parts = [part for part in given.infolist() if part.filename.endswith(_KEPT_PARTS)]
-            for part, content in zip(parts, read_parts(given, parts, MAX_UNPACKED_BYTES, large), strict=True):
+        with ZipFile(BytesIO(data)) as source, ZipFile(packed, "w") as target:
+            parts = [part for part in source.infolist() if part.filename.endswith(_KEPT_PARTS)]
+            for part, content in zip(parts, read_parts(source, parts, MAX_UNPACKED_BYTES, size_error), strict=True):
                 if part.filename.startswith("xl/worksheets/") or part.filename == "content.xml":
                     _SheetExtent().measure(content)
-                kept.writestr(part.filename, content)
+                target.writestr(part.filename, content)
     except ZIP_ERRORS:
         _raise_damaged()
     packed.seek(0)
@@ -109,10 +109,10 @@ class _SheetExtent:
     """Measures up to which row and column a sheet has cells that are not empty."""
 
     def __init__(self) -> None:
-        self._rows = 0  # above the current row
-        self._repeat = 1  # how often the current row is repeated
-        self._columns = 0  # before the current cell
-        self._wide = 0
+        self._rows = 0  # The number of rows above the current one.
+        self._repeat = 1  # How often the current row is repeated.
+        self._columns = 0  # The number of columns before the current cell.
+        self._width = 0
         self._cell = (0, 0)
 
     def measure(self, content: bytes) -> None:
@@ -121,56 +121,56 @@ class _SheetExtent:
         content: the XML of the sheet.
         """
         parser = expat.ParserCreate()
-        parser.StartElementHandler = self._start
-        parser.EndElementHandler = self._end
+        parser.StartElementHandler = self._handle_start_tag
+        parser.EndElementHandler = self._handle_end_tag
         parser.StartDoctypeDeclHandler = _reject_doctype
         try:
             parser.Parse(content, True)
         except expat.ExpatError:
             _raise_damaged()
 
-    def _start(self, name: str, given: dict[str, str]) -> None:
-        kind = name.rpartition(":")[2]
-        if kind == "c":  # a cell of .xlsx, such as <c r="B7"><v>
-            letters = given.get("r", "").rstrip("0123456789")
-            number = given.get("r", "")[len(letters) :]
+    def _handle_start_tag(self, name: str, attributes: dict[str, str]) -> None:
+        tag = name.rpartition(":")[2]
+        if tag == "c":  # A cell in .xlsx, such as <c r="B7"><v>.
+            letters = attributes.get("r", "").rstrip("0123456789")
+            number = attributes.get("r", "")[len(letters) :]
             column = 0
             for letter in letters[:4]:
                 column = column * 26 + ord(letter.upper()) - 64
             self._cell = (int(number[:9] or 0) or self._rows, column or self._columns + 1)
             self._columns = self._cell[1]
-        elif kind in ("v", "is"):
+        elif tag in ("v", "is"):
             self._check_extent(*self._cell)
-        elif kind == "row":
-            self._rows, self._columns = int(given.get("r", "0")[:9] or 0) or self._rows + 1, 0
-        elif kind == "table":
-            self._rows = self._wide = 0
-        elif kind == "table-row":
-            self._repeat, self._columns = _get_repeat_count(given, "rows"), 0
-        elif kind in ("table-cell", "covered-table-cell"):
-            self._columns += _get_repeat_count(given, "columns")
-            if any(key.endswith(":value-type") for key in given):
+        elif tag == "row":
+            self._rows, self._columns = int(attributes.get("r", "0")[:9] or 0) or self._rows + 1, 0
+        elif tag == "table":
+            self._rows = self._width = 0
+        elif tag == "table-row":
+            self._repeat, self._columns = _get_repeat_count(attributes, "rows"), 0
+        elif tag in ("table-cell", "covered-table-cell"):
+            self._columns += _get_repeat_count(attributes, "columns")
+            if any(key.endswith(":value-type") for key in attributes):
                 self._check_extent(self._rows + self._repeat, self._columns)
-        elif kind == "p":
+        elif tag == "p":
             self._check_extent(self._rows + self._repeat, self._columns)
 
-    def _end(self, name: str) -> None:
+    def _handle_end_tag(self, name: str) -> None:
         if name.endswith(":table-row"):
             self._rows += self._repeat
 
     def _check_extent(self, row: int, column: int) -> None:
-        self._wide = max(self._wide, column)
-        if row * self._wide > MAX_CELLS:
+        self._width = max(self._width, column)
+        if row * self._width > MAX_CELLS:
             raise Malformed(
                 "workbook.extent",
-                f"A sheet reaches to row {row:,} and column {self._wide:,}, which is too far. "
+                f"A sheet reaches to row {row:,} and column {self._width:,}, which is too far. "
                 "Delete the cells far away from the table, or save it as .csv.",
             )
 
 
-def _get_repeat_count(given: dict[str, str], what: str) -> int:
-    many = next((value for key, value in given.items() if key.endswith(f":number-{what}-repeated")), "1")
-    return int(many[:9] or 1)
+def _get_repeat_count(attributes: dict[str, str], axis: str) -> int:
+    count = next((value for key, value in attributes.items() if key.endswith(f":number-{axis}-repeated")), "1")
+    return int(count[:9] or 1)
 
 
 def _reject_doctype(*_: object) -> None:

@@ -58,18 +58,18 @@ def write_csv(rows: Iterable[Sequence[Cell]], point: str = ".") -> bytes:
     """Return the rows as CSV in UTF-8, with the byte order mark that Excel needs to recognize it.
 
     point: the decimal separator. With `,` the cells are separated by semicolons, as spreadsheets in those countries
-    expect; they would read 1.234 as more than a thousand.
+        expect; they would read 1.234 as more than a thousand.
     """
     out = io.StringIO()
     table = commas.writer(out, delimiter="," if point == "." else ";", lineterminator="\r\n")
-    table.writerows([_format_csv_cell(one, point) for one in row] for row in rows)
+    table.writerows([_format_csv_cell(cell, point) for cell in row] for row in rows)
     return out.getvalue().encode("utf-8-sig")
 
 
-def _format_csv_cell(one: Cell, point: str) -> Cell:
-    if isinstance(one, str):
-        return escape_cell(one)
-    return f"{one:f}".replace(".", point) if isinstance(one, Decimal) else one
+def _format_csv_cell(cell: Cell, point: str) -> Cell:
+    if isinstance(cell, str):
+        return escape_cell(cell)
+    return f"{cell:f}".replace(".", point) if isinstance(cell, Decimal) else cell
 
 
 def write_xlsx(rows: Iterable[Sequence[Cell]]) -> bytes:
@@ -90,21 +90,21 @@ def _format_sheet(rows: Iterable[Sequence[Cell]]) -> Iterator[str]:
     yield '<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>'
     yield '<sheetFormatPr defaultRowHeight="15" defaultColWidth="16"/><sheetData>'
     for number, row in enumerate(rows):
-        yield f"<row>{''.join(_format_xml_cell(one, _PLAIN if number else _HEADING) for one in row)}</row>"
+        yield f"<row>{''.join(_format_xml_cell(cell, _PLAIN if number else _HEADING) for cell in row)}</row>"
     yield "</sheetData></worksheet>"
 
 
-def _format_xml_cell(one: Cell, style: int) -> str:
-    if isinstance(one, str):
+def _format_xml_cell(cell: Cell, style: int) -> str:
+    if isinstance(cell, str):
         return (
-            f'<c s="{style}" t="inlineStr"><is><t>{escape(make_printable(one)[:_MAX_CELL_LENGTH])}</t></is></c>'
-            if one
+            f'<c s="{style}" t="inlineStr"><is><t>{escape(make_printable(cell)[:_MAX_CELL_LENGTH])}</t></is></c>'
+            if cell
             else "<c/>"
         )
-    if isinstance(one, date):
-        return f'<c s="{_DAY}"><v>{one.toordinal() - _DAY_ZERO}</v></c>'
-    places = one.as_tuple().exponent if isinstance(one, Decimal) else 0
-    return f'<c s="{_WHOLE if places == 0 else _CENTS if places == -2 else _PLAIN}"><v>{one}</v></c>'
+    if isinstance(cell, date):
+        return f'<c s="{_DAY}"><v>{cell.toordinal() - _DAY_ZERO}</v></c>'
+    exponent = cell.as_tuple().exponent if isinstance(cell, Decimal) else 0
+    return f'<c s="{_WHOLE if exponent == 0 else _CENTS if exponent == -2 else _PLAIN}"><v>{cell}</v></c>'
 
 
 def escape_cell(text: str) -> str:

@@ -11,16 +11,16 @@ ZIP_ERRORS: Final = (BadZipFile, zlib.error, EOFError, NotImplementedError, Runt
 """The exceptions that `zipfile` raises for a file that is damaged, incomplete or encrypted."""
 
 
-def read_parts(given: ZipFile, parts: Iterable[ZipInfo], most: int, large: Malformed) -> Iterator[bytes]:
-    """Yield the content of each of the files `parts` in the ZIP archive `given`.
+def read_parts(archive: ZipFile, parts: Iterable[ZipInfo], max_bytes: int, size_error: Malformed) -> Iterator[bytes]:
+    """Yield the content of each of the files `parts` in the ZIP archive `archive`.
 
-    Raises the error `large` if they have more than `most` bytes together.
+    Raises the error `size_error` if they have more than `max_bytes` bytes together.
     """
-    left = most
+    remaining = max_bytes
     for part in parts:
-        with given.open(part) as stream:
-            found = stream.read(left + 1)  # the size in the header may be wrong
-        left -= len(found)
-        if left < 0:
-            raise large
-        yield found
+        with archive.open(part) as stream:
+            content = stream.read(remaining + 1)  # The size in the header may be wrong.
+        remaining -= len(content)
+        if remaining < 0:
+            raise size_error
+        yield content

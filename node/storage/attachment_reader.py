@@ -25,9 +25,9 @@ class AttachmentReader(NamedTuple):
 
     def read_chunks(self) -> Iterator[bytes]:
         """Yield the whole attachment in pieces. Raises `Refused` if it is erased meanwhile."""
-        for begin in range(0, self.size, _BLOCK_BYTES):
-            block = self.read(begin, _BLOCK_BYTES)
+        for offset in range(0, self.size, _BLOCK_BYTES):
+            block = self.read(offset, _BLOCK_BYTES)
             if block is None:
                 raise Refused("unknown-content", "That attachment was deleted while it was being sent.")
-            for at in range(0, len(block), _CHUNK_BYTES):
-                yield block[at : at + _CHUNK_BYTES]
+            for start in range(0, len(block), _CHUNK_BYTES):
+                yield block[start : start + _CHUNK_BYTES]

@@ -166,7 +166,7 @@ class NodeMetadata(Database):
         self._execute(
             "insert into pending (request, council, raw, nodes, state, message) values (?, ?, ?, ?, ?, ?)"
             " on conflict do update set nodes = excluded.nodes, state = excluded.state, message = excluded.message",
-            pending._replace(nodes=msgspec.msgpack.encode(pending.nodes)),  # type: ignore[arg-type]  # a row now
+            pending._replace(nodes=msgspec.msgpack.encode(pending.nodes)),  # type: ignore[arg-type]  # The tuple is only used as a row.
         )
 
     def delete_pending_join(self, request: bytes) -> None:
@@ -175,8 +175,8 @@ class NodeMetadata(Database):
 
     def load_fact(self, name: str) -> bytes | None:
         """Return the value that `save_fact` saved under a name, or None."""
-        found = self._fetch_all("select value from facts where name = ?", (name,))
-        return as_bytes(found[0][0]) if found else None
+        rows = self._fetch_all("select value from facts where name = ?", (name,))
+        return as_bytes(rows[0][0]) if rows else None
 
     def save_fact(self, name: str, value: bytes | None) -> None:
         """Save a value in the node's key-value table, or delete it if `value` is None.

@@ -39,13 +39,13 @@ def copy_lone_log(path: Path, folder: Path) -> Path | None:
 
     path: the path of the missing or empty database.
     """
-    log = path.with_name(path.name + _LOG_SUFFIX)
-    if (path.exists() and path.stat().st_size) or not log.exists() or not log.stat().st_size:
+    wal = path.with_name(path.name + _LOG_SUFFIX)
+    if (path.exists() and path.stat().st_size) or not wal.exists() or not wal.stat().st_size:
         return None
-    new = folder / "log.db"
-    new.write_bytes(bytes(_PAGE_BYTES))
-    shutil.copyfile(log, folder / (new.name + _LOG_SUFFIX))
-    return new
+    stub = folder / "log.db"
+    stub.write_bytes(bytes(_PAGE_BYTES))
+    shutil.copyfile(wal, folder / (stub.name + _LOG_SUFFIX))
+    return stub
 
 
 def is_unsalvageable(path: Path) -> bool:
@@ -54,12 +54,12 @@ def is_unsalvageable(path: Path) -> bool:
     A repair would save nothing then.
     """
     if is_blank(path):
-        return False  # its log may contain everything
+        return False  # The write-ahead log may contain all the data.
     with suppress(sqlite3.Error), closing(connect_read_only(path)) as db:
         db.execute("select 1 from operations limit 1").fetchone()
         return False
-    with closing(SalvageReader(path)) as wreck:
-        return next(wreck.list_operations(), None) is None
+    with closing(SalvageReader(path)) as reader:
+        return next(reader.list_operations(), None) is None
 
 
 class SalvageReader:
@@ -74,26 +74,26 @@ class SalvageReader:
         self.damage: list[str] = []
         self._path = path
         try:
-            there = path if path.exists() else ":memory:"
-            self._db = connect_read_only(path) if running else sqlite3.connect(there, isolation_level=None)
-        except sqlite3.Error as fault:
-            raise build_open_error(path, fault) from fault
+            source = path if path.exists() else ":memory:"
+            self._db = connect_read_only(path) if running else sqlite3.connect(source, isolation_level=None)
+        except sqlite3.Error as error:
+            raise build_open_error(path, error) from error
         self._db.execute("pragma query_only=on")
         self._db.execute("pragma cell_size_check=on")
         # Without this, SQLite refuses a file that is shorter than its header says.
         self._db.execute("pragma writable_schema=on")
         try:
-            found = [str(sentence) for (sentence,) in self._db.execute("pragma integrity_check(5)")]
-        except sqlite3.DatabaseError as fault:
-            found = [str(fault)]
-        if found != ["ok"]:
+            report = [str(message) for (message,) in self._db.execute("pragma integrity_check(5)")]
+        except sqlite3.DatabaseError as error:
+            report = [str(error)]
+        if report != ["ok"]:
             self.damage.append("some of its pages are missing or invalid")
             # The details from SQLite are for experts.
-            self.damage += [line for sentence in found for line in sentence.splitlines() if "***" not in line]
+            self.damage += [line for message in report for line in message.splitlines() if "***" not in line]
         try:
             self._readable = self._db.execute("select count(*) from sqlite_master").fetchone() != (0,)
         except sqlite3.DatabaseError:
-            self._readable = False  # not even the list of tables
+            self._readable = False  # Not even the list of tables can be read.
         if not self._readable and not self.damage:
             self.damage.append("it is empty")
 
@@ -142,21 +142,21 @@ class SalvageReader:
         Returns the number of copied rows. Raises `StoreFailed` if the disk does not accept them.
         """
         with translate_errors(target), closing(sqlite3.connect(target, isolation_level=None)) as db:
-            db.execute("begin immediate")  # wait for the disk once, not for each row
+            db.execute("begin immediate")  # One transaction syncs the disk once, not for each row.
             for table in tables:
-                there = [str(row[1]) for row in db.execute(f"pragma table_info({table})")]
-                here = set(self._list_columns(table))
-                shared = [column for column in there if column in here]
+                target_columns = [str(row[1]) for row in db.execute(f"pragma table_info({table})")]
+                source_columns = set(self._list_columns(table))
+                shared = [column for column in target_columns if column in source_columns]
                 if not shared:
                     continue
-                marks = ", ".join("?" * len(shared))
+                placeholders = ", ".join("?" * len(shared))
                 rows = self._list_rows(table, shared)
-                if table == "signed_epochs" and "previous" not in here:  # written by an earlier program
+                if table == "signed_epochs" and "previous" not in source_columns:  # An older version wrote the file.
                     rows = [(*row, read_previous_digest(row[shared.index("raw")])) for row in rows]
                     shared.append("previous")
-                    marks += ", ?"
+                    placeholders += ", ?"
                 # A row that violates a constraint of the new table was damaged.
-                db.executemany(f"insert or ignore into {table} ({', '.join(shared)}) values ({marks})", rows)
+                db.executemany(f"insert or ignore into {table} ({', '.join(shared)}) values ({placeholders})", rows)
             db.execute("commit")
             return db.total_changes
 
@@ -168,23 +168,21 @@ class SalvageReader:
             return []
 
     def _note_damage(self, table: str) -> None:
-        sentence = f"rows of the table {table} cannot be read"
-        if sentence not in self.damage:
-            self.damage.append(sentence)
+        message = f"rows of the table {table} cannot be read"
+        if message not in self.damage:
+            self.damage.append(message)
 
     def _list_rows(self, table: str, columns: list[str]) -> list[tuple[Any, ...]]:
-        """Return the rows of a small table. If an error stops the reading from its beginning, also read it from its
-        end.
-        """
-        found: dict[tuple[Any, ...], None] = {}
+        """Return the rows of a small table. If an error stops the forward scan, also scan it backwards."""
+        rows: dict[tuple[Any, ...], None] = {}
         for order in ("asc", "desc") if self._readable else ():
             try:
                 for row in self._db.execute(f"select {', '.join(columns)} from {table} order by 1 {order}"):
-                    found[row] = None
-                return list(found)
+                    rows[row] = None
+                return list(rows)
             except sqlite3.DatabaseError:
                 self._note_damage(table)
-        return list(found)
+        return list(rows)
 
     def _list_numbered_rows(self, table: str, key: str, columns: str) -> Iterator[tuple[Any, ...]]:
         """Yield the readable rows of a table with a numeric key.
@@ -209,17 +207,17 @@ class SalvageReader:
 
     def _find_readable_row(self, table: str, key: str, bad: int) -> int | None:
         """Return the first row number above `bad` from which rows can be read again, or None if there is none."""
-        most = _KEYS_PER_OPERATION * self._path.stat().st_size // _MIN_ROW_BYTES
-        stride, at = 1, bad + 1
-        while not self._is_readable(table, key, at):
-            if at > most:
+        max_key = _KEYS_PER_OPERATION * self._path.stat().st_size // _MIN_ROW_BYTES
+        stride, probe = 1, bad + 1
+        while not self._is_readable(table, key, probe):
+            if probe > max_key:
                 return None
-            at += stride
+            probe += stride
             stride = min(2 * stride, _MAX_STEP)
-        for earlier in range(max(bad + 1, at - stride), at):
+        for earlier in range(max(bad + 1, probe - stride), probe):
             if self._is_readable(table, key, earlier):
                 return earlier
-        return at
+        return probe
 
     def _is_readable(self, table: str, key: str, number: int) -> bool:
         """Return whether the first row whose key is at least `number` can be read, or there is no such row."""

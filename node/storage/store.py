@@ -29,14 +29,14 @@ from node.storage.metadata import NodeMetadata
 from protocol.log.operation import MAX_INLINE, Content
 
 _MAX_GAP: Final = 4
-_ROWS_PER_HASH: Final = 1000  # rows at once
-_MAX_CACHED_BYTES: Final = 256  # bytes of a title or a name
+_ROWS_PER_HASH: Final = 1000
+_MAX_CACHED_BYTES: Final = 256  # Enough for a title or a name.
 _MAX_CACHED_TEXTS: Final = 20_000
-_MAX_TEXT_BYTES: Final = 16 * 1024  # bytes: anything longer is a photograph or a document, not a comment
+_MAX_TEXT_BYTES: Final = 16 * 1024  # Anything longer is a photograph or a document, not a comment.
 _INSERT_OPERATIONS: Final = "insert into operations (row, council, id, raw) values "
 _OPERATION_VALUES: Final = "(?, ?, ?, ?)"
 _INSERT_CONTENTS: Final = "insert into contents (key, salt, data) values"
-_ROWS_PER_STATEMENT: Final = 16  # rows in one statement, which takes a third less time than one by one
+_ROWS_PER_STATEMENT: Final = 16  # This takes a third less time than inserting rows one by one.
 _Row = TypeVar("_Row")
 KEYS_PER_OPERATION: Final = 64
 """The highest number of attachments of an operation.
@@ -130,15 +130,15 @@ class Store(NodeMetadata):
     """The database of a node: the logs of its councils, the signatures of its teller, and other data."""
 
     def _prepare(self) -> None:
-        log = self.path.with_name(f"{self.path.name}-wal")
+        wal = self.path.with_name(f"{self.path.name}-wal")
         # The last connection to close writes the log into the file. If there is still a log, a node was killed, or
         # ended while a backup was reading.
-        self._has_erased_data = log.exists() and log.stat().st_size > 0
+        self._has_erased_data = wal.exists() and wal.stat().st_size > 0
         super()._prepare()
         self._next_row = 1 + self._fetch_number("select coalesce(max(row), 0) from operations")
         self._is_unflushed = False
-        self._short_texts: dict[int, Content] = {}  # titles and names, which every page shows many of
-        self._keys_by_prefix: dict[str, set[int]] = {}  # prefix -> keys of the contents that begin with it
+        self._short_texts: dict[int, Content] = {}  # Titles and names are cached, since pages show many.
+        self._keys_by_prefix: dict[str, set[int]] = {}  # Prefix -> the keys of the contents that begin with it.
 
     # Logs of councils
 
@@ -196,39 +196,39 @@ class Store(NodeMetadata):
             self._is_unflushed = False
 
     def _write(self, batch: StoreBatch) -> None:
-        many = self._db.executemany
+        executemany = self._db.executemany
         if batch.operations:
-            whole = len(batch.operations) // _ROWS_PER_STATEMENT * _ROWS_PER_STATEMENT
-            many(
+            grouped = len(batch.operations) // _ROWS_PER_STATEMENT * _ROWS_PER_STATEMENT
+            executemany(
                 _INSERT_OPERATIONS + _OPERATION_VALUES + f", {_OPERATION_VALUES}" * (_ROWS_PER_STATEMENT - 1),
-                map(_flatten_operations, _split_groups(batch.operations[:whole])),
+                map(_flatten_operations, _split_groups(batch.operations[:grouped])),
             )
-            many(_INSERT_OPERATIONS + _OPERATION_VALUES, batch.operations[whole:])
+            executemany(_INSERT_OPERATIONS + _OPERATION_VALUES, batch.operations[grouped:])
         if batch.missing:
-            many(
+            executemany(
                 "insert into wanted (key, council) values (?, ?) on conflict do nothing",
                 [(place.key, council) for place, council in batch.missing],
             )
         if batch.contents:
-            whole = len(batch.contents) // _ROWS_PER_STATEMENT * _ROWS_PER_STATEMENT
-            many(
+            grouped = len(batch.contents) // _ROWS_PER_STATEMENT * _ROWS_PER_STATEMENT
+            executemany(
                 f"{_INSERT_CONTENTS} (?, ?, ?){', (?, ?, ?)' * (_ROWS_PER_STATEMENT - 1)} on conflict do nothing",
-                map(_flatten_attachments, _split_groups(batch.contents[:whole])),
+                map(_flatten_attachments, _split_groups(batch.contents[:grouped])),
             )
-            many(
+            executemany(
                 f"{_INSERT_CONTENTS} (?, ?, ?) on conflict do nothing",
-                [_flatten_attachments([one]) for one in batch.contents[whole:]],
+                [_flatten_attachments([attachment]) for attachment in batch.contents[grouped:]],
             )
             if self._fetch_all("select 1 from wanted limit 1"):
-                many("delete from wanted where key = ?", [(place.key,) for place, _ in batch.contents])
+                executemany("delete from wanted where key = ?", [(place.key,) for place, _ in batch.contents])
         if batch.erased:
             keys = [(place.key,) for place in batch.erased]
-            many("delete from contents where key = ?", keys)
-            many("delete from wanted where key = ?", keys)
+            executemany("delete from contents where key = ?", keys)
+            executemany("delete from wanted where key = ?", keys)
         if batch.rivals:
-            many("insert into rivals (council, id, raw) values (?, ?, ?) on conflict do nothing", batch.rivals)
+            executemany("insert into rivals (council, id, raw) values (?, ?, ?) on conflict do nothing", batch.rivals)
         if batch.receipts:
-            many("insert into receipts (operation, at) values (?, ?) on conflict do nothing", batch.receipts)
+            executemany("insert into receipts (operation, at) values (?, ?) on conflict do nothing", batch.receipts)
         for row in batch.dropped:
             span = (row * KEYS_PER_OPERATION, row * KEYS_PER_OPERATION + KEYS_PER_OPERATION - 1)
             self._db.execute("delete from operations where row = ?", (row,))
@@ -241,15 +241,15 @@ class Store(NodeMetadata):
         Its new attachments are added to the cached results of `list_rows_by_prefix` if they match.
         """
         dropped = set(batch.dropped)
-        gone = {place.key for place in batch.erased}
+        deleted = {place.key for place in batch.erased}
         if dropped:
-            marked = set[int]().union(*self._keys_by_prefix.values())
-            gone |= {key for key in self._short_texts.keys() | marked if key // KEYS_PER_OPERATION in dropped}
-        for key in gone:
+            indexed = set[int]().union(*self._keys_by_prefix.values())
+            deleted |= {key for key in self._short_texts.keys() | indexed if key // KEYS_PER_OPERATION in dropped}
+        for key in deleted:
             self._short_texts.pop(key, None)
-        for mark, keys in self._keys_by_prefix.items():
-            keys -= gone
-            keys |= {place.key for place, content in batch.contents if _has_prefix(content.data, mark)}
+        for prefix, keys in self._keys_by_prefix.items():
+            keys -= deleted
+            keys |= {place.key for place, content in batch.contents if _has_prefix(content.data, prefix)}
 
     def load_operation_chunks(self, at_once: int = 500, after: int = 0) -> Iterator[list[SavedOperation]]:
         """Yield the operations of all councils in lists of `at_once`, in the order in which they were saved.
@@ -268,38 +268,38 @@ class Store(NodeMetadata):
 
         until: the council's number -> the last row that is included.
         """
-        found = {council: sha256() for council in until}
+        hashers = {council: sha256() for council in until}
         with self._translate_errors():
             cursor = self._db.execute(
                 "select row, council, id, raw from operations where row <= ? order by row", (max(until.values()),)
             )
             while rows := cursor.fetchmany(_ROWS_PER_HASH):
                 # Operations never depend on other councils, so their relative order across councils does not matter.
-                for council in found.keys() & {row[1] for row in rows}:
-                    own = [row for row in rows if row[1] == council and row[0] <= until[council]]
-                    found[council].update(
-                        b"".join([part for row in own for part in (row[0].to_bytes(8, "big"), *row[2:])])
+                for council in hashers.keys() & {row[1] for row in rows}:
+                    council_rows = [row for row in rows if row[1] == council and row[0] <= until[council]]
+                    hashers[council].update(
+                        b"".join([part for row in council_rows for part in (row[0].to_bytes(8, "big"), *row[2:])])
                     )
-        return {council: hashed.digest() for council, hashed in found.items()}
+        return {council: hasher.digest() for council, hasher in hashers.items()}
 
     def load_raw(self, row: int) -> bytes:
         """Return the encoded signed operation (envelope) with this row number, without its attachments.
 
         Raises `StoreFailed` if the row does not exist.
         """
-        found = self._fetch_all("select raw from operations where row = ?", (row,))
-        if not found:
+        rows = self._fetch_all("select raw from operations where row = ?", (row,))
+        if not rows:
             raise self._build_loss_error()
-        return as_bytes(found[0][0])
+        return as_bytes(rows[0][0])
 
     def load_raws(self, rows: Sequence[int]) -> list[bytes]:
         """Return the encoded signed operations (envelopes) with these row numbers, in order, without attachments."""
-        found: dict[int, bytes] = {}
+        raw_by_row: dict[int, bytes] = {}
         for first, last in _list_spans(rows):
             for row, raw in self._fetch_all("select row, raw from operations where row between ? and ?", (first, last)):
-                found[as_int(row)] = as_bytes(raw)
+                raw_by_row[as_int(row)] = as_bytes(raw)
         try:
-            return [found[row] for row in rows]
+            return [raw_by_row[row] for row in rows]
         except KeyError:
             raise self._build_loss_error() from None
 
@@ -311,13 +311,13 @@ class Store(NodeMetadata):
 
         place: the row of its operation, and its index there.
         """
-        short = self._short_texts.get(place.key)
-        if short is not None:
-            return short
-        found = self._fetch_all("select salt, data from contents where key = ?", (place.key,))
-        if not found:
+        cached = self._short_texts.get(place.key)
+        if cached is not None:
+            return cached
+        rows = self._fetch_all("select salt, data from contents where key = ?", (place.key,))
+        if not rows:
             return None
-        content = Content(as_bytes(found[0][0]), as_bytes(found[0][1]))
+        content = Content(as_bytes(rows[0][0]), as_bytes(rows[0][1]))
         if len(content.data) <= _MAX_CACHED_BYTES:
             if len(self._short_texts) == _MAX_CACHED_TEXTS:
                 self._short_texts.clear()
@@ -330,22 +330,22 @@ class Store(NodeMetadata):
         first, last: the row numbers of the first and the last operation.
         """
         query = "select key, data from contents where key between ? and ? and length(data) <= ?"
-        found = self._fetch_all(
+        rows = self._fetch_all(
             query, (first * KEYS_PER_OPERATION, last * KEYS_PER_OPERATION + KEYS_PER_OPERATION - 1, _MAX_TEXT_BYTES)
         )
-        return [(AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)), as_bytes(data)) for key, data in found]
+        return [(AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)), as_bytes(data)) for key, data in rows]
 
-    def list_rows_by_prefix(self, mark: str) -> set[int]:
-        """Return the row numbers of the operations with an attached text that begins with `mark`.
+    def list_rows_by_prefix(self, prefix: str) -> set[int]:
+        """Return the row numbers of the operations with an attached text that begins with `prefix`.
 
         Leading spaces are ignored, and so are attachments of more than 16 KiB.
         """
-        keys = self._keys_by_prefix.get(mark)
+        keys = self._keys_by_prefix.get(prefix)
         if keys is None:
             query = "select key, data from contents where length(data) <= ? and instr(data, ?)"
-            found = self._fetch_all(query, (_MAX_TEXT_BYTES, mark.encode()))
-            keys = self._keys_by_prefix[mark] = {
-                as_int(key) for key, data in found if _has_prefix(as_bytes(data), mark)
+            rows = self._fetch_all(query, (_MAX_TEXT_BYTES, prefix.encode()))
+            keys = self._keys_by_prefix[prefix] = {
+                as_int(key) for key, data in rows if _has_prefix(as_bytes(data), prefix)
             }
         return {key // KEYS_PER_OPERATION for key in keys}
 
@@ -354,11 +354,11 @@ class Store(NodeMetadata):
 
         place: the row of its operation, and its index there.
         """
-        found = self._fetch_all("select salt, length(data) from contents where key = ?", (place.key,))
-        if not found:
+        rows = self._fetch_all("select salt, length(data) from contents where key = ?", (place.key,))
+        if not rows:
             return None
         return AttachmentReader(
-            as_bytes(found[0][0]), as_int(found[0][1]), partial(self._read_part, "contents", "data", place.key)
+            as_bytes(rows[0][0]), as_int(rows[0][1]), partial(self._read_part, "contents", "data", place.key)
         )
 
     def load_small_attachments(self, rows: Sequence[int]) -> dict[int, dict[int, Content]]:
@@ -366,15 +366,15 @@ class Store(NodeMetadata):
 
         rows: the row numbers of the operations. The result can include other rows too.
         """
-        out: dict[int, dict[int, Content]] = {}
+        attachments: dict[int, dict[int, Content]] = {}
         for first, last in _list_spans(rows):
             for key, salt, data in self._fetch_all(
                 "select key, salt, data from contents where key between ? and ? and length(data) <= ?",
                 (first * KEYS_PER_OPERATION, last * KEYS_PER_OPERATION + KEYS_PER_OPERATION - 1, MAX_INLINE),
             ):
                 row, index = divmod(as_int(key), KEYS_PER_OPERATION)
-                out.setdefault(row, {})[index] = Content(as_bytes(salt), as_bytes(data))
-        return out
+                attachments.setdefault(row, {})[index] = Content(as_bytes(salt), as_bytes(data))
+        return attachments
 
     def list_sizes(self, council: int) -> Iterator[tuple[int, int]]:
         """Yield the sizes of a council's operations and attachments, as `(row of the operation, bytes)`.
@@ -390,8 +390,8 @@ class Store(NodeMetadata):
     def load_attachment_sizes(self, row: int) -> dict[int, int]:
         """Return the sizes, in bytes, of an operation's attachments on this node, by index."""
         span = (row * KEYS_PER_OPERATION, row * KEYS_PER_OPERATION + KEYS_PER_OPERATION - 1)
-        found = self._fetch_all("select key, length(data) from contents where key between ? and ?", span)
-        return {as_int(key) % KEYS_PER_OPERATION: as_int(size) for key, size in found}
+        rows = self._fetch_all("select key, length(data) from contents where key between ? and ?", span)
+        return {as_int(key) % KEYS_PER_OPERATION: as_int(size) for key, size in rows}
 
     def has_attachment(self, place: AttachmentPlace) -> bool:
         """Return whether an attachment is on this node.
@@ -400,15 +400,15 @@ class Store(NodeMetadata):
         """
         return bool(self._fetch_all("select 1 from contents where key = ?", (place.key,)))
 
-    def list_missing_attachments(self, council: int, most: int) -> list[AttachmentPlace]:
-        """Return up to `most` attachments of a council that are missing on this node, the newest first."""
-        found = self._fetch_all("select key from wanted where council = ? order by key desc limit ?", (council, most))
-        return [AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in found]
+    def list_missing_attachments(self, council: int, limit: int) -> list[AttachmentPlace]:
+        """Return up to `limit` attachments of a council that are missing on this node, the newest first."""
+        rows = self._fetch_all("select key from wanted where council = ? order by key desc limit ?", (council, limit))
+        return [AttachmentPlace(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows]
 
     def list_rivals(self, council: int) -> list[tuple[bytes, bytes]]:
         """Return the stored operations from conflicting histories (branches) of a council, as `(id, envelope)`."""
-        found = self._fetch_all("select id, raw from rivals where council = ? order by id", (council,))
-        return [(as_bytes(id), as_bytes(raw)) for id, raw in found]
+        rows = self._fetch_all("select id, raw from rivals where council = ? order by id", (council,))
+        return [(as_bytes(id), as_bytes(raw)) for id, raw in rows]
 
     def replace_rival(self, council: int, id: bytes, raw: bytes) -> None:
         """Overwrite the stored bytes of an operation from a conflicting history (branch) of a council.
@@ -426,8 +426,8 @@ class Store(NodeMetadata):
         previous: the digest of the epoch before it.
         """
         query = "select raw from signed_epochs where council = ? and number = ? and previous = ?"
-        found = self._fetch_all(query, (council, number, previous))
-        return as_bytes(found[0][0]) if found else None
+        rows = self._fetch_all(query, (council, number, previous))
+        return as_bytes(rows[0][0]) if rows else None
 
     def save_signed_epoch(self, council: bytes, number: int, raw: bytes) -> bytes:
         """Save a state of a council (epoch) that the teller has signed, and return the envelope to publish.
@@ -449,17 +449,17 @@ class Store(NodeMetadata):
         }
 
 
-def _has_prefix(data: bytes, mark: str) -> bool:
+def _has_prefix(data: bytes, prefix: str) -> bool:
     return (
         len(data) <= _MAX_TEXT_BYTES
-        and mark.encode() in data
-        and data.decode("utf-8", "replace").lstrip().startswith(mark)
+        and prefix.encode() in data
+        and data.decode("utf-8", "replace").lstrip().startswith(prefix)
     )
 
 
 def _split_groups(rows: Sequence[_Row]) -> Iterator[Sequence[_Row]]:
     """Split database rows into groups of `_ROWS_PER_STATEMENT`, so that one SQL statement can insert each group."""
-    return (rows[begin : begin + _ROWS_PER_STATEMENT] for begin in range(0, len(rows), _ROWS_PER_STATEMENT))
+    return (rows[start : start + _ROWS_PER_STATEMENT] for start in range(0, len(rows), _ROWS_PER_STATEMENT))
 
 
 # Python's sqlite3 accepts a bytearray directly. For bytes it first looks for an adapter, which takes longer than

@@ -15,10 +15,10 @@ from node import private_files
 from node.errors import Refused
 from protocol.secret_ballots.elliptic_curve_group import RandomBelow
 
-_NAME: Final = "ballot-keys.json"
+_FILE_NAME: Final = "ballot-keys.json"
 
 
-class _Kept(msgspec.Struct):
+class _FileContents(msgspec.Struct):
     """The contents of the file with a teller's keys for secret ballots, all in hex.
 
     keys: public key -> its secret.
@@ -41,16 +41,16 @@ class BallotKeyFile:
     """A function that returns random numbers of the operating system, since no secret may follow from a seed."""
 
     def __init__(self, home: Path) -> None:
-        self._path = home / _NAME
+        self._path = home / _FILE_NAME
         try:
-            self._kept = msgspec.json.decode(private_files.read(self._path), type=_Kept)
+            self._contents = msgspec.json.decode(private_files.read(self._path), type=_FileContents)
         except FileNotFoundError:
-            self._kept = _Kept()
-        except msgspec.DecodeError as fault:
+            self._contents = _FileContents()
+        except msgspec.DecodeError as error:
             raise Refused(
                 "ballot-keys-damaged",
                 f"{self._path} is damaged. Move it away, and restart the node. The other tellers will then open the current secret votes.",
-            ) from fault
+            ) from error
 
     def keep(self, key: bytes, secret: int) -> None:
         """Save a new key pair with which this node's teller can decrypt the votes of secret ballots.
@@ -58,17 +58,17 @@ class BallotKeyFile:
         key: the public key.
         secret: the secret key.
         """
-        self._kept.keys[key.hex()] = f"{secret:x}"
+        self._contents.keys[key.hex()] = f"{secret:x}"
         self._save()
 
     def is_empty(self) -> bool:
         """Return whether the file contains no ballot keys."""
-        return not self._kept.keys
+        return not self._contents.keys
 
     def secret(self, key: bytes) -> int | None:
         """Return this teller's secret key for decrypting votes, given its public `key`. None if it is not stored."""
-        found = self._kept.keys.get(key.hex())
-        return None if found is None else int(found, 16)
+        hex_secret = self._contents.keys.get(key.hex())
+        return None if hex_secret is None else int(hex_secret, 16)
 
     def forget(self, key: bytes, ballots: Iterable[bytes]) -> None:
         """Delete a key for secret ballots, and the records of the ballots for which it was used.
@@ -76,9 +76,9 @@ class BallotKeyFile:
         key: the public key.
         ballots: the ids of these ballots.
         """
-        self._kept.keys.pop(key.hex(), None)
+        self._contents.keys.pop(key.hex(), None)
         for ballot in ballots:
-            self._kept.opened.pop(ballot.hex(), None)
+            self._contents.opened.pop(ballot.hex(), None)
         self._save()
 
     def pledge(self, ballot: bytes, value: bytes) -> bool:
@@ -88,11 +88,11 @@ class BallotKeyFile:
 
         value: identifies the list on which the tellers have agreed.
         """
-        noted = self._kept.opened.get(ballot.hex())
-        if noted is None:
-            self._kept.opened[ballot.hex()] = value.hex()
+        pledged = self._contents.opened.get(ballot.hex())
+        if pledged is None:
+            self._contents.opened[ballot.hex()] = value.hex()
             self._save()
-        return noted in (None, value.hex())
+        return pledged in (None, value.hex())
 
     def _save(self) -> None:
-        private_files.write(self._path, msgspec.json.encode(self._kept))
+        private_files.write(self._path, msgspec.json.encode(self._contents))

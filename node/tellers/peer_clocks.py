@@ -21,7 +21,8 @@ class PeerClocks:
 
     def __init__(self, clock: Clock | None) -> None:
         self._clock = clock
-        self._offsets: dict[bytes, tuple[int, float]] = {}  # peer -> by how many ms it is ahead, and since when we know
+        # Peer -> by how many ms its clock is ahead, and when that was measured.
+        self._offsets: dict[bytes, tuple[int, float]] = {}
 
     def note_offset(self, peer: bytes, ahead: int) -> None:
         """Record that a peer's clock is ahead of this one by at least `ahead` ms. Negative if it is behind."""
@@ -36,11 +37,11 @@ class PeerClocks:
         nodes: the peers to compare with, or None for all.
         """
         since = time.monotonic() - RECENT_MS / 1000
-        told = [self._offsets[node] for node in (self._offsets if nodes is None else nodes) if node in self._offsets]
-        ahead = sorted(by for by, at in told if at >= since)
+        samples = [self._offsets[node] for node in (self._offsets if nodes is None else nodes) if node in self._offsets]
+        offsets = sorted(offset for offset, at in samples if at >= since)
         # One node that lies, or whose own clock is wrong, is no reason to stop.
-        off = [by for by in ahead if abs(by) > MAX_OFFSET_MS]
-        return off[len(off) // 2] if 2 * len(off) > len(ahead) else None
+        outliers = [offset for offset in offsets if abs(offset) > MAX_OFFSET_MS]
+        return outliers[len(outliers) // 2] if 2 * len(outliers) > len(offsets) else None
 
     def describe_own_offset(self) -> str | None:
         """Return a clause which says that this computer's clock is far from those of most nodes with a recent contact.
@@ -48,12 +49,12 @@ class PeerClocks:
         Return None if it is not, or while a time server keeps it right: "most" may be one node, whose clock is wrong,
         or who lies.
         """
-        far = self.find_offset()
-        if far is None or (self._clock is not None and self._clock.is_synchronised()):
+        offset = self.find_offset()
+        if offset is None or (self._clock is not None and self._clock.is_synchronised()):
             return None
-        which = "behind" if far > 0 else "ahead of"
+        direction = "behind" if offset > 0 else "ahead of"
         return (
-            f"this computer's clock is {format_duration(abs(far) / 1000)} {which} those of most nodes that it is connected to, so "
+            f"this computer's clock is {format_duration(abs(offset) / 1000)} {direction} those of most nodes that it is connected to, so "
             "votes end earlier or later than it shows; correct it with 'timedatectl set-ntp true'"
         )
 
@@ -62,11 +63,11 @@ class PeerClocks:
 
         Return None if it is not, or if this computer's own clock seems to be the wrong one.
         """
-        far = self.find_offset({node})
-        if far is None or self.describe_own_offset() is not None:
+        offset = self.find_offset({node})
+        if offset is None or self.describe_own_offset() is not None:
             return None
-        which, when = ("ahead of", "early") if far > 0 else ("behind", "late")
+        direction, effect = ("ahead of", "early") if offset > 0 else ("behind", "late")
         return (
-            f"this teller's clock is {format_duration(abs(far) / 1000)} {which} those of the others, so votes end too {when}; "
+            f"this teller's clock is {format_duration(abs(offset) / 1000)} {direction} those of the others, so votes end too {effect}; "
             "its administrator can correct it with 'timedatectl set-ntp true'"
         )

@@ -19,11 +19,11 @@ log = logging.getLogger("folkmoot.teller")
 RESTORED_TEXT: Final = "was restored from a copy"
 RUNNING_COPY_TEXT: Final = "another computer is running a copy of this node"
 """The words by which other nodes recognise that a teller waits because a copy of its node is running."""
-_SILENT: Final = "teller-silent:"
+_WAIT_FACT_PREFIX: Final = "teller-silent:"
 _RESTORED: Final = b"restored"
 _CUT_OFF: Final = b"cut off"
 _AWAY: Final = b"away"
-_EVER: Final = float("inf")
+_FOREVER: Final = float("inf")
 
 
 class RecoveryTimeouts(NamedTuple):
@@ -49,18 +49,17 @@ class TellerRecovery:
         self,
         service: CouncilService,
         store: Store,
-        patience: RecoveryTimeouts = RecoveryTimeouts(),  # noqa: B008  # it never changes
+        timeouts: RecoveryTimeouts = RecoveryTimeouts(),  # noqa: B008  # The default is immutable.
         steady: Callable[[], float] = time.monotonic,
     ) -> None:
         self._service = service
         self._store = store
-        self._patience = patience
+        self._timeouts = timeouts
         self._steady = steady
         self._synced_peers: dict[bytes, set[bytes]] = {}
-        self._deadlines: dict[bytes, float] = {}  # council -> when it signs even if no one answers
-        self._incoming: dict[
-            bytes, float
-        ] = {}  # council whose log has begun to arrive -> when to check who else is there
+        self._deadlines: dict[bytes, float] = {}  # Council -> when the teller signs even if no one answers.
+        # Council whose log has begun to arrive -> when to check whether it lists other nodes.
+        self._incoming: dict[bytes, float] = {}
         self.request_sync: Callable[[bytes, bytes | None], None] = lambda council, peer: None
         """Asks a peer, or all connected ones (None), what they have of a council. The node sets this."""
 
@@ -84,22 +83,22 @@ class TellerRecovery:
         coming: only the beginning of the log has arrived, so wait even if it lists no other node yet.
         known: another node is sending the log, so wait even if the log lists no other node.
         """
-        noted = self._store.load_fact(_fact(council))
-        restored |= noted == _RESTORED
+        reason = self._store.load_fact(_fact_name(council))
+        restored |= reason == _RESTORED
         if coming:
-            self._incoming[council] = self._steady() + self._patience.ended
+            self._incoming[council] = self._steady() + self._timeouts.ended
         elif not known and self._is_alone(council, restored=restored):
             self.finish(council)
             return
-        if restored and noted != _RESTORED:
+        if restored and reason != _RESTORED:
             self.mark_incomplete(council)
             log.warning("This database may be an old copy. The teller signs nothing before it has asked other nodes.")
-        elif (cut_off or away) and noted is None:
-            self._store.save_fact(_fact(council), _CUT_OFF if cut_off else _AWAY)
-        noted = self._store.load_fact(_fact(council))
-        wait = _EVER if noted == _RESTORED else self._patience.cut_off if noted else self._patience.ended
+        elif (cut_off or away) and reason is None:
+            self._store.save_fact(_fact_name(council), _CUT_OFF if cut_off else _AWAY)
+        reason = self._store.load_fact(_fact_name(council))
+        timeout = _FOREVER if reason == _RESTORED else self._timeouts.cut_off if reason else self._timeouts.ended
         self._synced_peers.pop(council, None)
-        self._deadlines[council] = self._steady() + wait
+        self._deadlines[council] = self._steady() + timeout
         self.request_sync(council, None)
 
     def mark_incomplete(self, council: bytes) -> None:
@@ -107,8 +106,8 @@ class TellerRecovery:
 
         The teller then asks other nodes before it signs again.
         """
-        self._store.save_fact(_fact(council), _RESTORED)
-        self._deadlines[council] = _EVER
+        self._store.save_fact(_fact_name(council), _RESTORED)
+        self._deadlines[council] = _FOREVER
 
     def _is_alone(self, council: bytes, *, restored: bool) -> bool:
         """Return whether no other node can have operations of the council that are missing here.
@@ -124,45 +123,50 @@ class TellerRecovery:
         Any member could have admitted one, even without an open invitation, so only a person can rule that out. The
         result is False only for a council with a single member and no open invitation.
         """
-        known = self._service.get_council(council)
-        invitations = known.pending().invitations.values()
-        return len(known.head.members) > 1 or any(one.used < one.uses and not one.withdrawn for one in invitations)
+        loaded = self._service.get_council(council)
+        invitations = loaded.pending().invitations.values()
+        return len(loaded.head.members) > 1 or any(
+            invitation.used < invitation.uses and not invitation.withdrawn for invitation in invitations
+        )
 
     def is_waiting(self, council: bytes) -> bool:
         """Return whether this node's teller may not sign yet, because it waits for peers to send what it signed last.
 
         Its own database may lack those operations if it was restored from a copy.
         """
-        return self._steady() < self._deadlines.get(council, 0.0) or self._store.load_fact(_fact(council)) == _RESTORED
+        return (
+            self._steady() < self._deadlines.get(council, 0.0)
+            or self._store.load_fact(_fact_name(council)) == _RESTORED
+        )
 
-    def describe_wait(self, council: bytes, named: Callable[[bytes], str]) -> str | None:
+    def describe_wait(self, council: bytes, name_of: Callable[[bytes], str]) -> str | None:
         """Return a clause that tells the user why this node's teller does not sign yet, and which nodes it waits for.
 
         Return None if it is not waiting, or only waits for a few seconds after a normal start.
 
-        named: returns the name of a node.
+        name_of: returns the name of a node.
         """
-        noted = self._store.load_fact(_fact(council))
-        if noted is None or not self.is_waiting(council):
+        reason = self._store.load_fact(_fact_name(council))
+        if reason is None or not self.is_waiting(council):
             return None
-        known = self._service.get_council(council)
-        whom = _describe_nodes(
-            find_missing_peers(known.head, self._service.node, self._synced_peers.get(council, set())), named
+        loaded = self._service.get_council(council)
+        names = _describe_nodes(
+            find_missing_peers(loaded.head, self._service.node, self._synced_peers.get(council, set())), name_of
         )
-        if noted == _RESTORED:
+        if reason == _RESTORED:
             return (
                 f"this node's database {RESTORED_TEXT}, or moved, so its teller waits "
-                f"to hear from {whom} what it signed since"
+                f"to hear from {names} what it signed since"
             )
         minutes = max(1, round((self._deadlines[council] - self._steady()) / 60))
-        if noted == _AWAY:
+        if reason == _AWAY:
             return (
-                f"this node was off for days, and there may be new tellers by now, so its teller first waits to hear from {whom}, "
+                f"this node was off for days, and there may be new tellers by now, so its teller first waits to hear from {names}, "
                 f"for at most {minutes} more minute{'s' * (minutes != 1)}"
             )
         return (
             "this node was not shut down properly the last time, so its teller first waits to hear from "
-            f"{whom} what it signed last, for at most {minutes} more minute{'s' * (minutes != 1)}"
+            f"{names} what it signed last, for at most {minutes} more minute{'s' * (minutes != 1)}"
         )
 
     def find_possible_sources(self, council: bytes) -> frozenset[bytes] | None:
@@ -170,18 +174,18 @@ class TellerRecovery:
 
         None if the database was not restored. The set is empty if only a person can tell whether there is such a node.
         """
-        if self._store.load_fact(_fact(council)) != _RESTORED:
+        if self._store.load_fact(_fact_name(council)) != _RESTORED:
             return None
-        head, heard = self._service.get_council(council).head, self._synced_peers.get(council, set())
-        left = find_missing_peers(head, self._service.node, heard)
-        return left.teller_nodes or left.nodes or frozenset(head.entitled() - {self._service.node} - heard)
+        head, synced = self._service.get_council(council).head, self._synced_peers.get(council, set())
+        missing = find_missing_peers(head, self._service.node, synced)
+        return missing.teller_nodes or missing.nodes or frozenset(head.entitled() - {self._service.node} - synced)
 
     def is_waiting_briefly(self, council: bytes) -> bool:
         """Return whether this node's teller waits, with a timeout, for peers to send it what it signed last.
 
         After the timeout it signs again, even if no peer has answered.
         """
-        return self.is_waiting(council) and self._store.load_fact(_fact(council)) != _RESTORED
+        return self.is_waiting(council) and self._store.load_fact(_fact_name(council)) != _RESTORED
 
     def handle_answered(self, council: bytes, peer: bytes) -> None:
         """Handle a sync that `peer` started: sync in return, if the teller still waits for that peer's operations."""
@@ -195,16 +199,16 @@ class TellerRecovery:
         """
         if not self.is_waiting(council):
             return False
-        heard = self._synced_peers.setdefault(council, set())
-        heard.add(peer)
-        if not is_recovered(self._service.get_council(council).head, self._service.node, heard):
+        synced = self._synced_peers.setdefault(council, set())
+        synced.add(peer)
+        if not is_recovered(self._service.get_council(council).head, self._service.node, synced):
             return False
         self.finish(council)
         return True
 
     def finish(self, council: bytes) -> None:
         """Let this node's teller sign in a council again, without waiting for peers to send it what it signed last."""
-        self._store.save_fact(_fact(council), None)
+        self._store.save_fact(_fact_name(council), None)
         self._deadlines.pop(council, None)
         self._incoming.pop(council, None)
         self._synced_peers.pop(council, None)
@@ -216,7 +220,7 @@ class TellerRecovery:
         """
         for council in [council for council, at in self._incoming.items() if at <= self._steady()]:
             del self._incoming[council]
-            if self._is_alone(council, restored=self._store.load_fact(_fact(council)) == _RESTORED):
+            if self._is_alone(council, restored=self._store.load_fact(_fact_name(council)) == _RESTORED):
                 self.finish(council)
         for council, until in list(self._deadlines.items()):
             if until <= self._steady():
@@ -224,10 +228,12 @@ class TellerRecovery:
                     "No other node knows what this teller signed last, and nothing suggests that the database is an old copy. The teller signs."
                 )
                 self.finish(council)
-        left = [
-            until - self._steady() for until in (*self._deadlines.values(), *self._incoming.values()) if until != _EVER
+        remaining = [
+            until - self._steady()
+            for until in (*self._deadlines.values(), *self._incoming.values())
+            if until != _FOREVER
         ]
-        return min(left, default=None)
+        return min(remaining, default=None)
 
 
 def _describe_nodes(missing: MissingPeers, name_of: Callable[[bytes], str]) -> str:
@@ -241,9 +247,9 @@ def _describe_nodes(missing: MissingPeers, name_of: Callable[[bytes], str]) -> s
     return _join_names(names, "and") if count >= len(names) else f"{count} of {_join_names(names, 'and')}"
 
 
-def _join_names(names: list[str], last: str) -> str:
-    return f"{', '.join(names[:-1])} {last} {names[-1]}" if len(names) > 1 else names[0]
+def _join_names(names: list[str], conjunction: str) -> str:
+    return f"{', '.join(names[:-1])} {conjunction} {names[-1]}" if len(names) > 1 else names[0]
 
 
-def _fact(council: bytes) -> str:
-    return _SILENT + council.hex()
+def _fact_name(council: bytes) -> str:
+    return _WAIT_FACT_PREFIX + council.hex()
