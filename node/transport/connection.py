@@ -25,10 +25,10 @@ from .yamux import MuxedStream, Muxer
 log = logging.getLogger("folkmoot.host")
 
 # The largest piece that fits into one Noise message; one more byte would need two.
-_PIECE = MAX_PLAINTEXT_LENGTH - HEADER_SIZE
-# Bytes sent at once on a slow connection, and on any at first, since a vote waits for the piece before it.
+_MAX_PIECE = MAX_PLAINTEXT_LENGTH - HEADER_SIZE
+# The piece size in bytes on new and slow connections. It is small because a vote has to wait for the previous piece.
 _MIN_PIECE = 4096
-_SLOW_WRITE = 0.1  # seconds; a connection that takes longer for a piece is slow
+_SLOW_WRITE = 0.1  # seconds; a connection is slow if writing one piece takes longer
 
 
 class Connection:
@@ -105,7 +105,7 @@ class Connection:
         try:
             with trio.fail_after(timeout):
                 stream = await self.conn.new_stream()
-                await self._agree(stream, protocol)
+                await self._negotiate_protocol(stream, protocol)
                 channel, stream = StreamChannel(stream), None
                 return Stream(self.peer, protocol, channel)
         except trio.TooSlowError:
@@ -118,13 +118,13 @@ class Connection:
             if stream is not None:
                 await StreamChannel(stream).reset()
 
-    async def _agree(self, stream: NetStream, protocol: str) -> None:
+    async def _negotiate_protocol(self, stream: NetStream, protocol: str) -> None:
         """Negotiate the protocol of a new stream with the peer, in one round trip where libp2p's own code takes two."""
         await stream.write(encode_delim(MULTISELECT_PROTOCOL_ID.encode()) + encode_delim(protocol.encode()))
-        answers = MultiselectCommunicator(stream)
-        if await answers.read() != MULTISELECT_PROTOCOL_ID:
+        communicator = MultiselectCommunicator(stream)
+        if await communicator.read() != MULTISELECT_PROTOCOL_ID:
             raise StreamReset("The peer negotiates in another way.")
-        if await answers.read() != protocol:
+        if await communicator.read() != protocol:
             raise ProtocolUnsupported(self.peer, protocol)
         stream.set_protocol(TProtocol(protocol))
 
@@ -138,17 +138,17 @@ class StreamChannel:
         self._stream = stream
         self._muxed = stream.muxed_stream
         self._removed = False
-        self._most = _MIN_PIECE  # bytes of the next piece
+        self._piece_size = _MIN_PIECE
 
-    async def read(self, most: int) -> bytes:
+    async def read(self, max_bytes: int) -> bytes:
         try:
-            return await self._muxed.read(most)
+            return await self._muxed.read(max_bytes)
         except MuxedStreamEOF:
-            # A reset, and the end of the connection, look like an end of the stream here.
+            # libp2p also raises this for a reset and for a closed connection.
             clean = self._muxed.recv_closed and not self._muxed.reset_received
             if not clean or self._muxed.conn.event_shutting_down.is_set():
                 raise StreamReset("The peer broke off.") from None
-            await self._remove_if_over()
+            await self._remove_if_closed()
             return b""
         except BaseLibp2pError as error:
             raise StreamReset("The peer broke off.") from error
@@ -157,31 +157,31 @@ class StreamChannel:
         sent = 0
         while sent < len(data):
             await self._muxed.wait_for_room()
-            piece = data[sent : sent + min(self._most, max(1, self._muxed.send_window))]
-            began = trio.current_time()
+            piece = data[sent : sent + min(self._piece_size, max(1, self._muxed.send_window))]
+            started = trio.current_time()
             try:
                 await self._muxed.write(piece)
             except BaseLibp2pError as error:
                 raise StreamReset("The peer broke off.") from error
             sent += len(piece)
-            if trio.current_time() - began > _SLOW_WRITE:
-                self._most = _MIN_PIECE
-            elif len(piece) == self._most:
-                self._most = min(_PIECE, self._most * 2)
+            if trio.current_time() - started > _SLOW_WRITE:
+                self._piece_size = _MIN_PIECE
+            elif len(piece) == self._piece_size:
+                self._piece_size = min(_MAX_PIECE, self._piece_size * 2)
 
     async def finish(self) -> None:
         try:
             await self._muxed.close()
         except BaseLibp2pError as error:
             raise StreamReset("The peer broke off.") from error
-        await self._remove_if_over()
+        await self._remove_if_closed()
 
     async def reset(self) -> None:
         self._removed = True
         with trio.CancelScope(shield=True):
             await self._stream.reset()
 
-    async def _remove_if_over(self) -> None:
+    async def _remove_if_closed(self) -> None:
         if self._muxed.send_closed and self._muxed.recv_closed and not self._removed:
             self._removed = True
             with trio.CancelScope(shield=True):

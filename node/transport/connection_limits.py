@@ -5,7 +5,7 @@ from collections.abc import Callable
 
 from node.peer_addresses import PeerKey
 
-_MOST_BANNED = 10_000
+_MAX_BLOCKED = 10_000
 
 
 class ConnectionAdmission:
@@ -19,35 +19,35 @@ class ConnectionAdmission:
     def __init__(
         self, *, most: int, most_strangers: int, most_per_address: int, most_at_door: int, clock: Callable[[], float]
     ) -> None:
-        self._most = most
-        self._most_strangers = most_strangers
-        self._most_per_address = most_per_address
-        self._most_at_door = most_at_door
+        self._max_connections = most
+        self._max_strangers = most_strangers
+        self._max_per_address = most_per_address
+        self._max_handshakes = most_at_door
         self._clock = clock
         self._handshakes: OrderedDict[object, tuple[str, Callable[[], None]]] = OrderedDict()
         self._strangers: Counter[str] = Counter()
         self._favoured = 0
         self._blocked: OrderedDict[PeerKey, float] = OrderedDict()
 
-    def add_handshake(self, visitor: object, address: str, turn_out: Callable[[], None]) -> None:
+    def add_handshake(self, connection: object, address: str, close: Callable[[], None]) -> None:
         """Count a new connection from `address`, whose peer has not proved its key yet.
 
-        visitor: identifies the connection.
-        turn_out: a function that closes it, and is called if there are too many handshakes.
+        connection: identifies the connection.
+        close: a function that closes it, and is called if there are too many handshakes.
         """
-        self._handshakes[visitor] = (address, turn_out)
-        if len(self._handshakes) > self._most_at_door:
-            waiting = Counter(where for where, _ in self._handshakes.values())
-            crowd = max(waiting.values())
-            oldest = next(key for key, (where, _) in self._handshakes.items() if waiting[where] == crowd)
+        self._handshakes[connection] = (address, close)
+        if len(self._handshakes) > self._max_handshakes:
+            counts = Counter(origin for origin, _ in self._handshakes.values())
+            max_count = max(counts.values())
+            oldest = next(key for key, (origin, _) in self._handshakes.items() if counts[origin] == max_count)
             self._handshakes.pop(oldest)[1]()
 
-    def remove_handshake(self, visitor: object) -> None:
+    def remove_handshake(self, connection: object) -> None:
         """Stop counting a handshake that has finished or failed.
 
-        visitor: identifies the connection.
+        connection: identifies the connection.
         """
-        self._handshakes.pop(visitor, None)
+        self._handshakes.pop(connection, None)
 
     def admit(self, address: str, *, favoured: bool = False) -> bool:
         """Count a connection whose peer has proved its key. Return False if there are too many already.
@@ -56,12 +56,12 @@ class ConnectionAdmission:
             address, so that some connections are left for known peers.
         """
         strangers = self._strangers.total()
-        if strangers + self._favoured >= self._most:
+        if strangers + self._favoured >= self._max_connections:
             return False
         if favoured:
             self._favoured += 1
             return True
-        if strangers >= self._most_strangers or self._strangers[address] >= self._most_per_address:
+        if strangers >= self._max_strangers or self._strangers[address] >= self._max_per_address:
             return False
         self._strangers[address] += 1
         return True
@@ -82,7 +82,7 @@ class ConnectionAdmission:
         """Block `peer` for this number of seconds from now. A later block replaces an earlier one."""
         self._blocked.pop(peer, None)
         self._blocked[peer] = self._clock() + seconds
-        while len(self._blocked) > _MOST_BANNED:
+        while len(self._blocked) > _MAX_BLOCKED:
             self._blocked.popitem(last=False)
 
     def is_blocked(self, peer: PeerKey) -> bool:

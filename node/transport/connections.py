@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("folkmoot.host")
 
-_BLOCK_DELAY = 2.0  # seconds in which a blocked peer may still read why
+_BLOCK_DELAY = 2.0  # seconds for a blocked peer to read the reason before it is disconnected
 
 
 class Connections:
@@ -42,12 +42,12 @@ class Connections:
     """
 
     def __init__(
-        self, settings: HostSettings, network: Libp2pNetwork, notices: EventBoard, ward: IsolatedNursery
+        self, settings: HostSettings, network: Libp2pNetwork, events: EventBoard, nursery: IsolatedNursery
     ) -> None:
         self._settings = settings
         self._network = network
-        self._notices = notices
-        self._nursery = ward
+        self._notices = events
+        self._nursery = nursery
         self._admission = ConnectionAdmission(
             most=settings.max_connections,
             most_strangers=settings.max_strangers,
@@ -58,10 +58,10 @@ class Connections:
         )
         self._connections: dict[PeerKey, list[Connection]] = {}
         self._by_muxer: dict[object, Connection] = {}
-        self._handshakes = KeyedRateLimiter(settings.handshake_burst, settings.handshake_rate, trio.current_time)
+        self._handshake_limiter = KeyedRateLimiter(settings.handshake_burst, settings.handshake_rate, trio.current_time)
         self.is_favoured: Callable[[PeerKey], bool] = lambda _: False
-        """Returns whether a peer is one of ours, for which places are reserved."""
-        self._dialling: defaultdict[PeerKey, trio.Lock] = defaultdict(trio.Lock)
+        """Returns whether a peer is known, and may therefore use a reserved connection slot."""
+        self._dial_locks: defaultdict[PeerKey, trio.Lock] = defaultdict(trio.Lock)
 
     def list_peers(self) -> set[PeerKey]:
         """Return the peers that are connected now."""
@@ -96,23 +96,23 @@ class Connections:
         This does not use libp2p's own way to dial, which waits 250 ms for each attempt, tries four times, uses only two
         of the addresses that it knows, and after a failure refuses the peer for a minute.
         """
-        where = parse_address(address)
-        if where.peer is None:
+        target = parse_address(address)
+        if target.peer is None:
             raise Unreachable(address, "the address has no PeerId at the end, such as /p2p/12D3KooW...")
-        if where.peer == self._network.peer:
+        if target.peer == self._network.peer:
             raise Unreachable(address, "it is this node's own address")
-        lock = self._dialling[where.peer]
+        lock = self._dial_locks[target.peer]
         try:
             with trio.fail_after(timeout):
                 async with lock:
-                    if where.peer not in self._connections:
-                        await self._dial(where, where.peer)
+                    if target.peer not in self._connections:
+                        await self._dial(target, target.peer)
         except trio.TooSlowError:
             raise Unreachable(address, f"no answer within {timeout:g} seconds") from None
         finally:
             if not lock.locked():
-                self._dialling.pop(where.peer, None)
-        return where.peer
+                self._dial_locks.pop(target.peer, None)
+        return target.peer
 
     def list_direct_peers(self) -> set[PeerKey]:
         """Return the peers with at least one connection that is not relayed by another node."""
@@ -145,14 +145,14 @@ class Connections:
                 host, _ = _get_remote_address(stream, relay)
                 with trio.CancelScope() as scope:
                     self._admission.add_handshake(stream, host, scope.cancel)
-                    await self._wait_turn(stream, host)
+                    await self._wait_for_handshake_slot(stream, host)
                     await self._run(stream, None, relay)
             except HostError as error:
                 log.info("A connection was not accepted: %s", error)
             except OSError as error:
                 log.debug("A connection was gone before it began: %s", error)
 
-    async def _wait_turn(self, stream: trio.SocketStream, host: str) -> None:
+    async def _wait_for_handshake_slot(self, stream: trio.SocketStream, host: str) -> None:
         """Wait until a new connection may start its handshake. Raise `Unreachable` if that would take too long.
 
         Handshakes take computing time, so their rate is limited for each address.
@@ -160,10 +160,10 @@ class Connections:
         host: the IP address of the other side.
         """
         try:
-            wait = self._handshakes.reserve_turn(host, self._settings.handshake_timeout / 2)
-            if wait is None:
+            delay = self._handshake_limiter.reserve_turn(host, self._settings.handshake_timeout / 2)
+            if delay is None:
                 raise Unreachable(host, "too many connections come from there")
-            await trio.sleep(wait)
+            await trio.sleep(delay)
         except BaseException:
             self._admission.remove_handshake(stream)
             stream.socket.close()
@@ -192,33 +192,33 @@ class Connections:
         if self.is_blocked(peer):
             await self.disconnect(peer)
 
-    async def _dial(self, where: Address, peer: PeerKey) -> None:
+    async def _dial(self, address: Address, peer: PeerKey) -> None:
         if self._admission.is_blocked(peer):
             raise PeerRejected(peer, "it broke the rules, and is blocked for a while")
         failures: list[Unreachable] = []
-        for through_gateway in list_dial_modes(where):
+        for through_gateway in list_dial_modes(address):
             try:
-                return await self._dial_once(where, peer, through_gateway)
+                return await self._dial_once(address, peer, through_gateway)
             except (WrongPeer, PeerRejected):
                 raise
             except Unreachable as failure:
                 failures.append(failure)
         raise failures[0]
 
-    async def _dial_once(self, where: Address, peer: PeerKey, through_gateway: bool) -> None:
-        """Connect to a peer at the address `where`.
+    async def _dial_once(self, address: Address, peer: PeerKey, through_gateway: bool) -> None:
+        """Connect to a peer at `address`.
 
         through_gateway: whether to ask for the peer by name first, as is necessary if a gateway (a public server that
             forwards connections to nodes) answers at this address.
         """
         try:
-            stream = await self._settings.connect(where.host, where.port)
+            stream = await self._settings.connect(address.host, address.port)
         except OSError as error:
-            raise Unreachable(str(where), describe_error(error)) from error
+            raise Unreachable(str(address), describe_error(error)) from error
         except ValueError as error:  # includes UnicodeError, for a name that cannot be looked up
-            raise Unreachable(str(where), "that is not a valid name of a computer") from error
-        if through_gateway and not await request_node(stream, where.host, peer):
-            raise Unreachable(str(where), "the gate there does not know the name, or its hall is off")
+            raise Unreachable(str(address), "that is not a valid name of a computer") from error
+        if through_gateway and not await request_node(stream, address.host, peer):
+            raise Unreachable(str(address), "the gate there does not know the name, or its hall is off")
         await self._nursery.start(self._run, stream, peer)
 
     async def _run(
@@ -235,17 +235,17 @@ class Connections:
         relay: the node that relays the connection, or None if it is direct.
         """
         host, address = "", ""
-        inside = favoured = False
+        is_admitted = favoured = False
 
         def admit(peer: PeerKey) -> None:
-            nonlocal inside, favoured
+            nonlocal is_admitted, favoured
             self._check_peer(peer)
             # A peer that we dial is not a stranger, since no one can make us dial.
             favoured = expected is not None or self.is_favoured(peer)
-            inside = self._admission.admit(host, favoured=favoured)
-            if not inside:
+            is_admitted = self._admission.admit(host, favoured=favoured)
+            if not is_admitted:
                 raise PeerRejected(peer, "there are too many connections")
-            self._drop_older(peer)
+            self._close_oldest(peer)
 
         try:
             host, address = _get_remote_address(stream, relay)
@@ -254,13 +254,13 @@ class Connections:
                     muxer = await self._network.handshake(stream, expected, admit)
             finally:
                 self._admission.remove_handshake(stream)
-            pace = RateLimiter(self._settings.stream_burst, self._settings.stream_rate, trio.current_time)
-            link = Connection(decode_peer_id(muxer.peer_id), address, muxer, pace, relay)
+            stream_limiter = RateLimiter(self._settings.stream_burst, self._settings.stream_rate, trio.current_time)
+            link = Connection(decode_peer_id(muxer.peer_id), address, muxer, stream_limiter, relay)
             self._by_muxer[muxer] = link
             try:
                 conn = link.conn = await self._register(muxer, expected)
                 self._add(link)
-                if self.is_blocked(link.peer):  # blocked since its handshake
+                if self.is_blocked(link.peer):  # The peer was blocked after its handshake.
                     link.abandon()
                 task_status.started()
                 await conn.event_closed.wait()
@@ -278,10 +278,10 @@ class Connections:
             ) from None
         except trio.TooSlowError:
             raise Unreachable(address, "the handshake took too long") from None
-        except Exception as error:  # the library raises all kinds of errors for a stranger's bytes
+        except Exception as error:  # libp2p can raise any error on malformed input.
             raise Unreachable(address, f"it does not answer like a node ({type(error).__name__})") from error
         finally:
-            if inside:
+            if is_admitted:
                 self._admission.release(host, favoured=favoured)
             stream.socket.close()
 
@@ -297,7 +297,7 @@ class Connections:
         if peer == self._network.peer:
             raise PeerRejected(peer, "it is this node itself")
 
-    def _drop_older(self, peer: PeerKey) -> None:
+    def _close_oldest(self, peer: PeerKey) -> None:
         """Close the oldest connections of a peer that connects again, if it has too many.
 
         The new connection suggests that the older ones are dead, even if this node has not noticed that.

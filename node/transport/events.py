@@ -12,7 +12,7 @@ import trio
 
 from node.peer_addresses import PeerKey
 
-_MOST_DISCOVERED = 256
+_MAX_DISCOVERED = 256
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,24 +48,24 @@ class EventStream:
     meantime is not mentioned. So the queue is bounded by the number of connections.
     """
 
-    def __init__(self, present: Iterable[Event]) -> None:
+    def __init__(self, initial: Iterable[Event]) -> None:
         self._waiting: OrderedDict[tuple[bool, PeerKey], Event] = OrderedDict()
-        self._told: set[PeerKey] = set()
+        self._reported_peers: set[PeerKey] = set()
         self._closed = False
         self._wake = trio.Event()
-        for event in present:
+        for event in initial:
             self.add(event)
 
     def add(self, event: Event) -> None:
         key = (isinstance(event, Discovered), event.peer)
         self._waiting.pop(key, None)
-        if isinstance(event, Disconnected) and event.peer not in self._told:
+        if isinstance(event, Disconnected) and event.peer not in self._reported_peers:
             return
         self._waiting[key] = event
         if isinstance(event, Discovered):
-            found = [key for key in self._waiting if key[0]]
-            if len(found) > _MOST_DISCOVERED:
-                del self._waiting[found[0]]
+            discovered = [key for key in self._waiting if key[0]]
+            if len(discovered) > _MAX_DISCOVERED:
+                del self._waiting[discovered[0]]
         self._wake.set()
 
     def close(self) -> None:
@@ -84,9 +84,9 @@ class EventStream:
             await self._wake.wait()
         _, event = self._waiting.popitem(last=False)
         if isinstance(event, Connected):
-            self._told.add(event.peer)
+            self._reported_peers.add(event.peer)
         elif isinstance(event, Disconnected):
-            self._told.discard(event.peer)
+            self._reported_peers.discard(event.peer)
         return event
 
 
@@ -103,8 +103,8 @@ class EventBoard:
         self.changed = trio.Event()
         """A `trio.Event` that is set when something is published, and then replaced by a new one."""
 
-    def subscribe(self, present: Iterable[Connected]) -> EventStream:
-        events = EventStream([*present, *self._discovered.values()])
+    def subscribe(self, connected: Iterable[Connected]) -> EventStream:
+        events = EventStream([*connected, *self._discovered.values()])
         self._listeners.add(events)
         if self._closed:
             events.close()
@@ -114,14 +114,14 @@ class EventBoard:
         if isinstance(event, Discovered):
             self._discovered.pop(event.peer, None)
             self._discovered[event.peer] = event
-            if len(self._discovered) > _MOST_DISCOVERED:
+            if len(self._discovered) > _MAX_DISCOVERED:
                 self._discovered.popitem(last=False)
-        for listener in list(self._listeners):
-            listener.add(event)
+        for subscriber in list(self._listeners):
+            subscriber.add(event)
         self.changed.set()
         self.changed = trio.Event()
 
     def close(self) -> None:
         self._closed = True
-        for listener in list(self._listeners):
-            listener.close()
+        for subscriber in list(self._listeners):
+            subscriber.close()

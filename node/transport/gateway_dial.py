@@ -27,15 +27,15 @@ _READY: Final = b"+"
 _HTTPS: Final = 443
 
 
-def list_dial_modes(where: Address) -> list[bool]:
-    """Return the modes in which to try dialling the address `where`, the likeliest first.
+def list_dial_modes(address: Address) -> list[bool]:
+    """Return the modes in which to try dialling `address`, the likeliest first.
 
     True means asking for the node by name, as a gateway (a public server that forwards connections) requires. False
     means a direct connection. Only a host name can lead to a gateway, and only the answer shows whether it does.
     """
-    if not where.kind.startswith("dns"):
+    if not address.kind.startswith("dns"):
         return [False]
-    return [True, False] if where.port == _HTTPS else [False, True]
+    return [True, False] if address.port == _HTTPS else [False, True]
 
 
 async def request_node(stream: trio.SocketStream, name: str, peer: PeerKey) -> bool:

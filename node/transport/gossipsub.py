@@ -46,12 +46,12 @@ If it returns False, the message is neither delivered nor passed on.
 """
 
 _MAX_RPC = 1024 * 1024  # bytes; several messages may arrive together
-_STREAMS = 4  # streams of one peer, which has one, or a few while connections change
-_QUEUE = 1024  # messages that wait for a slow peer ...
-_QUEUE_BYTES = 8 * 1024 * 1024  # ... or so many bytes of them
-_UNREAD = 4096  # messages that wait for our own reader
-_VALIDATION = 10.0  # seconds
-_BACK_OFF = 3600  # seconds, at most, that a peer can tell us to stay away from a mesh
+_STREAMS = 4  # A peer normally has one stream, and a few while its connections change.
+_QUEUE = 1024  # messages queued for a slow peer
+_MAX_QUEUED_BYTES = 8 * 1024 * 1024
+_MAX_UNREAD = 4096  # messages queued for the local subscriber
+_VALIDATION_TIMEOUT = 10.0  # seconds
+_MAX_BACK_OFF = 3600  # seconds for which a peer can ask this node to stay out of a mesh
 
 
 class Subscription:
@@ -73,7 +73,7 @@ class Subscription:
 class _Topic:
     def __init__(self, validator: Validator) -> None:
         self.validator = validator
-        self.send, receive = trio.open_memory_channel[tuple[PeerKey, bytes]](_UNREAD)
+        self.send, receive = trio.open_memory_channel[tuple[PeerKey, bytes]](_MAX_UNREAD)
         self.subscription = Subscription(receive)
         self.dropped = 0
 
@@ -83,7 +83,7 @@ class TopicGossip:
 
     def __init__(self, network: Libp2pNetwork, faults: FaultCounter | None = None) -> None:
         self._faults = faults or FaultCounter()
-        # The library looks the name up in that module for each new peer. Its queue of 32 would drop a small burst.
+        # libp2p looks up `RpcQueue` for each new peer. Its own queue holds 32 messages, too few for a small burst.
         vars(libp2p.pubsub.pubsub)["RpcQueue"] = _Queue
         self._network = network
         self._topics: dict[str, _Topic] = {}
@@ -101,9 +101,9 @@ class TopicGossip:
                 await pubsub_manager.wait_started()
                 await router_manager.wait_started()
                 await self._pubsub.wait_until_ready()
-                ward = IsolatedNursery(nursery, "push", self._faults)
+                isolated = IsolatedNursery(nursery, "push", self._faults)
                 for peer in list(self._network.swarm.connections):
-                    ward.start_isolated(self._pubsub._handle_new_peer_with_retry, peer)
+                    isolated.start_isolated(self._pubsub._handle_new_peer_with_retry, peer)
                 task_status.started()
         finally:
             self._pubsub.seen_messages.stop()
@@ -120,10 +120,10 @@ class TopicGossip:
         validator: takes the publisher's key and the data of each message. If it returns False, the message is neither
             delivered nor passed on. A second call for the same topic only replaces the validator.
         """
-        known = self._topics.get(topic)
-        if known is not None:
-            known.validator = validator
-            return known.subscription
+        existing = self._topics.get(topic)
+        if existing is not None:
+            existing.validator = validator
+            return existing.subscription
         entry = self._topics[topic] = _Topic(validator)
         await self._pubsub.subscribe(topic)
         return entry.subscription
@@ -158,10 +158,13 @@ class TopicGossip:
         if publisher == self._network.peer or not topics or len(message.data) > MAX_MESSAGE:
             return False
         for topic in topics:
-            verdict = False
-            with self._faults.isolate("push", "the check of what came by a topic"), trio.move_on_after(_VALIDATION):
-                verdict = await topic.validator(publisher, message.data)
-            if not verdict:
+            is_valid = False
+            with (
+                self._faults.isolate("push", "the check of what came by a topic"),
+                trio.move_on_after(_VALIDATION_TIMEOUT),
+            ):
+                is_valid = await topic.validator(publisher, message.data)
+            if not is_valid:
                 return False
         for topic in topics:
             try:
@@ -169,7 +172,7 @@ class TopicGossip:
             except trio.WouldBlock:
                 topic.dropped += 1
             except trio.ClosedResourceError:
-                pass  # unsubscribed while the message was being checked
+                pass  # This node unsubscribed while the message was being validated.
         return True
 
 
@@ -179,7 +182,7 @@ class _Pubsub(Pubsub):
 
     def __init__(self, host: IHost, router: GossipSub, deliver: Callable[[rpc_pb2.Message], Awaitable[bool]]) -> None:
         super().__init__(host, router, max_inbound_rpc_size=_MAX_RPC, seen_ttl=300)
-        # The library counts in whole seconds, which repeat after a restart, and repeated messages count as seen.
+        # libp2p starts at the time in seconds, so numbers could repeat after a restart and be dropped as duplicates.
         self.counter = time.time_ns()
         self._deliver = deliver
         self._checking: set[bytes] = set()
@@ -194,12 +197,12 @@ class _Pubsub(Pubsub):
         """
         if peer_id not in self._opening:
             self._opening.add(peer_id)
-            before = set(self.topic_ids)
+            old_topics = set(self.topic_ids)
             try:
                 await super()._handle_new_peer(peer_id)
             finally:
                 self._opening.discard(peer_id)
-            for topic in before ^ set(self.topic_ids):
+            for topic in old_topics ^ set(self.topic_ids):
                 change = rpc_pb2.RPC.SubOpts(subscribe=topic in self.topic_ids, topicid=topic)
                 self._schedule_announce_retry(peer_id, change)
 
@@ -207,7 +210,7 @@ class _Pubsub(Pubsub):
         """Read one peer's messages until it stops or sends invalid data."""
         peer = stream.muxed_conn.peer_id
         if peer not in self.peers:
-            # The peer found out before us that both support gossip.
+            # The peer noticed first that both sides support gossip.
             self._schedule_peer_stream_retry(peer)
         if self._listening[peer] >= _STREAMS:
             await stream.reset()
@@ -232,9 +235,9 @@ class _Pubsub(Pubsub):
 
         Unlike libp2p's version, this also replaces a dead stream to a peer that still has another connection.
         """
-        async with self.dead_peer_receive_channel as ended:
+        async with self.dead_peer_receive_channel as dead_peers:
             self.event_handle_dead_peer_queue_started.set()
-            async for peer in ended:
+            async for peer in dead_peers:
                 stream = self.peers.get(peer)
                 if stream is None or stream.muxed_conn.is_closed or not self._peer_is_connected(peer):
                     self._handle_dead_peer(peer)
@@ -285,7 +288,7 @@ class _Pubsub(Pubsub):
         """
         try:
             await super().push_msg(msg_forwarder, msg)
-        except Exception as error:  # noqa: BLE001  # the library raises what it likes at malformed bytes
+        except Exception as error:  # noqa: BLE001  # libp2p can raise any error on malformed input
             log.info("Malformed gossip from %s: %r", msg_forwarder, error)
 
     async def validate_msg(self, msg_forwarder: ID, msg: rpc_pb2.Message) -> None:
@@ -297,15 +300,15 @@ class _Pubsub(Pubsub):
 
         msg_forwarder: the peer that sent the message.
         """
-        name = self.get_message_id(msg)
-        if name in self._checking:
+        message_id = self.get_message_id(msg)
+        if message_id in self._checking:
             raise ValidationError("It is being checked.")
-        self._checking.add(name)
+        self._checking.add(message_id)
         try:
             if not await self._deliver(msg):
                 raise ValidationError("Refused.")
         finally:
-            self._checking.discard(name)
+            self._checking.discard(message_id)
 
     def notify_subscriptions(self, publish_message: rpc_pb2.Message) -> None:
         """Do nothing, because `validate_msg` has already delivered the message."""
@@ -339,7 +342,7 @@ class _Router(GossipSub):
         return True
 
     def _add_back_off(self, peer: ID, topic: str, is_unsubscribe: bool, backoff_duration: int = 0) -> None:
-        super()._add_back_off(peer, topic, is_unsubscribe, min(backoff_duration, _BACK_OFF))
+        super()._add_back_off(peer, topic, is_unsubscribe, min(backoff_duration, _MAX_BACK_OFF))
 
     async def handle_prune(self, prune_msg: rpc_pb2.ControlPrune, sender_peer_id: ID) -> None:
         """Remove a peer from a topic's mesh (the peers to which messages are forwarded), as its PRUNE message asks.
@@ -379,7 +382,7 @@ class _Queue(RpcQueue):
 
     def push(self, rpc: rpc_pb2.RPC, priority: bool = False) -> bool:
         size = rpc.ByteSize()
-        if self._bytes + size > _QUEUE_BYTES or not super().push(rpc, priority):
+        if self._bytes + size > _MAX_QUEUED_BYTES or not super().push(rpc, priority):
             return False
         self._bytes += size
         return True

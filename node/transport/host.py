@@ -53,25 +53,25 @@ async def open_host(settings: HostSettings, faults: FaultCounter | None = None) 
     failure: BaseException | None = None
     try:
         addresses = list_advertised_addresses(listeners, settings.announce)
-        pace = YamuxTimeouts(settings.ping_interval, settings.ping_timeout, settings.write_timeout)
-        network = Network(settings.key_seed, pace, lambda: addresses)
-        notices = EventBoard()
+        timeouts = YamuxTimeouts(settings.ping_interval, settings.ping_timeout, settings.write_timeout)
+        network = Network(settings.key_seed, timeouts, lambda: addresses)
+        event_board = EventBoard()
         async with trio.open_nursery() as nursery:
             await nursery.start(network.run)
-            ward = IsolatedNursery(nursery, "connections", faults)
-            connections = Connections(settings, network, notices, ward)
-            serving = Serving(settings, network, connections, ward)
-            host = Host(addresses, network, connections, serving, ward)
+            isolated = IsolatedNursery(nursery, "connections", faults)
+            connections = Connections(settings, network, event_board, isolated)
+            incoming = Serving(settings, network, connections, isolated)
+            host = Host(addresses, network, connections, incoming, isolated)
             if settings.gossip:
                 await host._get_gossip()
-            ward.keep_running(_follow_addresses, host, settings, notices, listeners)
+            isolated.keep_running(_watch_addresses, host, settings, event_board, listeners)
             if listeners:
-                ward.start_isolated(trio.serve_listeners, connections.accept, listeners)
+                isolated.start_isolated(trio.serve_listeners, connections.accept, listeners)
             try:
                 yield host
-            except BaseException as error:  # noqa: BLE001  # raised again below, not to come out wrapped in a group
+            except BaseException as error:  # noqa: BLE001  # re-raised below, to avoid an ExceptionGroup
                 failure = error
-            notices.close()
+            event_board.close()
             nursery.cancel_scope.cancel()
     finally:
         for listener in listeners:
@@ -88,21 +88,21 @@ class Host:
         addresses: list[str],
         network: "Libp2pNetwork",
         connections: "Connections",
-        serving: "IncomingStreams",
-        ward: IsolatedNursery,
+        incoming_streams: "IncomingStreams",
+        nursery: IsolatedNursery,
     ) -> None:
         self.peer: PeerKey = network.peer
         """This node's own key, 32 bytes."""
         self.addresses_changed = trio.Event()
-        """Set when this computer's addresses change next, and then replaced by a new one."""
+        """An event that is set the next time that this computer's addresses change, and is then replaced."""
         self._addresses = addresses
         self._gateway_addresses: list[str] = []
         self._network = network
         self._connections = connections
-        self._incoming_streams = serving
-        self._nursery = ward
+        self._incoming_streams = incoming_streams
+        self._nursery = nursery
         self._gossip: TopicGossip | None = None
-        self._gossip_start = trio.Lock()
+        self._gossip_lock = trio.Lock()
 
     @property
     def addresses(self) -> list[str]:
@@ -157,14 +157,14 @@ class Host:
         """
         self._gateway_addresses = [str(Address("dns", name, port, None)) for name, port in names]
 
-    def reserve_places(self, ours: Callable[[PeerKey], bool]) -> None:
+    def reserve_places(self, is_known: Callable[[PeerKey], bool]) -> None:
         """Reserve connection slots for known peers, so that strangers cannot use up all of them.
 
-        ours: called when a peer connects; returns whether it may use a reserved slot. Functions from earlier calls
+        is_known: called when a peer connects; returns whether it may use a reserved slot. Functions from earlier calls
             still apply.
         """
-        before = self._connections.is_favoured
-        self._connections.is_favoured = lambda peer: before(peer) or ours(peer)
+        previous = self._connections.is_favoured
+        self._connections.is_favoured = lambda peer: previous(peer) or is_known(peer)
 
     def events(self) -> EventStream:
         """Return an iterator over all future events.
@@ -176,8 +176,8 @@ class Host:
     def handle(self, protocol: str, handler: StreamHandler, *, timeout: float = math.inf) -> None:
         """Serve `protocol`: `handler` runs for each stream that a peer opens.
 
-        It is cancelled when the peer disconnects, or after `timeout` seconds. When it returns, what it sent is finished
-        and the peer has a few seconds to finish too.
+        It is cancelled when the peer disconnects, or after `timeout` seconds. When it returns, the stream is closed
+        for writing, and the peer has a few seconds to close its side.
         """
         self._incoming_streams.handle(protocol, handler, timeout)
 
@@ -260,7 +260,7 @@ class Host:
     async def _get_gossip(self) -> "TopicGossip":
         from .gossipsub import TopicGossip as Gossip
 
-        async with self._gossip_start:
+        async with self._gossip_lock:
             if self._gossip is None:
                 gossip = Gossip(self._network, self._nursery.faults)
                 await self._nursery.start(gossip.run)
@@ -268,36 +268,36 @@ class Host:
         return self._gossip
 
 
-async def _follow_addresses(
-    host: Host, settings: HostSettings, notices: EventBoard, listeners: Sequence[trio.SocketListener]
+async def _watch_addresses(
+    host: Host, settings: HostSettings, events: EventBoard, listeners: Sequence[trio.SocketListener]
 ) -> None:
     """Search for nodes on the local network, and start again when this computer's addresses change.
 
     The sockets of an earlier search receive nothing at a new address.
 
-    notices: where found nodes are reported.
+    events: where found nodes are reported.
     listeners: the sockets on which this node listens.
     """
     while True:
         async with trio.open_nursery() as nursery:
             if settings.mdns:
-                IsolatedNursery(nursery, "search", host._nursery.faults).keep_running(_search, host, settings, notices)
-            now = host._addresses
-            while set(now) == set(host._addresses):
+                IsolatedNursery(nursery, "search", host._nursery.faults).keep_running(_search, host, settings, events)
+            current = host._addresses
+            while set(current) == set(host._addresses):
                 await trio.sleep(settings.look_interval)
-                with suppress(OSError):  # the addresses are not available just now, as when too many files are open
-                    now = list_advertised_addresses(listeners, settings.announce, host._gateway_addresses)
+                with suppress(OSError):  # This can fail temporarily, for example if too many files are open.
+                    current = list_advertised_addresses(listeners, settings.announce, host._gateway_addresses)
             nursery.cancel_scope.cancel()
-        host._addresses[:] = now  # libp2p tells peers the addresses in this list
+        host._addresses[:] = current  # Update in place, because libp2p advertises this list.
         host.addresses_changed.set()
         host.addresses_changed = trio.Event()
 
 
-async def _search(host: Host, settings: HostSettings, notices: EventBoard) -> None:
+async def _search(host: Host, settings: HostSettings, events: EventBoard) -> None:
     from .mdns import announce_and_listen
 
-    def found(peer: PeerKey, addresses: tuple[str, ...]) -> None:
+    def on_found(peer: PeerKey, addresses: tuple[str, ...]) -> None:
         if peer != host.peer:
-            notices.publish(Discovered(peer, addresses))
+            events.publish(Discovered(peer, addresses))
 
-    await announce_and_listen(host.addresses, settings.mdns_interfaces, found, host._nursery.faults)
+    await announce_and_listen(host.addresses, settings.mdns_interfaces, on_found, host._nursery.faults)

@@ -8,8 +8,8 @@ from protocol.errors import Malformed
 from .stream import Stream
 
 IDENTIFY = str(ID)
-_MOST = 16 * 1024  # bytes of an answer
-_PATIENCE = 10.0  # seconds for it
+_MAX_RESPONSE_BYTES = 16 * 1024
+_TIMEOUT = 10.0  # seconds
 
 
 async def read_addresses(stream: Stream) -> list[str]:
@@ -17,8 +17,8 @@ async def read_addresses(stream: Stream) -> list[str]:
 
     Raise `Malformed` if the response is invalid.
     """
-    data = await stream.receive_rest(_MOST, _PATIENCE)
+    data = await stream.receive_rest(_MAX_RESPONSE_BYTES, _TIMEOUT)
     try:
         return [str(Multiaddr(address)) for address in parse_identify_response(data).listen_addrs]
-    except Exception as error:  # the library raises whatever its parsers raise
+    except Exception as error:  # libp2p lets any error of its parsers through.
         raise Malformed("identify", "the peer did not name its addresses.") from error

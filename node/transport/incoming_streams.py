@@ -25,16 +25,16 @@ from .swarm import Libp2pNetwork, decode_peer_id
 log = logging.getLogger("folkmoot.host")
 
 _LINGER_BYTES = 1024 * 1024
-_FOR_EVER = 10**6  # seconds; the library wants a whole number, and we set the limit around it
+_NO_TIMEOUT = 10**6  # seconds; libp2p requires an integer, so the real timeout is applied around the call
 
 
 class IncomingStreams:
     """Serves the streams that peers open, with a handler for each protocol."""
 
     def __init__(
-        self, settings: HostSettings, network: Libp2pNetwork, connections: Connections, ward: IsolatedNursery
+        self, settings: HostSettings, network: Libp2pNetwork, connections: Connections, nursery: IsolatedNursery
     ) -> None:
-        self._nursery = ward
+        self._nursery = nursery
         self._settings = settings
         self._network = network
         self._connections = connections
@@ -73,7 +73,7 @@ class IncomingStreams:
                 try:
                     with trio.fail_after(self._settings.negotiation_timeout):
                         communicator = MultiselectCommunicator(raw)
-                        protocol, serve = await self._network.host.multiselect.negotiate(communicator, _FOR_EVER)
+                        protocol, serve = await self._network.host.multiselect.negotiate(communicator, _NO_TIMEOUT)
                 except (BaseLibp2pError, trio.TooSlowError, UnicodeError) as error:
                     log.debug("A stream from %s ended: %r", peer_id_text(link.peer), error)
                 if protocol is not None and serve is not None:
@@ -91,14 +91,14 @@ class IncomingStreams:
         try:
             with self._nursery.isolate(f"{protocol} of {peer_id_text(stream.peer)}"):
                 try:
-                    with trio.move_on_after(timeout) as limit:
+                    with trio.move_on_after(timeout) as scope:
                         await handler(stream)
-                    if limit.cancelled_caught:
+                    if scope.cancelled_caught:
                         log.info("%s of %s took too long.", protocol, peer_id_text(stream.peer))
                     elif not stream.is_over:
                         await stream.finish()
                         await stream.drain(_LINGER_BYTES, self._settings.linger_timeout)
-                except StreamError as error:  # peers come and go
+                except StreamError as error:  # It is normal for a peer to disconnect.
                     log.info("%s of %s: %s", protocol, peer_id_text(stream.peer), error)
         finally:
             if not stream.is_over:

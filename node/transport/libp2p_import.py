@@ -42,31 +42,31 @@ def import_libp2p() -> None:
     """
     if "libp2p" in sys.modules:
         return
-    finder = _Finder()
+    finder = _StubFinder()
     sys.meta_path.insert(0, finder)
     try:
         with paused_gc():
-            import libp2p  # noqa: F401  # for what it loads
+            import libp2p  # noqa: F401  # imported for its side effects
             from libp2p.crypto import keys, serialization
 
-        # A peer with a key for `coincurve` is refused like one with an unknown kind of key.
-        for known in (
+        # Secp256k1 keys need `coincurve`, so they are rejected like an unknown key type.
+        for deserializers in (
             serialization.key_type_to_public_key_deserializer,
             serialization.key_type_to_private_key_deserializer,
         ):
-            known.pop(keys.KeyType.Secp256k1.value, None)
+            deserializers.pop(keys.KeyType.Secp256k1.value, None)
     finally:
         sys.meta_path.remove(finder)
         for name in [name for name, module in sys.modules.items() if isinstance(module, _EmptyModule)]:
             del sys.modules[name]
 
 
-class _Nothing(type):
+class _AbsentMeta(type):
     def __getattr__(cls, name: str) -> type["_Absent"]:
-        return _absent(name)
+        return _get_placeholder(name)
 
 
-class _Absent(Exception, metaclass=_Nothing):
+class _Absent(Exception, metaclass=_AbsentMeta):
     """A stand-in for any function or class in one of the `UNUSED_LIBRARIES`, which are not loaded.
 
     It is an exception, since libp2p uses some of these names in `except`.
@@ -78,16 +78,16 @@ class _Absent(Exception, metaclass=_Nothing):
 
 class _EmptyModule(ModuleType):
     def __getattr__(self, name: str) -> type[_Absent]:
-        return _absent(name)
+        return _get_placeholder(name)
 
 
-def _absent(name: str) -> type[_Absent]:
+def _get_placeholder(name: str) -> type[_Absent]:
     if name.startswith("__"):
         raise AttributeError(name)
     return _Absent
 
 
-class _Finder(MetaPathFinder, Loader):
+class _StubFinder(MetaPathFinder, Loader):
     """An importer that provides an empty module in place of each of the `UNUSED_LIBRARIES`."""
 
     def find_spec(self, fullname: str, path: object, target: ModuleType | None = None) -> ModuleSpec | None:

@@ -22,16 +22,16 @@ from libp2p.utils.varint import decode_uvarint_from_stream
 MAX_WINDOW = 1024 * 1024
 """The Yamux window: the bytes that a peer may send on one stream before this node reads them. libp2p allows 16 MiB."""
 
-_LONGEST_LINE = 1024  # bytes of a line in the negotiation: protocol names, and the list of ours
+_MAX_LINE_LENGTH = 1024  # bytes; a line of the negotiation holds a protocol name or the list of our protocols
 
 
 async def _read_exactly(reader: Reader, n: int, retry_count: int = 0) -> bytes:
     """Read exactly `n` bytes. libp2p gives up after 101 pieces, and 64 KiB can arrive in more small packets."""
-    data = bytearray()  # a peer may send megabytes in tiny pieces, so each is copied only once
+    data = bytearray()  # A peer may send megabytes in tiny pieces, so copy each piece only once.
     while len(data) < n:
         piece = await reader.read(n - len(data))
         if len(piece) == n:
-            return piece  # usually everything arrives at once, and is not copied then
+            return piece  # Usually all bytes arrive at once, and need no copy.
         if not piece:
             raise IncompleteReadError(
                 "The connection ended within a message.", expected_bytes=n, received_bytes=len(data)
@@ -46,7 +46,7 @@ async def _read_line(reader: Reader) -> bytes:
     In libp2p a stranger can announce any length, and it is read into memory before any handshake.
     """
     length = await decode_uvarint_from_stream(reader)
-    if not 0 < length <= _LONGEST_LINE:
+    if not 0 < length <= _MAX_LINE_LENGTH:
         raise ParseError(f"A line of {length} bytes in the negotiation.")
     line = await _read_exactly(reader, length)
     if not line.endswith(b"\n") or not line.isascii():
@@ -62,10 +62,10 @@ def _ignore_record(*_: Any) -> bool:
 @functools.cache
 def apply_patches() -> None:
     """Monkey-patch py-libp2p with this module's fixes, for the whole process. A second call does nothing."""
-    # `logging.debug(...)` there installs a handler on the root logger; a logger has the same methods.
-    quiet = logging.getLogger("libp2p.network.swarm_connection")
-    vars(libp2p.network.connection.swarm_connection)["logging"] = quiet
-    # Keep what strangers provoke out of the terminal: without a handler, warnings go to stderr.
+    # That module calls `logging.debug(...)`, which installs a root handler. A logger has the same methods.
+    logger = logging.getLogger("libp2p.network.swarm_connection")
+    vars(libp2p.network.connection.swarm_connection)["logging"] = logger
+    # Without a handler, warnings that strangers can provoke would go to stderr.
     logging.getLogger("libp2p").addHandler(logging.NullHandler())
 
     vars(libp2p.io.msgio)["read_exactly"] = _read_exactly

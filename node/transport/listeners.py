@@ -1,4 +1,4 @@
-"""Sockets on which to listen, and the addresses under which others find them."""
+"""Open the sockets on which a node listens, and list the addresses at which other nodes can reach it."""
 
 import errno
 import os
@@ -14,7 +14,7 @@ from node.peer_addresses import Address, parse_address
 from .errors import ListenFailed
 
 _BACKLOG = 256
-_MOST = 16  # as many as an operation can name
+_MAX_ADDRESSES = 16  # the most that an operation can list
 
 
 async def open_listeners(addresses: Sequence[str]) -> list[trio.SocketListener]:
@@ -25,11 +25,11 @@ async def open_listeners(addresses: Sequence[str]) -> list[trio.SocketListener]:
     listeners: list[trio.SocketListener] = []
     try:
         for text in addresses:
-            where = parse_address(text)
-            if where.kind not in ("ip4", "ip6"):
+            address = parse_address(text)
+            if address.kind not in ("ip4", "ip6"):
                 raise ListenFailed(text, "the node can only listen on an IP address")
             try:
-                listeners += await trio.open_tcp_listeners(where.port, host=where.host, backlog=_BACKLOG)
+                listeners += await trio.open_tcp_listeners(address.port, host=address.host, backlog=_BACKLOG)
             except OSError as error:
                 raise ListenFailed(text, describe_error(error)) from error
     except BaseException:
@@ -50,19 +50,21 @@ def list_advertised_addresses(
     announce: additional addresses, which come first.
     gateways: the addresses of public servers that forward connections to this node.
     """
-    found: list[str] = []
+    addresses: list[str] = []
     for listener in listeners:
         host, port = listener.socket.getsockname()[:2]
         if ip_address(host).is_unspecified:
             hosts = list_ip_addresses(version=ip_address(host).version)
         else:
             hosts = [str(host)]
-        found += [str(Address(f"ip{ip_address(own).version}"[:3], own, port, None)) for own in hosts]
-    found.sort(key=_is_loopback)
-    loopback = sum(map(_is_loopback, found))
-    found[len(found) - loopback : len(found) - loopback] = gateways
-    asked = [parse_address(text) for text in announce]
-    return list(dict.fromkeys([str(Address(a.kind, a.host, a.port, None)) for a in asked] + found))[:_MOST]
+        addresses += [str(Address(f"ip{ip_address(ip).version}"[:3], ip, port, None)) for ip in hosts]
+    addresses.sort(key=_is_loopback)
+    loopback_count = sum(map(_is_loopback, addresses))
+    addresses[len(addresses) - loopback_count : len(addresses) - loopback_count] = gateways
+    announced = [parse_address(text) for text in announce]
+    return list(dict.fromkeys([str(Address(a.kind, a.host, a.port, None)) for a in announced] + addresses))[
+        :_MAX_ADDRESSES
+    ]
 
 
 def _is_loopback(address: str) -> bool:
@@ -86,31 +88,31 @@ def list_ip_addresses(*, version: int) -> list[str]:
 
     version: 4 or 6.
     """
-    found = []
+    addresses = []
     for adapter in ifaddr.get_adapters():
         for entry in adapter.ips:
             text = entry.ip if isinstance(entry.ip, str) else entry.ip[0]
             address = ip_address(text.split("%")[0])
             if address.version == version and not address.is_link_local:
-                found.append(str(address))
-    return found
+                addresses.append(str(address))
+    return addresses
 
 
 def describe_error(error: OSError) -> str:
     """Describe a socket error as a lower-case phrase for a message, such as "no program is listening there"."""
-    # trio raises one error for all the sockets of a name. Its causes have the error numbers.
+    # Trio raises one error for all the sockets of a host name. The error numbers are in its causes.
     cause: BaseException | None = error
     while isinstance(cause, BaseException) and getattr(cause, "errno", None) is None:
         cause = cause.exceptions[0] if isinstance(cause, BaseExceptionGroup) else cause.__cause__
-    number = getattr(cause, "errno", None)
-    if number == errno.ECONNREFUSED:
+    code = getattr(cause, "errno", None)
+    if code == errno.ECONNREFUSED:
         return "no program is listening there"
-    if number == errno.EADDRINUSE:
+    if code == errno.EADDRINUSE:
         return "another program uses that port, perhaps a second node"
-    if number == errno.EACCES:
+    if code == errno.EACCES:
         return "this user is not allowed to use that port; choose one above 1023"
-    if number == errno.EADDRNOTAVAIL:
+    if code == errno.EADDRNOTAVAIL:
         return "this machine does not have that address"
-    if number is not None and not isinstance(cause, socket.gaierror):
-        return os.strerror(number).lower()  # trio's own text repeats the address
+    if code is not None and not isinstance(cause, socket.gaierror):
+        return os.strerror(code).lower()  # trio's own text repeats the address
     return (getattr(cause, "strerror", None) or str(error)).lower().rstrip(".")

@@ -3,7 +3,7 @@
 from collections import OrderedDict
 from collections.abc import Callable, Hashable
 
-_MOST_KEYS = 4096
+_MAX_KEYS = 4096
 
 
 class RateLimiter:
@@ -13,28 +13,28 @@ class RateLimiter:
     """
 
     def __init__(self, burst: int, rate: float, clock: Callable[[], float]) -> None:
-        self._slack = burst / rate
-        self._step = 1 / rate
+        self._burst_seconds = burst / rate
+        self._interval = 1 / rate
         self._clock = clock
-        self._through = clock() - self._slack
+        self._used_until = clock() - self._burst_seconds
         """The time up to which the allowed rate is used up. Each request moves it on by `1 / rate` seconds."""
 
-    def reserve_turn(self, patience: float) -> float | None:
+    def reserve_turn(self, max_wait: float) -> float | None:
         """Reserve a place for one request, and return the seconds until it may start.
 
-        Return None, and reserve nothing, if that is more than `patience` seconds.
+        Return None, and reserve nothing, if that is more than `max_wait` seconds.
         """
         now = self._clock()
-        turn = max(self._through, now - self._slack) + self._step
-        if turn - now > patience:
+        start = max(self._used_until, now - self._burst_seconds) + self._interval
+        if start - now > max_wait:
             return None
-        self._through = turn
-        return max(0.0, turn - now)
+        self._used_until = start
+        return max(0.0, start - now)
 
     @property
     def is_idle(self) -> bool:
         """True if the limiter is back at full capacity: `burst` new requests could start without waiting."""
-        return self._through + self._slack <= self._clock()
+        return self._used_until + self._burst_seconds <= self._clock()
 
 
 class KeyedRateLimiter:
@@ -50,16 +50,16 @@ class KeyedRateLimiter:
     def __len__(self) -> int:
         return len(self._limiters)
 
-    def reserve_turn(self, key: Hashable, patience: float) -> float | None:
+    def reserve_turn(self, key: Hashable, max_wait: float) -> float | None:
         """Reserve a place for one request under a key, and return the seconds until it may start.
 
-        Return None, and reserve nothing, if that is more than `patience` seconds.
+        Return None, and reserve nothing, if that is more than `max_wait` seconds.
         """
-        turnstile = self._limiters.pop(key, None) or RateLimiter(self._burst, self._rate, self._clock)
-        self._limiters[key] = turnstile
+        limiter = self._limiters.pop(key, None) or RateLimiter(self._burst, self._rate, self._clock)
+        self._limiters[key] = limiter
         while len(self._limiters) > 1:
             oldest = next(iter(self._limiters))
-            if not self._limiters[oldest].is_idle and len(self._limiters) <= _MOST_KEYS:
+            if not self._limiters[oldest].is_idle and len(self._limiters) <= _MAX_KEYS:
                 break
             del self._limiters[oldest]
-        return turnstile.reserve_turn(patience)
+        return limiter.reserve_turn(max_wait)

@@ -18,16 +18,16 @@ from .errors import FrameRejected, MessageTooLarge, StreamError, StreamReset, St
 MAX_FRAME = 16 * 1024 * 1024
 """The size of the largest frame that can be sent, in bytes. Receivers set their own, lower limits."""
 
-_READ = 64 * 1024
-_PATIENCE = 30.0  # seconds that a frame may take, plus ...
-_SLOWEST = 4 * 1024  # ... one second for each so many bytes, since a slow connection is not misbehaviour
+_READ_SIZE = 64 * 1024
+_PATIENCE = 30.0  # seconds
+_MIN_RATE = 4 * 1024  # bytes per second; longer frames get more time, since a slow connection is not misbehaviour
 
 
 class Channel(Protocol):
     """The interface of the transport below a stream: ordered bytes in both directions. Failures raise `StreamReset`."""
 
-    async def read(self, most: int) -> bytes:
-        """Return between one and `most` bytes, or no bytes when the other side has finished cleanly."""
+    async def read(self, max_bytes: int) -> bytes:
+        """Return between one and `max_bytes` bytes, or no bytes when the other side has finished cleanly."""
 
     async def write(self, data: bytes) -> None:
         """Send all of `data`. Wait if the other side cannot accept more."""
@@ -54,9 +54,9 @@ class Stream:
         self.protocol = protocol
         self._channel = channel
         self._buffer = bytearray()
-        self._sending = trio.Lock()
+        self._send_lock = trio.Lock()
         self._finished = False
-        self._ended = False
+        self._peer_finished = False
         self._broken = False
 
     async def send(self, frame: bytes, *, timeout: float | None = None) -> None:
@@ -67,7 +67,7 @@ class Stream:
         """
         if len(frame) > MAX_FRAME:
             raise MessageTooLarge(len(frame), MAX_FRAME)
-        async with self._sending:
+        async with self._send_lock:
             if self._broken or self._finished:
                 raise StreamReset("The stream is already closed for sending.")
             try:
@@ -76,7 +76,7 @@ class Stream:
             except trio.TooSlowError:
                 await self.reset()
                 raise StreamStalled("The peer does not take what we send.") from None
-            except BaseException:  # part of the frame may have been sent, so nothing can follow it
+            except BaseException:  # Part of the frame may have been sent, so nothing can follow it.
                 await self.reset()
                 raise
 
@@ -91,18 +91,18 @@ class Stream:
             raise StreamReset("The stream is over.")
         try:
             with trio.fail_after(_PATIENCE if timeout is None else timeout):
-                begun = await self._fill(1)
-            if not begun:
-                self._ended = True
+                has_data = await self._fill_buffer(1)
+            if not has_data:
+                self._peer_finished = True
                 return None
             with trio.fail_after(_PATIENCE):
-                whole = await self._fill(4)
+                is_complete = await self._fill_buffer(4)
             length = int.from_bytes(self._buffer[:4], "big")
-            if whole and length > limit:
+            if is_complete and length > limit:
                 raise FrameRejected(f"A frame of {length} bytes is over the limit of {limit} bytes.")
             with trio.fail_after(_compute_timeout(length)):
-                whole = whole and await self._fill(4 + length)
-            if not whole:
+                is_complete = is_complete and await self._fill_buffer(4 + length)
+            if not is_complete:
                 raise FrameRejected("The stream ended within a frame.")
         except trio.TooSlowError:
             await self.reset()
@@ -117,7 +117,7 @@ class Stream:
 
     async def finish(self) -> None:
         """Signal that no more frames follow. The peer may continue to send."""
-        async with self._sending:
+        async with self._send_lock:
             if not (self._finished or self._broken):
                 self._finished = True
                 await self._channel.finish()
@@ -137,14 +137,14 @@ class Stream:
         del self._buffer[:]
         try:
             with trio.fail_after(timeout):
-                while piece := await self._channel.read(_READ):
+                while piece := await self._channel.read(_READ_SIZE):
                     data += piece
                     if len(data) > limit:
                         raise FrameRejected(f"An answer is over the limit of {limit} bytes.")
         except trio.TooSlowError:
             await self.reset()
             raise StreamStalled("The peer did not send in time.") from None
-        self._ended = True
+        self._peer_finished = True
         return data
 
     async def drain(self, limit: int, timeout: float) -> None:
@@ -154,31 +154,31 @@ class Stream:
         """
         del self._buffer[:]
         with trio.move_on_after(timeout):
-            while limit > 0 and not (self._ended or self._broken):
-                data = await self._channel.read(_READ)
+            while limit > 0 and not (self._peer_finished or self._broken):
+                data = await self._channel.read(_READ_SIZE)
                 limit -= len(data)
-                self._ended = not data
-        if not self._ended:
+                self._peer_finished = not data
+        if not self._peer_finished:
             await self.reset()
 
     @property
     def is_over(self) -> bool:
         """Whether nothing can be sent or received any more."""
-        return self._broken or (self._ended and self._finished)
+        return self._broken or (self._peer_finished and self._finished)
 
     async def __aenter__(self) -> "Stream":
         return self
 
     async def __aexit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+        self, exc_type: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         if not self.is_over:
             await self.reset()
 
-    async def _fill(self, size: int) -> bool:
+    async def _fill_buffer(self, size: int) -> bool:
         """Read until at least `size` bytes are in the buffer. Return False if the peer finished before that."""
         while len(self._buffer) < size:
-            data = await self._channel.read(max(_READ, size - len(self._buffer)))
+            data = await self._channel.read(max(_READ_SIZE, size - len(self._buffer)))
             if not data:
                 return False
             self._buffer += data
@@ -190,4 +190,4 @@ StreamHandler = Callable[[Stream], Awaitable[None]]
 
 
 def _compute_timeout(size: int) -> float:
-    return _PATIENCE + math.ceil(size / _SLOWEST)
+    return _PATIENCE + math.ceil(size / _MIN_RATE)

@@ -46,8 +46,8 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("folkmoot.host")
 
-_ED25519_HEAD = b"\x00\x24\x08\x01\x12\x20"
-_HUGE = 1_000_000  # limits are applied in `connection_limits`, before libp2p sees the connections
+_ED25519_PREFIX = b"\x00\x24\x08\x01\x12\x20"
+_NO_LIMIT = 1_000_000  # `connection_limits` applies the real limits before libp2p sees a connection.
 
 
 class UnexpectedKey(Exception):
@@ -79,41 +79,41 @@ class GuardedManager(TrioManager):
         nursery = self._task_nursery
         if nursery is None or self.is_finished or nursery.cancel_scope.cancel_called:
             return
-        with suppress(RuntimeError):  # the nursery closed in between
-            nursery.start_soon(_guarded, async_fn, args, daemon)
+        with suppress(RuntimeError):  # The nursery has closed in the meantime.
+            nursery.start_soon(_run_guarded, async_fn, args, daemon)
 
 
-async def _guarded(async_fn: Callable[..., Awaitable[Any]], args: tuple[Any, ...], daemon: bool) -> None:
+async def _run_guarded(async_fn: Callable[..., Awaitable[Any]], args: tuple[Any, ...], daemon: bool) -> None:
     while True:
         try:
             await async_fn(*args)
         except FATAL_ERRORS:
             raise
-        except Exception as error:  # noqa: BLE001  # whatever a peer's bytes provoke in there must not end the host
-            _note(async_fn, error)
+        except Exception as error:  # noqa: BLE001  # no error caused by a peer's data may stop the host
+            _log_task_error(async_fn, error)
         except BaseExceptionGroup as errors:
-            # One of its tasks failed while the host was stopping. Callers only need to know that it stops.
-            faults, stopped = errors.split(Exception)
-            if faults is None or stopped is None:
+            # A child task failed while the host was stopping. Callers only need to see the cancellation.
+            faults, cancelled = errors.split(Exception)
+            if faults is None or cancelled is None:
                 raise
-            _note(async_fn, faults)
-            raise stopped from None
+            _log_task_error(async_fn, faults)
+            raise cancelled from None
         if not daemon:
             return
         await trio.sleep(1)
 
 
-def _note(task: object, error: BaseException) -> None:
-    if _is_end(error):
+def _log_task_error(task: object, error: BaseException) -> None:
+    if _is_disconnect(error):
         log.debug("%s ended: %r", task, error)
     else:
         log.error("A fault in libp2p, from %s", task, exc_info=error)
 
 
-def _is_end(error: BaseException) -> bool:
+def _is_disconnect(error: BaseException) -> bool:
     """Return whether an exception only means that a connection ended."""
     if isinstance(error, BaseExceptionGroup):
-        return all(map(_is_end, error.exceptions))
+        return all(map(_is_disconnect, error.exceptions))
     return isinstance(error, BaseLibp2pError | OSError | trio.ClosedResourceError | trio.BrokenResourceError)
 
 
@@ -136,39 +136,41 @@ class Libp2pNetwork:
     `Host` opens, limits and closes the sockets, and passes them in here.
     """
 
-    def __init__(self, seed: bytes, pace: YamuxTimeouts, addresses: Callable[[], Sequence[str]]) -> None:
+    def __init__(self, seed: bytes, timeouts: YamuxTimeouts, addresses: Callable[[], Sequence[str]]) -> None:
         apply_patches()
-        pair = create_identity(seed)
-        me = ID.from_pubkey(pair.public_key)
+        key_pair = create_identity(seed)
+        own_id = ID.from_pubkey(key_pair.public_key)
         # Use a new Noise key for each start. The node's key signs it in the handshake.
-        noise = Noise(pair, noise_privkey=create_new_key_pair().private_key)
+        noise = Noise(key_pair, noise_privkey=create_new_key_pair().private_key)
         self._security = SecurityMultistream(OrderedDict({NOISE: noise}))
         self._muxers = MuxerMultistream(OrderedDict({TProtocol(YAMUX): Yamux}))
-        self._pace = pace
+        self._pace = timeouts
         self._open: WeakSet[Muxer] = WeakSet()
         peerstore = PeerStore()
-        peerstore.add_key_pair(me, pair)
+        peerstore.add_key_pair(own_id, key_pair)
         self.swarm = _Swarm(
-            me,
+            own_id,
             peerstore,
             TransportUpgrader({}, {}),
             connection_config=ConnectionConfig(
-                max_connections=_HUGE,
+                max_connections=_NO_LIMIT,
                 min_connections=0,
                 low_watermark=0,
-                high_watermark=_HUGE,
-                max_connections_per_peer=_HUGE,
+                high_watermark=_NO_LIMIT,
+                max_connections_per_peer=_NO_LIMIT,
             ),
         )
         self.host = BasicHost(
-            self.swarm, addrs_factory=lambda _: list(_multiaddrs(addresses())), disable_identify_address_discovery=True
+            self.swarm,
+            addrs_factory=lambda _: list(_parse_multiaddrs(addresses())),
+            disable_identify_address_discovery=True,
         )
         # Do not identify others, which would only fill an address book. Their requests to identify us are answered.
         self.swarm.notifees.clear()
         self.host.multiselect.handlers.clear()
         self.host.set_stream_handler(IDENTIFY, identify_handler_for(self.host, use_varint_format=True))
         self.host.set_stream_handler(PING, PingService(self.host).handle_ping)
-        self.peer: PeerKey = decode_peer_id(me)
+        self.peer: PeerKey = decode_peer_id(own_id)
 
     async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Run libp2p's service for peer connections (the swarm) and its background tasks, until cancelled.
@@ -217,10 +219,10 @@ class Libp2pNetwork:
         return Muxer(secured, peer, self._pace, stream.socket.close, self._open)
 
 
-def _multiaddrs(texts: Sequence[str]) -> Iterator[Multiaddr]:
+def _parse_multiaddrs(texts: Sequence[str]) -> Iterator[Multiaddr]:
     """Convert this node's addresses to `Multiaddr` objects for peers that ask for them. Skip invalid ones."""
     for text in texts:
-        # Multiaddr only accepts domain names, not `my_hall` in a network of containers, where that can be dialled.
+        # Multiaddr rejects host names such as `my_hall`, although they work in a network of containers.
         with suppress(ValueError):
             yield Multiaddr(text)
 
@@ -228,11 +230,11 @@ def _multiaddrs(texts: Sequence[str]) -> Iterator[Multiaddr]:
 def decode_peer_id(peer: ID) -> PeerKey:
     """Return the Ed25519 key in a PeerId. Raise `ValueError` if it contains another kind of key."""
     raw = peer.to_bytes()
-    if len(raw) != 38 or not raw.startswith(_ED25519_HEAD):
+    if len(raw) != 38 or not raw.startswith(_ED25519_PREFIX):
         raise ValueError(f"{peer} is not the PeerId of an Ed25519 key")
     return raw[6:]
 
 
 def encode_peer_id(key: PeerKey) -> ID:
     """Return the PeerId of an Ed25519 key."""
-    return ID(_ED25519_HEAD + key)
+    return ID(_ED25519_PREFIX + key)

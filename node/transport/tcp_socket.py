@@ -4,7 +4,7 @@ import trio
 from libp2p.io.exceptions import ConnectionClosedError
 from libp2p.io.trio import TrioTCPStream
 
-_AHEAD = 256 * 1024  # bytes that are read from the socket at once
+_READ_SIZE = 256 * 1024  # bytes that are read from the socket at once
 
 
 class BufferedSocket(TrioTCPStream):
@@ -23,7 +23,7 @@ class BufferedSocket(TrioTCPStream):
         """Return between one and `n` bytes, or no bytes at the end of the connection."""
         if self._at == len(self._read):
             try:
-                self._read, self._at = await self.stream.receive_some(_AHEAD), 0
+                self._read, self._at = await self.stream.receive_some(_READ_SIZE), 0
             except trio.BrokenResourceError as error:
                 raise ConnectionClosedError("The connection broke.", transport="tcp") from error
             except trio.ClosedResourceError:
@@ -32,7 +32,7 @@ class BufferedSocket(TrioTCPStream):
         piece = self._read[self._at : end]
         self._at = end
         if end == len(self._read):
-            self._read, self._at = b"", 0  # free the memory: many connections are silent after a lot of data
+            self._read, self._at = b"", 0  # Free the buffer, since the connection may now be idle for a long time.
         return piece
 
     async def write(self, data: bytes) -> None:

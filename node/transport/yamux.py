@@ -39,8 +39,8 @@ MAX_UNREAD_TOTAL = 64 * 1024 * 1024
 
 Above that, the connection with the most of them is closed.
 """
-_LONGEST = MAX_MESSAGE_SIZE - HEADER_SIZE  # bytes that the library sends as one frame
-_LITTLE = 256 * 1024  # unread bytes on one connection, up to which the others are not checked
+_MAX_FRAME_DATA = MAX_MESSAGE_SIZE - HEADER_SIZE  # the most bytes that libp2p sends in one frame
+_CHECK_THRESHOLD = 256 * 1024  # The total is only checked if one connection has more unread bytes than this.
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,16 +68,16 @@ class Muxer(Yamux):
         self,
         conn: ISecureConn,
         peer_id: ID,
-        pace: YamuxTimeouts,
+        timeouts: YamuxTimeouts,
         abandon: Callable[[], None],
         siblings: "WeakSet[Muxer] | None" = None,
     ) -> None:
-        super().__init__(conn, peer_id, is_initiator=conn.is_initiator, on_close=_nothing)
+        super().__init__(conn, peer_id, is_initiator=conn.is_initiator, on_close=_do_nothing)
         self._frames = FrameReader(conn, self)
-        self.secured_conn = cast(ISecureConn, self._frames)  # it provides everything that the connection has
+        self.secured_conn = cast(ISecureConn, self._frames)  # FrameReader proxies the connection.
         self.stream_buffers = _Buffers(self)
         self.abandon = abandon
-        self._pace = pace
+        self._pace = timeouts
         self._siblings = WeakSet[Muxer]() if siblings is None else siblings
         self._siblings.add(self)
 
@@ -85,24 +85,24 @@ class Muxer(Yamux):
         """Return how many received bytes the program has not read yet on this connection."""
         return sum(map(len, self.stream_buffers.values()))
 
-    def make_room(self, more: int) -> bool:
-        """Return whether this connection may keep `more` additional unread bytes.
+    def make_room(self, size: int) -> bool:
+        """Return whether this connection may keep `size` additional unread bytes.
 
         To make room, another connection with more unread bytes may be closed.
         """
-        mine = self.count_unread() + more
-        if mine > MAX_UNREAD:
+        own_unread = self.count_unread() + size
+        if own_unread > MAX_UNREAD:
             return False
-        if mine > _LITTLE:
+        if own_unread > _CHECK_THRESHOLD:
             unread = {
                 muxer: muxer.count_unread() for muxer in self._siblings if muxer is not self and not muxer.is_closed
             }
-            if sum(unread.values()) + mine > MAX_UNREAD_TOTAL:
-                worst = max(unread, key=lambda muxer: unread[muxer], default=self)
-                if unread.get(worst, 0) <= mine:
+            if sum(unread.values()) + own_unread > MAX_UNREAD_TOTAL:
+                fullest = max(unread, key=lambda muxer: unread[muxer], default=self)
+                if unread.get(fullest, 0) <= own_unread:
                     return False
-                log.info("Too much data is waiting to be read: connection to %s dropped.", worst.peer_id)
-                worst.abandon()
+                log.info("Too much data is waiting to be read: connection to %s dropped.", fullest.peer_id)
+                fullest.abandon()
         return True
 
     async def _write_frame(self, data: bytes) -> None:
@@ -112,14 +112,14 @@ class Muxer(Yamux):
         sides have different counts, and every stream of the connection is lost. So a frame is never interrupted, and a
         connection that accepts nothing for long is given up.
         """
-        patience = trio.CancelScope(deadline=trio.current_time() + self._pace.write_patience, shield=True)
-        with patience:
+        scope = trio.CancelScope(deadline=trio.current_time() + self._pace.write_patience, shield=True)
+        with scope:
             await acquire_lock(self._write_lock)
             try:
                 await self.secured_conn.write(data)
             finally:
                 self._write_lock.release()
-        if patience.cancelled_caught:
+        if scope.cancelled_caught:
             log.info("Nothing can be sent: connection to %s dropped.", self.peer_id)
             self.abandon()
             raise RawConnError("The line takes nothing.")
@@ -134,16 +134,16 @@ class Muxer(Yamux):
         while True:
             self._ping_id = (self._ping_id + 1) & 0xFFFFFFFF
             self._ping_event = trio.Event()
-            asked = trio.current_time()
+            sent_at = trio.current_time()
             await self._write_frame(struct.pack(YAMUX_HEADER_FORMAT, 0, TYPE_PING, FLAG_SYN, 0, self._ping_id))
             self._ping_sent_time = trio.current_time()
-            # Wait twice for half the time. If this program was held up itself, the first half is over at once, and in
-            # the second it reads what has arrived in the meantime.
+            # Wait in two halves. If this process was suspended, the first half expires at once, and the second leaves
+            # time to read what has arrived in the meantime.
             for _ in range(2):
                 with trio.move_on_after(self._pace.ping_patience / 2):
                     await self._ping_event.wait()
-            # An answer can be stuck behind a long transfer on a slow connection, and data is as good a sign.
-            if not self._ping_event.is_set() and self._frames.last_received_at < asked:
+            # The reply can be stuck behind a long transfer, so any received data also shows that the peer is alive.
+            if not self._ping_event.is_set() and self._frames.last_received_at < sent_at:
                 log.info("%s does not answer: connection dropped.", self.peer_id)
                 self.abandon()
                 return
@@ -209,12 +209,12 @@ class MuxedStream(YamuxStream):
         Otherwise libp2p's own `write` splits it into frames. That raises `MuxedStreamError` if the stream is closed, or
         if the window stays full for 5 s.
         """
-        if self.send_closed or self.closed or not 0 < len(data) <= min(self.send_window, _LONGEST):
+        if self.send_closed or self.closed or not 0 < len(data) <= min(self.send_window, _MAX_FRAME_DATA):
             await super().write(data)
             return
         self.send_window -= len(data)
-        head = struct.pack(YAMUX_HEADER_FORMAT, 0, TYPE_DATA, 0, self.stream_id, len(data))
-        await self.conn._write_frame(head + data)
+        header = struct.pack(YAMUX_HEADER_FORMAT, 0, TYPE_DATA, 0, self.stream_id, len(data))
+        await self.conn._write_frame(header + data)
 
     async def read(self, n: int | None = -1) -> bytes:
         """Return at most `n` bytes from the stream, and wait for data if there is none.
@@ -222,12 +222,12 @@ class MuxedStream(YamuxStream):
         If `n` is -1 or None, return all that has arrived. At the end of the stream, libp2p's own `read` takes over. It
         raises `MuxedStreamEOF` once no data is left, or `MuxedStreamReset` if the peer has reset the stream.
         """
-        buffers, events, me = self.conn.stream_buffers, self.conn.stream_events, self.stream_id
-        while not (self.recv_closed or self.closed or buffers.get(me)) and me in events:
-            await events[me].wait()
-            if me in events:
-                events[me] = trio.Event()
-        buffer = buffers.get(me)
+        buffers, events, stream_id = self.conn.stream_buffers, self.conn.stream_events, self.stream_id
+        while not (self.recv_closed or self.closed or buffers.get(stream_id)) and stream_id in events:
+            await events[stream_id].wait()
+            if stream_id in events:
+                events[stream_id] = trio.Event()
+        buffer = buffers.get(stream_id)
         if self.recv_closed or self.closed or not buffer or n is None or n < 0:
             return await super().read(n)
         data = bytes(buffer) if n >= len(buffer) else bytes(buffer[:n])
@@ -236,12 +236,12 @@ class MuxedStream(YamuxStream):
         return data
 
     async def _auto_tune_and_send_window_update(self, *, bytes_read: int = 0) -> None:
-        room = self.target_recv_window - self.recv_window - len(self.conn.stream_buffers.get(self.stream_id, b""))
-        if room >= self.target_recv_window // 2:
-            room += MAX_WINDOW - self.target_recv_window  # a peer that sends so much gets a larger window
+        increment = self.target_recv_window - self.recv_window - len(self.conn.stream_buffers.get(self.stream_id, b""))
+        if increment >= self.target_recv_window // 2:
+            increment += MAX_WINDOW - self.target_recv_window  # A peer that sends this much gets a larger window.
             self.target_recv_window = MAX_WINDOW
-            self.recv_window += room
-            await self.send_window_update(room)
+            self.recv_window += increment
+            await self.send_window_update(increment)
 
 
 def _convert_stream(stream: IMuxedStream) -> MuxedStream:
@@ -282,5 +282,5 @@ class _Buffers(dict[int, bytearray]):
         super().__setitem__(stream_id, _Buffer(self._muxer, stream_id))
 
 
-async def _nothing() -> None:
+async def _do_nothing() -> None:
     """Do nothing. This is the `on_close` callback of a new `Muxer` until the swarm sets its own."""

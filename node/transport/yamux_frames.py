@@ -12,7 +12,7 @@ from libp2p.stream_muxer.yamux.yamux import HEADER_SIZE, TYPE_DATA, YAMUX_HEADER
 
 from .libp2p_patches import MAX_WINDOW
 
-_PATIENCE = 60.0  # seconds for the data of an announced frame
+_BODY_TIMEOUT = 60.0  # seconds to wait for a frame's data after its header
 
 
 class DataReceiver(Protocol):
@@ -29,10 +29,10 @@ class FrameReader:
     lock Trio goes through all its tasks.
     """
 
-    def __init__(self, conn: ISecureConn, taker: DataReceiver) -> None:
+    def __init__(self, conn: ISecureConn, receiver: DataReceiver) -> None:
         self._conn = conn
-        self._receiver = taker
-        self._message = b""  # of Noise; usually it has one frame
+        self._receiver = receiver
+        self._message = b""  # the current Noise message, which usually holds one frame
         self._at = 0
         self.last_received_at = trio.current_time()
         """The time at which data last arrived, by Trio's clock."""
@@ -46,10 +46,10 @@ class FrameReader:
         Ordinary data frames that arrive before it are delivered directly to their streams.
         """
         while True:
-            head = await self._next(HEADER_SIZE)
-            _, kind, flags, stream_id, length = struct.unpack(YAMUX_HEADER_FORMAT, head)
+            header = await self._next(HEADER_SIZE)
+            _, kind, flags, stream_id, length = struct.unpack(YAMUX_HEADER_FORMAT, header)
             if kind != TYPE_DATA or flags or not 0 < length <= MAX_WINDOW:
-                return head
+                return header
             self._receiver.deliver_data(stream_id, await self.read_body(length))
             await trio.lowlevel.checkpoint()  # a peer may send thousands of small frames at once
 
@@ -60,15 +60,15 @@ class FrameReader:
         """
         if self._at + length <= len(self._message):
             return await self._next(length)
-        with trio.fail_after(_PATIENCE):
+        with trio.fail_after(_BODY_TIMEOUT):
             return await self._next(length)
 
     async def _next(self, size: int) -> bytes:
-        begin, end = self._at, self._at + size
+        start, end = self._at, self._at + size
         if end <= len(self._message):
             self._at = end
-            return self._message[begin:end]
-        data = bytearray(self._message[begin:])
+            return self._message[start:end]
+        data = bytearray(self._message[start:])
         while len(data) < size:
             self._message = await self._conn.read()
             self.last_received_at = trio.current_time()
