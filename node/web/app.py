@@ -50,17 +50,17 @@ def build_application(hall: Hall) -> Application:
     is_closed = hall.room is not None and bool(hall.room.closed)
     routes = cast("Application", build_closed_litestar_app()) if is_closed else pages
 
-    async def answer(scope: Scope, receive: Receive, send: Send) -> None:
+    async def app(scope: Scope, receive: Receive, send: Send) -> None:
         state = scope.setdefault("state", {})
         state["hall"], state["pages"] = hall, pages
-        seat: ConnectionSlot | None = state.get("seat")
-        if seat is not None and not seat.is_member and hall.is_signed_in(scope):
-            seat.know()
-        if seat is not None and seat.is_surplus:
+        slot: ConnectionSlot | None = state.get("seat")
+        if slot is not None and not slot.is_member and hall.is_signed_in(scope):
+            slot.know()
+        if slot is not None and slot.is_surplus:
             return await send_too_busy(scope, send)
         await routes(scope, receive, send)
 
-    return RequestGuard(answer, hall.address)
+    return RequestGuard(app, hall.address)
 
 
 @cache
@@ -86,18 +86,19 @@ def build_litestar_app(secure: bool) -> Litestar:
             sign_in,
             tellers,
             revoked_access,
-            first_council,  # in a room, phones found the council
+            first_council,  # A hosted council is founded from a phone.
         )
         for route in getattr(module, "ROUTES", ())
     ]
     if not secure:
+        # These routes are only for this computer's own browser.
         routes += [
             *start_over.ROUTES,
             *join_council.ROUTES,
             *bring_council.ROUTES,
             *admin_pages.ROUTES,
             *restored_backup.ROUTES,
-        ]  # only for this computer's own browser
+        ]
     return _build_litestar_app([closed_council.download_everything, *routes])
 
 
@@ -107,8 +108,8 @@ def build_closed_litestar_app() -> Litestar:
 
     Members can only sign in and out, choose a language, read the reason and download the council's data.
     """
-    signing_in = [sign_in.create_challenge, sign_in.sign_in, sign_in.sign_out]
-    return _build_litestar_app([*closed_council.ROUTES, *signing_in, *language.ROUTES])
+    sign_in_routes = [sign_in.create_challenge, sign_in.sign_in, sign_in.sign_out]
+    return _build_litestar_app([*closed_council.ROUTES, *sign_in_routes, *language.ROUTES])
 
 
 def _build_litestar_app(routes: list[Any]) -> Litestar:
@@ -140,64 +141,64 @@ def _get_visit(request: BrowserRequest, council: FromPath[str]) -> Visit:
     return _get_hall(request).get_visit(request, council)
 
 
-def _render_sign_in(browser: BrowserRequest, status: int) -> Response[Any]:
+def _render_sign_in(request: BrowserRequest, status: int) -> Response[Any]:
     # The script of this page signs in, if it can, and then loads the requested page again.
-    hall = _get_hall(browser)
-    signed, empty = bool(hall.list_device_memberships(hall.find_device(browser))), not hall.service.councils
-    anew = not signed and start_over.can_start_over(hall, browser)
-    came = [] if signed else restored_backup.list_restored_councils(hall, browser)
+    hall = _get_hall(request)
+    is_signed_in, is_empty = bool(hall.list_device_memberships(hall.find_device(request))), not hall.service.councils
+    can_restart = not is_signed_in and start_over.can_start_over(hall, request)
+    restored = [] if is_signed_in else restored_backup.list_restored_councils(hall, request)
     return render_public_page(
-        hall, browser, "sign_in.html", status, signed=signed, empty=empty, anew=anew, returned=came
+        hall, request, "sign_in.html", status, signed=is_signed_in, empty=is_empty, anew=can_restart, returned=restored
     )
 
 
-def _handle_access_denied(browser: BrowserRequest, _: AccessDenied) -> Response[Any]:
-    if browser.method in ("GET", "HEAD") and (page := find_guest_page(_get_hall(browser), browser)) is not None:
+def _handle_access_denied(request: BrowserRequest, _: AccessDenied) -> Response[Any]:
+    if request.method in ("GET", "HEAD") and (page := find_guest_page(_get_hall(request), request)) is not None:
         return page
-    if _LINK_PREVIEW_BOTS.search(browser.headers.get("user-agent", "")):
-        return _render_sign_in(browser, 200)  # most chats show no preview of a page with an error status
-    if _is_page_request(browser):
-        return _render_sign_in(browser, 403)
-    return build_refusal_response(403, "stranger", _get_hall(browser).get_language(browser))
+    if _LINK_PREVIEW_BOTS.search(request.headers.get("user-agent", "")):
+        return _render_sign_in(request, 200)  # Most chat apps show no preview for an error status.
+    if _is_page_request(request):
+        return _render_sign_in(request, 403)
+    return build_refusal_response(403, "stranger", _get_hall(request).get_language(request))
 
 
-def _handle_refusal(browser: BrowserRequest, why: Refused | Malformed) -> Response[Any]:
+def _handle_refusal(request: BrowserRequest, error: Refused | Malformed) -> Response[Any]:
     # The address is incomplete, or leads to something that is not here.
     return (
-        _render_sign_in(browser, 404)
-        if _is_page_request(browser)
-        else build_refusal_response(400, why.rule, _get_hall(browser).get_language(browser))
+        _render_sign_in(request, 404)
+        if _is_page_request(request)
+        else build_refusal_response(400, error.rule, _get_hall(request).get_language(request))
     )
 
 
-def _handle_http_error(browser: BrowserRequest, error: HTTPException) -> Response[Any]:
-    if _is_page_request(browser) and error.status_code == 404:
-        return _render_sign_in(browser, 404)
+def _handle_http_error(request: BrowserRequest, error: HTTPException) -> Response[Any]:
+    if _is_page_request(request) and error.status_code == 404:
+        return _render_sign_in(request, 404)
     return build_refusal_response(
-        error.status_code, _RULES_BY_STATUS.get(error.status_code, "request"), _get_hall(browser).get_language(browser)
+        error.status_code, _RULES_BY_STATUS.get(error.status_code, "request"), _get_hall(request).get_language(request)
     )
 
 
-def _handle_fault(browser: BrowserRequest, fault: Exception) -> Response[Any]:
+def _handle_fault(request: BrowserRequest, fault: Exception) -> Response[Any]:
     _LOG.error("a page failed", exc_info=fault)
-    if _is_page_request(browser):
-        return render_public_page(_get_hall(browser), browser, "server_error.html", 500)
-    return build_refusal_response(500, "fault", _get_hall(browser).get_language(browser))
+    if _is_page_request(request):
+        return render_public_page(_get_hall(request), request, "server_error.html", 500)
+    return build_refusal_response(500, "fault", _get_hall(request).get_language(request))
 
 
-def _handle_store_failure(browser: BrowserRequest, failed: StoreFailed) -> Response[bytes]:
-    hall = _get_hall(browser)
-    hall.local.service.disk.record_failure(failed)
-    return build_refusal_response(503, "store", hall.get_language(browser))
+def _handle_store_failure(request: BrowserRequest, error: StoreFailed) -> Response[bytes]:
+    hall = _get_hall(request)
+    hall.local.service.disk.record_failure(error)
+    return build_refusal_response(503, "store", hall.get_language(request))
 
 
 @get("/static/{version:str}/{name:path}", sync_to_thread=False)
 def serve_static_file(version: FromPath[str], name: FromPath[str]) -> Response[bytes]:
     """Serve a script, a style sheet or a picture. Its address contains its version, so a browser loads it only once."""
-    found = find_static_file(name.lstrip("/")) if get_static_path().endswith(f"/{version}") else None
-    if found is None:
+    file = find_static_file(name.lstrip("/")) if get_static_path().endswith(f"/{version}") else None
+    if file is None:
         raise HTTPException(status_code=404, detail="There is no such file.")
-    return Response(found.gzipped, media_type=found.media_type, headers=_IMMUTABLE_HEADERS)
+    return Response(file.gzipped, media_type=file.media_type, headers=_IMMUTABLE_HEADERS)
 
 
 @get("/worker.js", sync_to_thread=False)
@@ -206,11 +207,11 @@ def serve_worker_script() -> Response[bytes]:
 
     Its address never changes, since browsers look there for a new version.
     """
-    found = find_static_file("worker.js")
-    assert found is not None
-    return Response(found.gzipped, media_type=found.media_type, headers={"content-encoding": "gzip"})
+    file = find_static_file("worker.js")
+    assert file is not None
+    return Response(file.gzipped, media_type=file.media_type, headers={"content-encoding": "gzip"})
 
 
-def _is_page_request(browser: BrowserRequest) -> bool:
+def _is_page_request(request: BrowserRequest) -> bool:
     """Return whether a browser is opening a page. Otherwise a script sends the request."""
-    return "text/html" in browser.headers.get("accept", "")
+    return "text/html" in request.headers.get("accept", "")

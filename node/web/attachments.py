@@ -49,8 +49,9 @@ def detect_image_type(data: bytes) -> str | None:
 async def upload_attachment(
     visit: VisitDependency, request: BrowserRequest, operation: FromPath[str], index: FromPath[int]
 ) -> Accepted:
-    """Upload an attachment that is too large to be sent together with its operation. The body is CBOR: `[salt,
-    bytes]`.
+    """Upload an attachment that is too large to be sent together with its operation.
+
+    The body is CBOR: `[salt, bytes]`.
     """
     if visit.hall.space is not None:
         visit.hall.space.check_file()
@@ -73,19 +74,19 @@ def serve_attachment(visit: VisitDependency, operation: FromPath[str], index: Fr
 
     Raises `Refused` if it was deleted or has not reached this node yet.
     """
-    found = visit.service.open_attachment(visit.council.id, parse_operation_id(operation), index)
-    if found is None:
+    attachment = visit.service.open_attachment(visit.council.id, parse_operation_id(operation), index)
+    if attachment is None:
         raise Refused("unknown-content", "That attachment is not here. It was deleted, or has not been fetched yet.")
-    begin = found.read(0, _SIGNATURE_BYTES) or b""
-    if (sort := detect_image_type(begin)) is not None:
-        return stream_attachment(found, sort, _SANDBOX_HEADERS)
+    prefix = attachment.read(0, _SIGNATURE_BYTES) or b""
+    if (media_type := detect_image_type(prefix)) is not None:
+        return stream_attachment(attachment, media_type, _SANDBOX_HEADERS)
     # Phones open a file according to its extension.
-    name = f"{index + 1}{'.pdf' if begin.startswith(_PDF) else ''}"
-    saved = {
+    name = f"{index + 1}{'.pdf' if prefix.startswith(_PDF) else ''}"
+    headers = {
         **_SANDBOX_HEADERS,
         "content-disposition": f'attachment; filename="{name}"{_format_filename_parameter(visit, operation, index)}',
     }
-    return stream_attachment(found, "application/octet-stream", saved)
+    return stream_attachment(attachment, "application/octet-stream", headers)
 
 
 def _format_filename_parameter(visit: Visit, operation: str, index: int) -> str:
@@ -98,10 +99,10 @@ def _format_filename_parameter(visit: Visit, operation: str, index: int) -> str:
     id, talk = parse_operation_id(operation), visit.council.talk
     if id in talk.proposal_of:
         body = talk.proposals[talk.proposal_of[id]].versions[id].body
-        known = list_attached_files(visit.service, visit.council, id, body.files or ())
+        files = list_attached_files(visit.service, visit.council, id, body.files or ())
     else:
-        known = list_ballot_files(visit.service, visit.council, id) if id in visit.council.box.ballots else []
-    name = next((one.name for one in known if one.index == index), None)
+        files = list_ballot_files(visit.service, visit.council, id) if id in visit.council.box.ballots else []
+    name = next((file.name for file in files if file.index == index), None)
     return "" if name is None else "; filename*=UTF-8''" + quote(re.split(r"[/\\]", name)[-1], safe="")
 
 

@@ -15,10 +15,10 @@ _GONE = 410
 @get(["/", "/{path:path}"], sync_to_thread=False)
 def show_closed_council(hall: HallDependency, request: BrowserRequest, path: FromPath[str] = "") -> Response[str]:
     """Show members why their council is closed, in place of every page."""
-    mine = hall.list_device_memberships(hall.find_device(request))
-    if not mine:
+    memberships = hall.list_device_memberships(hall.find_device(request))
+    if not memberships:
         raise AccessDenied
-    councils = [(format_operation_id(one.id), " ".join(one.charter.name.split())) for one, _ in mine]
+    councils = [(format_operation_id(council.id), " ".join(council.charter.name.split())) for council, _ in memberships]
     return render_public_page(hall, request, "closed_council.html", _GONE, room=hall.room, councils=councils)
 
 

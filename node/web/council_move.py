@@ -108,7 +108,7 @@ def check_move_rules(hall: Hall, operation: Operation) -> None:
     if has_lost_its_server(hall.service, council):
         if opens_vote:
             raise Refused("group-uncounted", "No vote can begin until the group has a new counting computer.")
-        return  # open votes will never end, so the new teller cannot wait for them
+        return  # Open votes will never end, so the new teller cannot wait for them.
     if not is_counted_by_host(hall, council):
         return
     if opens_vote:
@@ -119,13 +119,13 @@ def check_move_rules(hall: Hall, operation: Operation) -> None:
             raise Refused("moving", "No vote can begin while the members decide about another counting computer.")
         return
     body = parse_body(operation)
-    moved = council.pending().motions.get(body.motion) if isinstance(body, Assent) else body
-    effect = getattr(moved, "effect", None)
+    motion = council.pending().motions.get(body.motion) if isinstance(body, Assent) else body
+    effect = getattr(motion, "effect", None)
     if not isinstance(effect, TellersChange):
         return
     if council.charter.chooses and hall.room is not None:
         raise Refused("group-alone", "A group can only move together with its council.")
-    if skips_groups(hall.service, council, {one.node for one in effect.tellers}):
+    if skips_groups(hall.service, council, {teller.node for teller in effect.tellers}):
         raise Refused("group-unasked", "The groups have to be asked before the council leaves this server.")
     groups = get_groups_status(hall.local)
     is_ours = (move := find_planned_move(hall.service)) is not None and move.council == council.id

@@ -29,19 +29,19 @@ def list_group_visits(visit: Visit) -> Iterator[Visit]:
     everything that the reader has to answer in one place.
     """
     for council, me in visit.hall.list_device_memberships(visit.device):
-        place = Visit(visit.hall, visit.browser, council, me, visit.device)
-        if council.id != visit.council.id and is_group_visit(visit, place) and not visit.is_for_download:
-            yield place
+        other = Visit(visit.hall, visit.browser, council, me, visit.device)
+        if council.id != visit.council.id and is_group_visit(visit, other) and not visit.is_for_download:
+            yield other
 
 
-def is_group_visit(visit: Visit, place: Visit) -> bool:
-    """Return whether the councils of `visit` and `place` show each other's pending items because one is a subgroup.
+def is_group_visit(visit: Visit, other: Visit) -> bool:
+    """Return whether the councils of `visit` and `other` show each other's pending items because one is a subgroup.
 
     Both are visits by the same reader. True if at least one of the councils is a subgroup, and the reader is a member
     in person (not a delegate) in both.
     """
-    seats = (one.council.head.members[one.me].seat for one in (visit, place))
-    return (visit.council.charter.chooses or place.council.charter.chooses) and all(seat is None for seat in seats)
+    seats = (one.council.head.members[one.me].seat for one in (visit, other))
+    return (visit.council.charter.chooses or other.council.charter.chooses) and all(seat is None for seat in seats)
 
 
 def find_represented_council(visit: Visit) -> Visit | None:
@@ -50,9 +50,9 @@ def find_represented_council(visit: Visit) -> Visit | None:
     None if the reader is an individual member of this council.
     """
     member = visit.council.head.members[visit.me]
-    below = visit.service.councils.get(member.person) if member.seat is not None else None
-    me = None if below is None else visit.hall.find_membership(below, visit.device)
-    return None if below is None or me is None else Visit(visit.hall, visit.browser, below, me, visit.device)
+    child = visit.service.councils.get(member.person) if member.seat is not None else None
+    me = None if child is None else visit.hall.find_membership(child, visit.device)
+    return None if child is None or me is None else Visit(visit.hall, visit.browser, child, me, visit.device)
 
 
 def list_all_pending(visit: Visit, since: int = 0) -> list[tuple[Visit, TurnAnswer]]:
@@ -63,9 +63,9 @@ def list_all_pending(visit: Visit, since: int = 0) -> list[tuple[Visit, TurnAnsw
     since: notices that only inform are left out if they are older than this (ms).
     """
     zone = visit.hall.get_language(visit.browser).zone
-    found = [
-        (place, turn)
-        for place in (visit, *list_parent_visits(visit), *list_group_visits(visit))
-        for turn in list_inbox_items(place.service, place.council, place.me, since, zone=zone)
+    items = [
+        (item_visit, item)
+        for item_visit in (visit, *list_parent_visits(visit), *list_group_visits(visit))
+        for item in list_inbox_items(item_visit.service, item_visit.council, item_visit.me, since, zone=zone)
     ]
-    return sorted(found, key=lambda one: (one[1].urgency, one[1].until or one[1].time, one[1].id))
+    return sorted(items, key=lambda entry: (entry[1].urgency, entry[1].until or entry[1].time, entry[1].id))

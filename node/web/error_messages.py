@@ -225,20 +225,16 @@ REFUSAL_MESSAGES: Final = {
     "withdraw": gettext_noop("Only the person who proposed this can withdraw it."),
     "withdrawn": gettext_noop("This was withdrawn. Propose it again if you want it."),
 }
-"""The name of a rule that a request broke -> the message that members read, for all rules that do not belong to a
-single feature.
-"""
+"""The name of a rule that a request broke -> the message for members. Features define their own."""
 
 
 @cache
 def get_refusal_messages() -> Mapping[str, str]:
-    """Return the messages for refused requests by the name of the rule that was broken, including those of the
-    features.
-    """
+    """Return the messages for refused requests by rule name, including the features' messages."""
     return {
-        rule: one
+        rule: message
         for rules in (REFUSAL_MESSAGES, *features.feature_exports("messages", "REFUSED"))
-        for rule, one in rules.items()
+        for rule, message in rules.items()
     }
 
 

@@ -27,64 +27,67 @@ _TRAILING_PUNCTUATION: Final = re.compile(r"[.,;:!?'’*_~،؛؟。，、]$")
 _BRACKETS: Final = {")": "(", "]": "[", "}": "{"}
 
 
-def render_member_text(text: str | None, *halls: str) -> Markup:
+def render_member_text(text: str | None, *own_origins: str) -> Markup:
     """Render up to `MAX_TEXT_LENGTH` characters of a member's text as HTML, without scripts, pictures and forms.
 
     Every character stays visible, since people agree to the text as it was signed: "> 50 €" is no quotation, and "- 50
     €" is no list item.
 
-    halls: the web origins of the council's own pages, to which no link may lead.
+    own_origins: the web origins of the council's own pages, to which no link may lead.
     """
-    written = "\n".join((text or "")[:MAX_TEXT_LENGTH].splitlines()).strip("\n")
+    normalized = "\n".join((text or "")[:MAX_TEXT_LENGTH].splitlines()).strip("\n")
     return Markup("\n").join(
-        Markup("<p>%s</p>") % _build_html(one, halls, _format_words) for one in _EMPTY_LINES.split(written)
+        Markup("<p>%s</p>") % _build_html(paragraph, own_origins, _format_plain_text)
+        for paragraph in _EMPTY_LINES.split(normalized)
     )
 
 
-def link_addresses(text: str, *halls: str) -> Markup:
+def link_addresses(text: str, *own_origins: str) -> Markup:
     """Escape a text as HTML and turn the addresses in it into links, without any other formatting.
 
-    halls: the web origins of the council's own pages, to which no link may lead.
+    own_origins: the web origins of the council's own pages, to which no link may lead.
     """
-    return _build_html(text, halls, escape)
+    return _build_html(text, own_origins, escape)
 
 
-def _format_words(words: str) -> Markup:
+def _format_plain_text(text: str) -> Markup:
     """Render a piece of a member's text that contains no links as HTML.
 
     Line breaks are kept, and words between asterisks are emphasized. The asterisks stay visible.
     """
-    emphasized = _EMPHASIS.sub(lambda found: f"<{_TAGS[found[1]]}>{found[0]}</{_TAGS[found[1]]}>", str(escape(words)))
-    return Markup(emphasized.replace("\n", "<br>"))  # escaped above
+    emphasized = _EMPHASIS.sub(lambda match: f"<{_TAGS[match[1]]}>{match[0]}</{_TAGS[match[1]]}>", str(escape(text)))
+    return Markup(emphasized.replace("\n", "<br>"))  # The text was escaped above.
 
 
-def _build_html(text: str, halls: Iterable[str], format_words: Callable[[str], Markup]) -> Markup:
+def _build_html(text: str, own_origins: Iterable[str], format_text: Callable[[str], Markup]) -> Markup:
     parts = [
-        format_words(words)
-        if leads is None
-        else Markup('<a href="%s">%s</a>%s') % (leads, words, _format_ascii_host(leads))
-        for words, leads in _split_links(text, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
+        format_text(piece)
+        if target is None
+        else Markup('<a href="%s">%s</a>%s') % (target, piece, _format_ascii_host(target))
+        for piece, target in _split_links(text, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
     ]
-    return _sanitize_html(Markup().join(parts), halls) if len(parts) > 1 else parts[0]
+    return _sanitize_html(Markup().join(parts), own_origins) if len(parts) > 1 else parts[0]
 
 
-def _split_links(text: str, *kinds: re.Pattern[str]) -> list[tuple[str, str | None]]:
+def _split_links(text: str, *patterns: re.Pattern[str]) -> list[tuple[str, str | None]]:
     """Split a text into web or email addresses and the plain text between them.
 
     Returns `(piece, link target)` pairs. The target is None for plain text.
 
-    kinds: patterns that match addresses.
+    patterns: patterns that match addresses.
     """
-    pieces, at = list[tuple[str, str | None]](), 0
-    for found in re.finditer("|".join(f"(?:{one.pattern})" for one in kinds), text, re.IGNORECASE):
-        address = _strip_punctuation(found[0])
-        leads = address if "://" in address else f"mailto:{address}" if _is_mail(address) else f"https://{address}"
-        pieces += [(text[at : found.start()], None), (address, leads)]
-        at = found.start() + len(address)
-    return [*pieces, (text[at:], None)]
+    pieces, offset = list[tuple[str, str | None]](), 0
+    for match in re.finditer("|".join(f"(?:{pattern.pattern})" for pattern in patterns), text, re.IGNORECASE):
+        address = _strip_punctuation(match[0])
+        target = (
+            address if "://" in address else f"mailto:{address}" if _is_email_address(address) else f"https://{address}"
+        )
+        pieces += [(text[offset : match.start()], None), (address, target)]
+        offset = match.start() + len(address)
+    return [*pieces, (text[offset:], None)]
 
 
-def _is_mail(address: str) -> bool:
+def _is_email_address(address: str) -> bool:
     return "@" in address and not address.lower().startswith("www.")
 
 
@@ -93,9 +96,9 @@ def _is_undisguised_url(address: str) -> bool:
 
     It must have no backslashes, no invisible characters, and no user name before the host.
     """
-    place = address.partition("://")[2]
-    hidden = "\\" in address or any(category(letter) in ("Cc", "Cf") for letter in unquote(address))
-    return not hidden and "@" not in re.split(r"[/?#]", place, maxsplit=1)[0]
+    rest = address.partition("://")[2]
+    is_disguised = "\\" in address or any(category(char) in ("Cc", "Cf") for char in unquote(address))
+    return not is_disguised and "@" not in re.split(r"[/?#]", rest, maxsplit=1)[0]
 
 
 def _format_ascii_host(address: str) -> str:
@@ -106,26 +109,26 @@ def _format_ascii_host(address: str) -> str:
     host = _get_host(address)
     if host.isascii():
         return ""
-    parts = [
-        one if one.isascii() else "xn--" + one.encode("punycode").decode()
-        for one in normalize("NFKC", host).lower().split(".")
+    labels = [
+        label if label.isascii() else "xn--" + label.encode("punycode").decode()
+        for label in normalize("NFKC", host).lower().split(".")
     ]
-    return f" ({'.'.join(parts)})"
+    return f" ({'.'.join(labels)})"
 
 
-def _sanitize_html(html: str, halls: Iterable[str]) -> Markup:
-    own = {_get_host(hall) for hall in halls}
+def _sanitize_html(html: str, own_origins: Iterable[str]) -> Markup:
+    own_hosts = {_get_host(origin) for origin in own_origins}
     cleaned = nh3.clean(
         html,
         tags={"a", "br", "em", "strong"},
         attributes={"a": {"href"}},
         attribute_filter=lambda _, name, value: (
-            None if name == "href" and (_get_host(value) in own or not _is_undisguised_url(value)) else value
+            None if name == "href" and (_get_host(value) in own_hosts or not _is_undisguised_url(value)) else value
         ),
         url_schemes={"https", "http", "mailto"},
         url_relative="deny",
     )
-    return Markup(cleaned)  # nh3 has cleaned it
+    return Markup(cleaned)  # nh3 has sanitized the HTML.
 
 
 def _strip_punctuation(address: str) -> str:
@@ -142,8 +145,8 @@ def _get_host(address: str) -> str:
 
     Empty if it is invalid.
     """
-    with contextlib.suppress(ValueError):  # no browser opens it either
-        place = urlsplit(address)
-        usual = {"https": ":443", "http": ":80"}.get(place.scheme, "")
-        return unquote(place.netloc.rpartition("@")[2]).lower().removesuffix(usual).rstrip(".")
+    with contextlib.suppress(ValueError):  # A browser would not open such an address either.
+        parts = urlsplit(address)
+        default_port = {"https": ":443", "http": ":80"}.get(parts.scheme, "")
+        return unquote(parts.netloc.rpartition("@")[2]).lower().removesuffix(default_port).rstrip(".")
     return ""

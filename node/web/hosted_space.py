@@ -11,7 +11,7 @@ from node.errors import Refused
 _MAX_COUNCIL_BYTES: Final = 200_000_000
 """The maximum size of one council with its texts and files, in bytes."""
 _MAX_DISK_USE: Final = 0.9
-"""The used fraction of the disk from which on no more files are accepted."""
+"""The fraction of the disk in use at which files are no longer accepted."""
 _VOTE_BYTES: Final = 500_000_000
 """The free space on the disk that is reserved for votes and the like, in bytes."""
 _ALWAYS_ACCEPTED: Final = frozenset(
@@ -34,7 +34,7 @@ class HostedSpace:
         """Raise `Refused` if there is no space for another file of this council."""
         if measure_disk_use(self._home) >= _MAX_DISK_USE:
             raise Refused("host-disk", "The server's disk is nearly full, so it accepts no files.")
-        self._check_council()
+        self._check_council_size()
 
     def measure_room(self) -> int:
         """Return how many more bytes this council can store within its own limit and that of the server's disk.
@@ -53,8 +53,8 @@ class HostedSpace:
             return
         if shutil.disk_usage(self._home).free < _VOTE_BYTES:
             raise Refused("host-disk", "The server's disk is full, so it accepts only votes.")
-        self._check_council()
+        self._check_council_size()
 
-    def _check_council(self) -> None:
+    def _check_council_size(self) -> None:
         if self._measure() > _MAX_COUNCIL_BYTES:
             raise Refused("host-space", "This council has used all of its space on the server.")

@@ -23,35 +23,35 @@ class JsonFile(Generic[T]):
         kind: the type of the items.
         """
         self._path = path
-        self._kept: dict[str, T] = {}
+        self._items: dict[str, T] = {}
         if path.exists():
             try:
-                self._kept = msgspec.json.decode(private_files.read(path), type=dict[str, kind])  # type: ignore[valid-type]  # known when it runs
-            except msgspec.DecodeError as fault:
+                self._items = msgspec.json.decode(private_files.read(path), type=dict[str, kind])  # type: ignore[valid-type]  # only known at run time
+            except msgspec.DecodeError as error:
                 raise Refused(
-                    "hall-file", f"{path} is damaged ({fault}). Delete it, and set up again what it stored."
-                ) from fault
+                    "hall-file", f"{path} is damaged ({error}). Delete it, and set up again what it stored."
+                ) from error
 
     def __getitem__(self, name: str) -> T:
-        return self._kept[name]
+        return self._items[name]
 
     def get(self, name: str) -> T | None:
         """Return the value that this JSON file stores under the key `name`, or None if there is none."""
-        return self._kept.get(name)
+        return self._items.get(name)
 
     def items(self) -> list[tuple[str, T]]:
         """Return all `(key, value)` pairs of this JSON file, in the order in which the keys were added."""
-        return list(self._kept.items())
+        return list(self._items.items())
 
-    def put(self, name: str, thing: T) -> None:
-        """Store the value `thing` under the key `name`, replacing any earlier one, and rewrite the JSON file."""
-        self._save({**self._kept, name: thing})
+    def put(self, name: str, value: T) -> None:
+        """Store `value` under the key `name`, replacing any earlier one, and rewrite the JSON file."""
+        self._save({**self._items, name: value})
 
     def drop(self, *names: str) -> None:
         """Delete these keys and their values from the JSON file. Keys that it does not have are ignored."""
-        if any(name in self._kept for name in names):
-            self._save({name: thing for name, thing in self._kept.items() if name not in names})
+        if any(name in self._items for name in names):
+            self._save({name: value for name, value in self._items.items() if name not in names})
 
-    def _save(self, kept: dict[str, T]) -> None:
-        private_files.write(self._path, msgspec.json.encode(kept))
-        self._kept = kept
+    def _save(self, items: dict[str, T]) -> None:
+        private_files.write(self._path, msgspec.json.encode(items))
+        self._items = items

@@ -26,15 +26,15 @@ def parse_opened_pages(cookie: str) -> dict[str, int]:
 
     Return a dict that maps the hash of each page's path (`get_page_key`) to when it was last opened (ms).
     """
-    found = dict[str, int]()
-    for one in cookie.split("."):
-        key, minute = one[:_KEY_LENGTH], one[_KEY_LENGTH:]
+    opened = dict[str, int]()
+    for entry in cookie.split("."):
+        key, minute = entry[:_KEY_LENGTH], entry[_KEY_LENGTH:]
         if minute.isascii() and minute.isalnum():
             try:
-                found[key] = int(minute, 36) * _MINUTE_MS
+                opened[key] = int(minute, 36) * _MINUTE_MS
             except ValueError:
                 continue
-    return found
+    return opened
 
 
 def format_opened_pages(opened: Mapping[str, int]) -> str:
@@ -44,7 +44,7 @@ def format_opened_pages(opened: Mapping[str, int]) -> str:
 
     opened: the hash of each page's path (`get_page_key`) -> when it was last opened (ms).
     """
-    latest = sorted(opened.items(), key=lambda one: one[1])[-_MAX_PAGES:]
+    latest = sorted(opened.items(), key=lambda entry: entry[1])[-_MAX_PAGES:]
     return ".".join(f"{key}{_to_base_36(time // _MINUTE_MS)}" for key, time in latest)
 
 

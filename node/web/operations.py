@@ -125,9 +125,9 @@ def draft_vote(visit: VisitDependency, ballot: FromPath[str], data: JSONBody[Cho
 
     They include the id of the earlier vote that it replaces, if any, and the keys for encrypting a hidden choice.
     """
-    found = ballots.get_ballot(visit.council, parse_operation_id(ballot))
+    ballot_state = ballots.get_ballot(visit.council, parse_operation_id(ballot))
     voter = visit.me if data.voter is None else parse_operation_id(data.voter)
-    return ballots.build_vote_draft(visit.service, visit.council, found, voter, data.choice)
+    return ballots.build_vote_draft(visit.service, visit.council, ballot_state, voter, data.choice)
 
 
 @post("/operations", status_code=200, request_max_body_size=MAX_ENVELOPE)
@@ -153,22 +153,26 @@ async def submit_operation(hall: HallDependency, request: BrowserRequest, body: 
                 id=None, state="refused", rule="ended", message=None, without_effect=None, ended=True
             )
             return Response(refused)
-        if (before := _find_earlier_request(council, operation.deps[0], device)) is not None:
-            known = SubmissionResult(
-                id=format_operation_id(before), state="accepted", rule=None, message=None, without_effect=None
+        if (earlier_id := _find_earlier_request(council, operation.deps[0], device)) is not None:
+            repeated = SubmissionResult(
+                id=format_operation_id(earlier_id), state="accepted", rule=None, message=None, without_effect=None
             )
-            return Response(known, cookies=[hall.build_invitation_cookie("", 0)])
-        for spent in filter(
+            return Response(repeated, cookies=[hall.build_invitation_cookie("", 0)])
+        for rule in filter(
             None, map(hall.check_uses_left, hall.invitation_codes.list_for_invitation(operation.deps[0]))
         ):
-            why = describe_refusal(spent, hall.get_language(request))
-            return Response(SubmissionResult(id=None, state="refused", rule=spent, message=why, without_effect=None))
+            message = describe_refusal(rule, hall.get_language(request))
+            return Response(SubmissionResult(id=None, state="refused", rule=rule, message=message, without_effect=None))
     renewal = _find_renewal(operation)
     async with contextlib.nullcontext() if renewal is None else hall.key_renewals.proposing:
-        if (same := _find_equal_motion(council, operation, renewal)) is not None:
+        if (motion_id := _find_equal_motion(council, operation, renewal)) is not None:
             # Someone else confirmed this a moment ago. The browser then agrees to that motion.
             refused = SubmissionResult(
-                id=format_operation_id(same), state="refused", rule="renewal-open", message=None, without_effect=None
+                id=format_operation_id(motion_id),
+                state="refused",
+                rule="renewal-open",
+                message=None,
+                without_effect=None,
             )
             return Response(refused)
         async with (
@@ -176,19 +180,19 @@ async def submit_operation(hall: HallDependency, request: BrowserRequest, body: 
             if hall.list_device_memberships(hall.find_device(request))
             else hall.signature_limiter
         ):
-            came = await submit_signed(hall.service, body)
-    hall.local.arrival_counts.note_submitted([came])
-    told = build_outcome(hall.service, came)
+            submitted = await submit_signed(hall.service, body)
+    hall.local.arrival_counts.note_submitted([submitted])
+    outcome = build_outcome(hall.service, submitted)
     me = hall.find_membership(council, hall.find_device(request))
-    if told.rule in ("standing", "signature") and me is not None and council.head.members[me].seat is not None:
-        told = structs.replace(told, rule="standing-above")
-    said = _localize_outcome(told, council, came.id, hall.get_language(request))
-    if said.state == "accepted":
+    if outcome.rule in ("standing", "signature") and me is not None and council.head.members[me].seat is not None:
+        outcome = structs.replace(outcome, rule="standing-above")
+    localized = _localize_outcome(outcome, council, submitted.id, hall.get_language(request))
+    if localized.state == "accepted":
         _drop_recorded_keys(hall, operation)
-    answer = Response(SubmissionResult(**{name: getattr(said, name) for name in said.__struct_fields__}))
-    if operation.kind == "council.request" and said.state == "accepted":
-        answer.cookies.append(hall.build_invitation_cookie("", 0))  # the code is used up
-    return answer
+    response = Response(SubmissionResult(**{name: getattr(localized, name) for name in localized.__struct_fields__}))
+    if operation.kind == "council.request" and localized.state == "accepted":
+        response.cookies.append(hall.build_invitation_cookie("", 0))  # The code is used up.
+    return response
 
 
 @post(f"{_COUNCIL_PATH}/operations", status_code=200, request_max_body_size=1 << 20)
@@ -200,23 +204,23 @@ async def submit_operations(visit: VisitDependency, body: RawBody) -> Accepted:
 
     body: a CBOR list of envelopes (operations with their attachments).
     """
-    signed = decode(body, 1 << 20)
-    if not isinstance(signed, list) or not all(isinstance(one, bytes) for one in signed):
+    envelopes = decode(body, 1 << 20)
+    if not isinstance(envelopes, list) or not all(isinstance(envelope, bytes) for envelope in envelopes):
         raise Malformed("operations", "The body must be a list of envelopes.")
-    operations = [decode_envelope(one).operation for one in signed]
-    if any(one.council != visit.council.id for one in operations):
+    operations = [decode_envelope(envelope).operation for envelope in envelopes]
+    if any(operation.council != visit.council.id for operation in operations):
         raise AccessDenied
     if visit.hall.space is not None:
         for operation in operations:
             visit.hall.space.check_operation(operation.kind)
     for operation in operations:
         check_move_rules(visit.hall, operation)
-    came = await visit.service.submit(signed)
-    visit.hall.local.arrival_counts.note_submitted(came)
-    for data, one in zip(signed, came, strict=True):
-        if isinstance(one, Rejected):
-            raise Refused(one.refusal.rule, one.refusal.message)
-        _drop_recorded_keys(visit.hall, decode_envelope(data).operation)
+    results = await visit.service.submit(envelopes)
+    visit.hall.local.arrival_counts.note_submitted(results)
+    for envelope, result in zip(envelopes, results, strict=True):
+        if isinstance(result, Rejected):
+            raise Refused(result.refusal.rule, result.refusal.message)
+        _drop_recorded_keys(visit.hall, decode_envelope(envelope).operation)
     return Accepted()
 
 
@@ -227,10 +231,14 @@ def store_return(visit: VisitDependency, body: RawBody) -> Accepted:
     The body is a `member.return` operation that the member has signed in advance. The node submits it on the day of
     their return.
     """
-    said = decode_envelope(body).operation
-    if said.kind != "member.return" or (said.council, said.author) != (visit.council.id, visit.device) or not said.deps:
+    operation = decode_envelope(body).operation
+    if (
+        operation.kind != "member.return"
+        or (operation.council, operation.author) != (visit.council.id, visit.device)
+        or not operation.deps
+    ):
         raise AccessDenied
-    schedule_return(visit.hall.local.service, said.time, body)
+    schedule_return(visit.hall.local.service, operation.time, body)
     return Accepted()
 
 
@@ -241,10 +249,10 @@ def _find_earlier_request(council: Council, invitation: bytes, device: bytes) ->
     """
     waiting = [
         id
-        for id, (letter, _, body) in council.pending().requests.items()
-        if (letter, body.device) == (invitation, device)
+        for id, (used_invitation, _, body) in council.pending().requests.items()
+        if (used_invitation, body.device) == (invitation, device)
     ]
-    members = (id for id, one in council.head.members.items() if device in one.devices)
+    members = (id for id, member in council.head.members.items() if device in member.devices)
     return next(chain(waiting, members), None)
 
 
@@ -255,7 +263,7 @@ def _find_renewal(operation: Operation) -> Rekey | None:
     try:
         body = parse_body(operation)
     except Malformed:
-        return None  # the log stores it without effect
+        return None  # The log stores a malformed operation without effect.
     return body.effect if isinstance(body, Move) and isinstance(body.effect, Rekey) else None
 
 
@@ -265,7 +273,7 @@ def _find_equal_motion(council: Council, operation: Operation, renewal: Rekey | 
     renewal: the new keys that `operation` proposes, None if it proposes none.
     """
     motions = council.pending().motions.items() if renewal is not None else ()
-    return next((id for id, one in motions if one.effect == renewal and id != operation.id), None)
+    return next((id for id, motion in motions if motion.effect == renewal and id != operation.id), None)
 
 
 def _drop_recorded_keys(hall: Hall, operation: Operation) -> None:
@@ -288,15 +296,15 @@ def _drop_recorded_keys(hall: Hall, operation: Operation) -> None:
         hall.key_renewals.drop(body.effect.membership, body.effect.person)
 
 
-def _localize_outcome(said: Outcome, council: Council, id: OperationId | None, language: Language) -> Outcome:
-    rule = said.rule or ("waiting" if said.state == "waiting" else None)
-    without = None if id is None else council.without_effect.get(id)
+def _localize_outcome(outcome: Outcome, council: Council, id: OperationId | None, language: Language) -> Outcome:
+    rule = outcome.rule or ("waiting" if outcome.state == "waiting" else None)
+    refusal = None if id is None else council.without_effect.get(id)
     return structs.replace(
-        said,
-        message=None if rule is None else describe_refusal(rule, language, said.message),
+        outcome,
+        message=None if rule is None else describe_refusal(rule, language, outcome.message),
         without_effect=None
-        if said.without_effect is None
-        else describe_refusal("idle" if without is None else without.rule, language),
+        if outcome.without_effect is None
+        else describe_refusal("idle" if refusal is None else refusal.rule, language),
     )
 
 
@@ -311,17 +319,17 @@ def _can_submit(hall: Hall, request: BrowserRequest, operation: Operation) -> bo
 @get(f"{_COUNCIL_PATH}/events", sync_to_thread=False, media_type="text/event-stream")
 def serve_events(visit: VisitDependency) -> ServerSentEvent:
     """Send the browser a server-sent event for each change in the council, as long as it belongs to a member."""
-    told = stream_changes(visit.service, visit.service.subscribe(visit.council.id))
-    answer = ServerSentEvent(_stream_while_member(visit, told))
-    answer.background = BackgroundTask(close_events, answer.iterator, told)
-    return answer
+    changes = stream_changes(visit.service, visit.service.subscribe(visit.council.id))
+    response = ServerSentEvent(_stream_while_member(visit, changes))
+    response.background = BackgroundTask(close_events, response.iterator, changes)
+    return response
 
 
-async def _stream_while_member(visit: Visit, told: Any) -> Any:
-    async for one in told:
+async def _stream_while_member(visit: Visit, changes: Any) -> Any:
+    async for event in changes:
         if visit.hall.find_membership(visit.council, visit.device) is None:
             return
-        yield one
+        yield event
 
 
 ROUTES = [draft_assent, get_log_position, draft_vote, serve_events, store_return, submit_operation, submit_operations]

@@ -44,7 +44,7 @@ _UNCACHED_TEMPLATES: Final = {"invitations.html", "my_account.html", "paper_vote
 
 Browsers do not store them for when the web server is offline (`static/worker.js`).
 """
-_OVERRIDES: Final = ("\u202d", "\u202e")
+_BIDI_OVERRIDES: Final = ("\u202d", "\u202e")
 """Characters that reverse the direction of the text after them. Otherwise someone could sign 50 and show 05."""
 _PUBLIC_FRAME: Final[dict[str, Any]] = {
     "path": None,
@@ -79,17 +79,17 @@ class _CouncilLink(NamedTuple):
 
 def _list_council_links(visit: Visit) -> list[_CouncilLink]:
     """List all councils in which this browser acts for someone, including this one. Empty if there is no other."""
-    mine = [council for council, _ in visit.hall.list_device_memberships(visit.device)]
-    if len(mine) < 2 or visit.is_for_download:
+    councils = [council for council, _ in visit.hall.list_device_memberships(visit.device)]
+    if len(councils) < 2 or visit.is_for_download:
         return []
-    names = Counter(_format_council_name(council) for council in mine)
+    names = Counter(_format_council_name(council) for council in councils)
     return [
         _CouncilLink(
             _get_council_path(council),
             _format_council_name(council),
             None if names[_format_council_name(council)] == 1 else _find_founding_time(visit, council),
         )
-        for council in mine
+        for council in councils
     ]
 
 
@@ -102,8 +102,8 @@ def _format_council_name(council: Council) -> str:
 
 
 def _find_founding_time(visit: Visit, council: Council) -> int | None:
-    said = visit.service.find_envelope(council.id, council.id)
-    return None if said is None else said.operation.time
+    envelope = visit.service.find_envelope(council.id, council.id)
+    return None if envelope is None else envelope.operation.time
 
 
 class _RepresentedCouncil(NamedTuple):
@@ -121,11 +121,15 @@ class _RepresentedCouncil(NamedTuple):
     device: str
 
 
-def _build_represented_council(visit: Visit, home: Visit) -> _RepresentedCouncil:
+def _build_represented_council(visit: Visit, child_visit: Visit) -> _RepresentedCouncil:
     person, device = visit.council.head.seats[visit.me].mandates[visit.council.id].delegates[0]
-    child = format_operation_id(home.council.id)
+    child = format_operation_id(child_visit.council.id)
     return _RepresentedCouncil(
-        home.path, _format_council_name(home.council), child, format_did_key(person), format_did_key(device)
+        child_visit.path,
+        _format_council_name(child_visit.council),
+        child,
+        format_did_key(person),
+        format_did_key(device),
     )
 
 
@@ -137,20 +141,20 @@ def _build_parent_links(visit: Visit, spot: NavigationTab | None) -> dict[str, A
 
     spot: the section that is marked in the menu, "now" for the home page.
     """
-    home = find_represented_council(visit)
+    child_visit = find_represented_council(visit)
     return {
-        "speaks_for": None if home is None else _build_represented_council(visit, home),
-        "speaks_in": [(one.path, _format_council_name(one.council)) for one in list_parent_visits(visit)]
-        if spot == "now" and home is None
+        "speaks_for": None if child_visit is None else _build_represented_council(visit, child_visit),
+        "speaks_in": [(parent.path, _format_council_name(parent.council)) for parent in list_parent_visits(visit)]
+        if spot == "now" and child_visit is None
         else [],
     }
 
 
-def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, **what: Any) -> Response[str]:
+def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, **values: Any) -> Response[str]:
     """Render a page for a member.
 
     spot: the section that is marked in the menu.
-    what: the values for the template.
+    values: the values for the template.
     """
     me = visit.names.person(visit.me)
     frame = {
@@ -163,24 +167,24 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         "guests_read": visit.council.charter.visibility == "public",
         "sits": visit.council.head.members[visit.me].seat is not None,
         "places": _list_council_links(visit),
-        # On their own page, no one needs an addition that distinguishes them from others with the same name.
+        # Show the reader's own name without the suffix that distinguishes people with the same name.
         "me": replace(me, name=me.own_name or me.name),
         "people": len(visit.council.head.members),
         "newcomer": visit.is_newcomer,
         "spot": spot,
         # A button is shown only if the reader may do what it does (node/pending/feature.py).
-        "offers": lambda deed, id: deed in visit.get_actions(id).allowed,
-        "takes_back": lambda deed, id: deed in visit.get_actions(id).undoable,
+        "offers": lambda action, id: action in visit.get_actions(id).allowed,
+        "takes_back": lambda action, id: action in visit.get_actions(id).undoable,
         **_build_parent_links(visit, spot),
     }
-    answer = _render(visit.hall, visit.browser, template, 200, {**frame, **what})
+    response = _render(visit.hall, visit.browser, template, 200, {**frame, **values})
     if _is_opened_by_reader(visit):
-        answer.cookies.append(visit.hall.build_opened_cookie(visit.browser, visit.browser.url.path))
+        response.cookies.append(visit.hall.build_opened_cookie(visit.browser, visit.browser.url.path))
     if template not in _UNCACHED_TEMPLATES and visit.hall.can_store_pages(visit.browser):
-        answer.headers["whose"] = visit.device.hex()
+        response.headers["whose"] = visit.device.hex()
         # Phones compare this in order to detect stored pages from before a decision (static/worker.js).
-        answer.headers["decisions"] = f"{len(visit.council.branch.links)}.{visit.council.box.results}"
-    return answer
+        response.headers["decisions"] = f"{len(visit.council.branch.links)}.{visit.council.box.results}"
+    return response
 
 
 def _is_opened_by_reader(visit: Visit) -> bool:
@@ -193,45 +197,45 @@ def _is_opened_by_reader(visit: Visit) -> bool:
 
 
 def render_public_page(
-    hall: Hall, browser: BrowserRequest, template: str, status: int = 200, **what: Any
+    hall: Hall, browser: BrowserRequest, template: str, status: int = 200, **values: Any
 ) -> Response[str]:
     """Render a page that anyone can open, and that belongs to no council.
 
-    what: the values for the template.
+    values: the values for the template.
     """
-    return _render(hall, browser, template, status, {**_PUBLIC_FRAME, **what})
+    return _render(hall, browser, template, status, {**_PUBLIC_FRAME, **values})
 
 
 def render_guest_page(
-    hall: Hall, browser: BrowserRequest, council: Council, template: str, **what: Any
+    hall: Hall, browser: BrowserRequest, council: Council, template: str, **values: Any
 ) -> Response[str]:
     """Render a page of a public council for someone who is not a member.
 
-    what: the values for the template.
+    values: the values for the template.
     """
     frame = {**_PUBLIC_FRAME, "council": _format_council_name(council), "guest_path": _get_council_path(council)}
-    return _render(hall, browser, template, 200, {**frame, **what})
+    return _render(hall, browser, template, 200, {**frame, **values})
 
 
-def render_host_page(language: Language, host: HostNotice, template: str, **what: Any) -> str:
+def render_host_page(language: Language, host: HostNotice, template: str, **values: Any) -> str:
     """Render one of a hosting server's own pages, such as its start page or legal notice.
 
     host: who runs the server.
-    what: the values for the template.
+    values: the values for the template.
     """
     frame = {"language": language, "hosted_by": host, "origin": "", "halls": ("", ""), "at_home": None, "moved": ""}
-    return _build_environment(language).get_template(template).render(**frame, languages=[], **_PUBLIC_FRAME, **what)
+    return _build_environment(language).get_template(template).render(**frame, languages=[], **_PUBLIC_FRAME, **values)
 
 
-def _render(hall: Hall, browser: BrowserRequest, template: str, status: int, what: dict[str, Any]) -> Response[str]:
-    language, now = hall.get_language(browser), hall.local.clock()
-    words = {
+def _render(hall: Hall, request: BrowserRequest, template: str, status: int, values: dict[str, Any]) -> Response[str]:
+    language, now = hall.get_language(request), hall.local.clock()
+    common = {
         "language": language,
         "now": now,
         "night": next_day_start(now, language.zone) - now,
-        "until": lambda at: language.until(at, now),
-        "day": lambda at: language.day(at, now),
-        "button": lambda deed: button_label(deed, language),
+        "until": lambda time_ms: language.until(time_ms, now),
+        "day": lambda time_ms: language.day(time_ms, now),
+        "button": lambda action: button_label(action, language),
         "help": hall.local.config.settings.hall_help,
         "origin": hall.public_address.origin,
         "at_home": hall.sign_in_links.origin,
@@ -244,9 +248,9 @@ def _render(hall: Hall, browser: BrowserRequest, template: str, status: int, wha
         "called": get_language_name,
         "faults": hall.service.faults,
     }
-    html = _build_environment(language).get_template(template).render(**words, **what)
-    for sign in _OVERRIDES:
-        html = html.replace(sign, "")
+    html = _build_environment(language).get_template(template).render(**common, **values)
+    for char in _BIDI_OVERRIDES:
+        html = html.replace(char, "")
     return Response(html, status_code=status, media_type=MediaType.HTML)
 
 
@@ -260,24 +264,24 @@ def _render_text(
 
     at: the page with the full text.
     """
-    written = text or ""
-    shown, rest = render_member_text(written[:most], *context["halls"]), len(written) - most
+    full_text = text or ""
+    shown, rest = render_member_text(full_text[:most], *context["halls"]), len(full_text) - most
     if rest <= 0:
         return shown
     language: Language = context["language"]
-    more = language.ngettext(
+    label = language.ngettext(
         "And %(number)s more character", "And %(number)s more characters", rest, number=language.number(rest)
     )
-    return shown + Markup('<p class="rest">%s</p>') % (Markup('<a href="%s">%s</a>') % (at, more) if at else more)
+    return shown + Markup('<p class="rest">%s</p>') % (Markup('<a href="%s">%s</a>') % (at, label) if at else label)
 
 
 @jinja2.pass_context
-def _render_part(context: jinja2.runtime.Context, template: str, **what: Any) -> Markup:
-    """Render a part of the page with the page's own variables and with `what`. Leave it out if it fails."""
+def _render_part(context: jinja2.runtime.Context, template: str, **values: Any) -> Markup:
+    """Render a part of the page with the page's own variables and with `values`. Leave it out if it fails."""
     faults: FaultCounter = context["faults"]
     html = ""
     with faults.isolate("features", template):
-        html = context.environment.get_template(template).render({**context.get_all(), **what})
+        html = context.environment.get_template(template).render({**context.get_all(), **values})
     return Markup(html)
 
 
@@ -289,7 +293,7 @@ def _render_with_links(context: jinja2.runtime.Context, text: str) -> Markup:
 @cache
 def _build_environment(language: Language) -> jinja2.Environment:
     """Return the environment with the templates in one language. Every text in them is translated with gettext."""
-    made = jinja2.Environment(
+    environment = jinja2.Environment(
         loader=jinja2.FunctionLoader(
             lambda name: (*_TEMPLATE_SOURCES[name], None) if name in _TEMPLATE_SOURCES else None
         ),
@@ -300,8 +304,8 @@ def _build_environment(language: Language) -> jinja2.Environment:
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    made.policies["ext.i18n.trimmed"] = True
-    made.newstyle_gettext = True  # type: ignore[attr-defined]  # the extension adds it, and reads it where it compiles a text
+    environment.policies["ext.i18n.trimmed"] = True
+    environment.newstyle_gettext = True  # type: ignore[attr-defined]  # the i18n extension adds this attribute
 
     def gettext(message: str, /, **values: Any) -> Markup:
         return Markup(
@@ -310,20 +314,25 @@ def _build_environment(language: Language) -> jinja2.Environment:
             )
         )
 
-    def ngettext(one: str, many: str, number: int, /, **values: Any) -> Markup:
-        text = language.adapt_to_values(language.ngettext(one, many, number), values)
+    def ngettext(singular: str, plural: str, number: int, /, **values: Any) -> Markup:
+        text = language.adapt_to_values(language.ngettext(singular, plural, number), values)
         return Markup(language.mark_direction(Markup(text) % language.isolate_values({"num": number, **values})))
 
-    made.filters |= {
+    environment.filters |= {
         "said": _render_text,
         "linked": _render_with_links,
         "against": parse_objection,
         "changes": diff_texts,
         "begun": partial(capitalize, language=language),
     }
-    made.globals |= {"static": get_static_path(), "LONGEST": MAX_TEXT_LENGTH, "gettext": gettext, "ngettext": ngettext}
-    made.globals["part"] = _render_part
-    return made
+    environment.globals |= {
+        "static": get_static_path(),
+        "LONGEST": MAX_TEXT_LENGTH,
+        "gettext": gettext,
+        "ngettext": ngettext,
+    }
+    environment.globals["part"] = _render_part
+    return environment
 
 
 def _count_revocations(visit: Visit) -> int:
@@ -332,10 +341,10 @@ def _count_revocations(visit: Visit) -> int:
     If a phone remembers more revocations than that, the web server was restored from a backup that lacks some of them.
     """
     head = visit.council.head
-    return len(head.devices_ever) - sum(len(one.devices) for one in head.members.values())
+    return len(head.devices_ever) - sum(len(member.devices) for member in head.members.values())
 
 
-if __name__ == "__main__":  # run at installation, so that no visitor has to wait for it
+if __name__ == "__main__":  # Compile the templates at installation, so that no visitor has to wait.
     sys.dont_write_bytecode = False
     made = _build_environment(load_language())
     for name in _TEMPLATE_SOURCES:

@@ -24,14 +24,14 @@ from protocol.log.operation import Envelope, Operation, decode_envelope
 
 _MAX_BYTES: Final = 1 << 20
 _FACT_PREFIX: Final = "signed again "
-_REPEATED: Final = frozenset(
+_REPEATABLE_GROUPS: Final = frozenset(
     {"app", "book", "comment", "list", "meet", "motion", "order", "proposal", "quick", "rota", "talk", "topic"}
 )
 """Groups of operations that can be submitted again after a restore.
 
 Votes cannot, since their ballot and its keys may be gone.
 """
-_NOT_REPEATED: Final = ("book.close", "book.even", "meet.attest")
+_UNREPEATABLE_KINDS: Final = ("book.close", "book.even", "meet.attest")
 """Operations that cannot be submitted again, since they are about the exact state at the time when they were signed."""
 _ID_SIZE: Final = 32
 
@@ -55,10 +55,10 @@ async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[Repea
     The body is a CBOR list of envelopes (operations with their attachments). The response says for each whether it is
     stored now, has to be signed again, has to wait, or cannot be recovered.
     """
-    signed = decode(body, _MAX_BYTES)
-    if not isinstance(signed, list) or not all(isinstance(one, bytes) for one in signed):
+    envelopes = decode(body, _MAX_BYTES)
+    if not isinstance(envelopes, list) or not all(isinstance(envelope, bytes) for envelope in envelopes):
         raise Malformed("operations", "The body must be a list of envelopes.")
-    return [await _repeat_operation(visit, one) for one in signed]
+    return [await _repeat_operation(visit, envelope) for envelope in envelopes]
 
 
 async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
@@ -74,13 +74,13 @@ async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
         return RepeatedOperation("here")
     if not isinstance(outcome, submission_result.WaitingForDependencies):
         return RepeatedOperation("ended")
-    named = {id: replaced.get(id.hex(), id.hex()) for id in _list_named_operations(operation, replaced)}
+    new_ids = {id: replaced.get(id.hex(), id.hex()) for id in _list_referenced_ids(operation, replaced)}
     if visit.hall.local.teller.find_possible_sources(visit.council.id) is not None or any(
-        bytes.fromhex(now) not in visit.council.dag.rows for now in named.values()
+        bytes.fromhex(new_id) not in visit.council.dag.rows for new_id in new_ids.values()
     ):
-        return RepeatedOperation("later")  # another computer, or another phone, may still have it
+        return RepeatedOperation("later")  # Another computer or phone may still have it.
     return RepeatedOperation(
-        "sign", {format_operation_id(id): format_operation_id(bytes.fromhex(now)) for id, now in named.items()}
+        "sign", {format_operation_id(id): format_operation_id(bytes.fromhex(new_id)) for id, new_id in new_ids.items()}
     )
 
 
@@ -90,20 +90,20 @@ async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
 
     The body is the CBOR list `[old envelope, new envelope]`. Raises `AccessDenied` if their contents differ.
     """
-    signed = decode(body, _MAX_BYTES)
-    if not isinstance(signed, list) or [type(one) for one in signed] != [bytes, bytes]:
+    envelopes = decode(body, _MAX_BYTES)
+    if not isinstance(envelopes, list) or [type(envelope) for envelope in envelopes] != [bytes, bytes]:
         raise Malformed("operations", "The body must be a list of two envelopes.")
-    before, after = (_decode_own(visit, one) for one in signed)
+    old, new = (_decode_own(visit, envelope) for envelope in envelopes)
     replaced = _load_replaced(visit)
-    if before.operation.id.hex() in replaced:
-        return Accepted()  # by another window of the same browser
-    if not before.operation.signed() or _read_meaning(before, replaced) != _read_meaning(after, {}):
+    if old.operation.id.hex() in replaced:
+        return Accepted()  # Another window of this browser has already replaced it.
+    if not old.operation.signed() or _normalize_content(old, replaced) != _normalize_content(new, {}):
         raise AccessDenied
-    (came,) = await visit.service.submit([signed[1]])
-    if isinstance(came, submission_result.Rejected):
-        raise Refused(came.refusal.rule, came.refusal.message)
-    now = _load_replaced(visit) | {before.operation.id.hex(): after.operation.id.hex()}
-    visit.hall.local.service.save_fact(_FACT_PREFIX + visit.council.id.hex(), msgspec.json.encode(now))
+    (result,) = await visit.service.submit([envelopes[1]])
+    if isinstance(result, submission_result.Rejected):
+        raise Refused(result.refusal.rule, result.refusal.message)
+    updated = _load_replaced(visit) | {old.operation.id.hex(): new.operation.id.hex()}
+    visit.hall.local.service.save_fact(_FACT_PREFIX + visit.council.id.hex(), msgspec.json.encode(updated))
     return Accepted()
 
 
@@ -126,8 +126,8 @@ def _is_repeatable(visit: Visit, envelope: Envelope) -> bool:
     operation = envelope.operation
     until = operation.body.get("until")
     return (
-        operation.kind.partition(".")[0] in _REPEATED
-        and operation.kind not in _NOT_REPEATED
+        operation.kind.partition(".")[0] in _REPEATABLE_GROUPS
+        and operation.kind not in _UNREPEATABLE_KINDS
         and not (isinstance(until, int) and until <= visit.hall.local.clock())
         and None not in envelope.contents
     )
@@ -135,11 +135,11 @@ def _is_repeatable(visit: Visit, envelope: Envelope) -> bool:
 
 def _load_replaced(visit: Visit) -> dict[str, str]:
     """Return old id -> new id (hex) for the operations that were lost in a restore from backup and signed again."""
-    noted = visit.service.load_fact(_FACT_PREFIX + visit.council.id.hex())
-    return {} if noted is None else msgspec.json.decode(noted, type=dict[str, str])
+    stored = visit.service.load_fact(_FACT_PREFIX + visit.council.id.hex())
+    return {} if stored is None else msgspec.json.decode(stored, type=dict[str, str])
 
 
-def _list_named_operations(operation: Operation, replaced: Mapping[str, str]) -> Iterator[bytes]:
+def _list_referenced_ids(operation: Operation, replaced: Mapping[str, str]) -> Iterator[bytes]:
     """Yield the ids of the other operations that the body of `operation` refers to, such as a comment that it answers.
 
     replaced: old id -> new id of the operations that were signed again after a restore from backup.
@@ -151,21 +151,20 @@ def _list_ids(value: Any) -> Iterator[bytes]:
     if isinstance(value, bytes) and len(value) == _ID_SIZE:
         yield value
     elif isinstance(value, dict | list):
-        for one in value.values() if isinstance(value, dict) else value:
-            yield from _list_ids(one)
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _list_ids(item)
 
 
-def _read_meaning(envelope: Envelope, replaced: Mapping[str, str]) -> tuple[object, ...]:
+def _normalize_content(envelope: Envelope, replaced: Mapping[str, str]) -> tuple[object, ...]:
     """Return an operation's time, kind, body and attachments, for checking that a re-signed copy says the same.
 
     replaced: old id -> new id of the operations that were signed again earlier. These ids are substituted in the body.
     """
     operation = envelope.operation
-    contents = [None if one is None else (bool(one.salt), one.data) for one in envelope.contents]
+    contents = [None if content is None else (bool(content.salt), content.data) for content in envelope.contents]
     body = _replace_ids(operation.body, replaced)
-    if operation.kind.startswith(
-        "topic."
-    ):  # these name ideas in the order of their ids, and new ids have another order
+    if operation.kind.startswith("topic."):
+        # These operations list ideas sorted by id, and the new ids sort differently.
         body = {name: sorted(value) if isinstance(value, list) else value for name, value in body.items()}
     return operation.time, operation.kind, body, contents
 
@@ -174,8 +173,8 @@ def _replace_ids(value: Any, replaced: Mapping[str, str]) -> Any:
     if isinstance(value, bytes):
         return bytes.fromhex(replaced.get(value.hex(), value.hex()))
     if isinstance(value, dict):
-        return {name: _replace_ids(one, replaced) for name, one in value.items()}
-    return [_replace_ids(one, replaced) for one in value] if isinstance(value, list) else value
+        return {name: _replace_ids(item, replaced) for name, item in value.items()}
+    return [_replace_ids(item, replaced) for item in value] if isinstance(value, list) else value
 
 
 ROUTES = [repeat_operations, replace_operation]

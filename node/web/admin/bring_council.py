@@ -44,7 +44,7 @@ def show_bringing(hall: HallDependency, request: BrowserRequest, council: FromQu
     """
     get_local_user(request)
     moving = parse_move_text(council, MovingCouncil)
-    _check_free(hall, moving)
+    _check_no_other_council(hall, moving)
     return render_public_page(hall, request, "bring_council.html", name=moving.name, text=council)
 
 
@@ -60,25 +60,29 @@ async def bring_council(hall: HallDependency, request: BrowserRequest, data: JSO
     if hall.local.gate_client is None or not moving.page.startswith("https://"):
         raise AccessDenied
     async with hall.storage.first_council_lock:
-        _check_free(hall, moving)
+        _check_no_other_council(hall, moving)
         await hall.local.gate_client.use(moving.gateway)
         council = parse_operation_id(moving.council)
         nodes = [(bytes.fromhex(node), tuple(addresses)) for node, addresses in moving.nodes]
         expect_groups(hall.local.service, council, nodes)
         await hall.local.service.fetch_council(council, nodes)
     save_administrator(hall.local.config.hall_path, user)
-    listing = build_key_proofs(hall.local, parse_operation_id(moving.membership))
-    counting = build_key_proofs(hall.local, council)
+    node_proofs = build_key_proofs(hall.local, parse_operation_id(moving.membership))
+    teller_proofs = build_key_proofs(hall.local, council)
     home = HomeComputer(
-        listing.node, listing.node_possession, listing.addresses, counting.teller, counting.teller_possession
+        node_proofs.node,
+        node_proofs.node_possession,
+        node_proofs.addresses,
+        teller_proofs.teller,
+        teller_proofs.teller_possession,
     )
     return NextPage(f"{moving.page}?computer={format_move_text(home)}")
 
 
-def _check_free(hall: Hall, moving: MovingCouncil) -> None:
+def _check_no_other_council(hall: Hall, moving: MovingCouncil) -> None:
     """Raise `Refused` if this computer already has another council than the one that is moving here."""
-    councils = {id for id, one in hall.service.councils.items() if not one.charter.chooses}
-    if councils - {parse_operation_id(moving.council)}:
+    council_ids = {id for id, council in hall.service.councils.items() if not council.charter.chooses}
+    if council_ids - {parse_operation_id(moving.council)}:
         raise Refused("bring", "This computer already has another council.")
 
 

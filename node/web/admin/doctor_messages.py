@@ -92,48 +92,57 @@ class DoctorMessage(msgspec.Struct, frozen=True):
 
 
 def build_doctor_messages(
-    findings: Sequence[Finding], language: Language, shown: int | None = None
+    findings: Sequence[Finding], language: Language, clock_ms: int | None = None
 ) -> list[DoctorMessage]:
     """Return a message for each finding of `moot doctor` that is a problem, or that a person can act on.
 
     Problems come first, and findings with the same message are merged. Tellers that are paused after a restore from
     backup are left out, since the page asks about them separately (`node.web.admin.restored_backup`).
 
-    shown: the current time (ms) if vote counting is paused until a person confirms the clock, otherwise None.
+    clock_ms: the current time (ms) if vote counting is paused until a person confirms the clock, otherwise None.
     """
-    lines, wrong = dict[str, DoctorMessage](), {one.check for one in findings if one.state == "bad"}
-    question = None if shown is None else _format_clock_question(shown, language)
-    for one in sorted(findings, key=lambda one: one.state != "bad"):
-        known = _MESSAGES.get((one.check, one.state))
+    messages, failed_checks = (
+        dict[str, DoctorMessage](),
+        {finding.check for finding in findings if finding.state == "bad"},
+    )
+    question = None if clock_ms is None else _format_clock_question(clock_ms, language)
+    for finding in sorted(findings, key=lambda finding: finding.state != "bad"):
+        texts = _MESSAGES.get((finding.check, finding.state))
         if (
-            one.state == "ok"
-            or (one.check == "teller" and (RESTORED_TEXT in one.message or RUNNING_COPY_TEXT in one.message))
-            or (one.state == "note" and (known is None or one.check in wrong))
+            finding.state == "ok"
+            or (
+                finding.check == "teller" and (RESTORED_TEXT in finding.message or RUNNING_COPY_TEXT in finding.message)
+            )
+            or (finding.state == "note" and (texts is None or finding.check in failed_checks))
         ):
             continue
-        words, advice = known or (gettext_noop("Something on this computer needs fixing."), _ASK_EXPERT)
-        asked = question if (one.check, one.state) == ("clock", "bad") else None
-        if asked is not None:
-            words = gettext_noop("The clock on this computer may be wrong.")
-        typed = f"{one.message} {one.advice or ''}".strip()
-        if words in lines:
-            typed = f"{lines[words].typed}\n{typed}"
-        lines[words] = DoctorMessage(
-            language.gettext(words), asked or language.gettext(advice), one.state == "bad", typed, asked is not None
+        meaning, advice = texts or (gettext_noop("Something on this computer needs fixing."), _ASK_EXPERT)
+        clock_question = question if (finding.check, finding.state) == ("clock", "bad") else None
+        if clock_question is not None:
+            meaning = gettext_noop("The clock on this computer may be wrong.")
+        raw_text = f"{finding.message} {finding.advice or ''}".strip()
+        if meaning in messages:
+            raw_text = f"{messages[meaning].typed}\n{raw_text}"
+        messages[meaning] = DoctorMessage(
+            language.gettext(meaning),
+            clock_question or language.gettext(advice),
+            finding.state == "bad",
+            raw_text,
+            clock_question is not None,
         )
-    return list(lines.values())
+    return list(messages.values())
 
 
-def _format_clock_question(shown: int, language: Language) -> str:
+def _format_clock_question(clock_ms: int, language: Language) -> str:
     """Return a sentence that asks whether this computer's clock is right.
 
     The sentence includes the year, since a clock without a battery may be years behind.
 
-    shown: the time on the clock, in ms.
+    clock_ms: the time on the clock, in ms.
     """
-    day = datetime.fromtimestamp(shown / 1000, UTC).astimezone(language.zone).date().isoformat()
+    day = datetime.fromtimestamp(clock_ms / 1000, UTC).astimezone(language.zone).date().isoformat()
     return language.gettext(
         "Counting is paused. This computer says it is %(day)s, %(hour)s. Is that right?",
         day=language.format_weekday_date(day, 0),
-        hour=language.hour(shown),
+        hour=language.hour(clock_ms),
     )

@@ -2,7 +2,7 @@
 
 The browser creates the founder's keys and signs the founding. The node adds proofs that it holds its own keys, and
 never sees a person's keys. It accepts only one council. On this computer, only people with an account on it can found
-one. On a server, everyone who knows the address for the new council can, which no one can guess.
+one. On a server, anyone who knows the new council's unguessable address can.
 """
 
 from typing import Any
@@ -35,7 +35,7 @@ class NewCouncil(msgspec.Struct, frozen=True):
     people: int = MIN_MEMBERS
 
 
-def can_begin_council(hall: Hall, browser: BrowserRequest) -> bool:
+def can_begin_council(hall: Hall, request: BrowserRequest) -> bool:
     """Return whether this browser can found a council.
 
     There must not be one on this node yet. The user needs an account on this computer, unless a server hosts the
@@ -43,7 +43,7 @@ def can_begin_council(hall: Hall, browser: BrowserRequest) -> bool:
     """
     if hall.service.councils:
         return False
-    return hall.room is not None or (not hall.address.secure and is_person(find_request_user(browser.scope)))
+    return hall.room is not None or (not hall.address.secure and is_person(find_request_user(request.scope)))
 
 
 def get_expected_members(service: CouncilService, council: bytes) -> int:
@@ -55,18 +55,18 @@ def _get_fact_key(council: bytes) -> str:
     return f"coming:{council.hex()}"
 
 
-def get_local_user(browser: BrowserRequest) -> int:
+def get_local_user(request: BrowserRequest) -> int:
     """Return the user id of the person at this computer who sends this request.
 
     Raises `AccessDenied` unless it is a person with an account on this computer.
     """
-    user = find_request_user(browser.scope)
+    user = find_request_user(request.scope)
     if user is None or not is_person(user):
         raise AccessDenied
     return user
 
 
-def _get_founder(hall: Hall, browser: BrowserRequest) -> int | None:
+def _get_founder(hall: Hall, request: BrowserRequest) -> int | None:
     """Return the user id of the person who founds a council.
 
     None if a server hosts it, since founders have no account there. Raises `AccessDenied` for everyone who may not
@@ -76,10 +76,10 @@ def _get_founder(hall: Hall, browser: BrowserRequest) -> int | None:
         return None
     if hall.address.secure:
         raise AccessDenied
-    return get_local_user(browser)
+    return get_local_user(request)
 
 
-def check_no_council(hall: Hall, browser: BrowserRequest) -> Response[Any] | None:
+def check_no_council(hall: Hall, request: BrowserRequest) -> Response[Any] | None:
     """Return a refusal if there is a council on this node already, otherwise None.
 
     Raises `Refused` while a backup is being restored.
@@ -88,14 +88,14 @@ def check_no_council(hall: Hall, browser: BrowserRequest) -> Response[Any] | Non
         raise Refused("coming-back", "A backup is being restored on this computer.")
     if not hall.service.councils:
         return None
-    language = hall.get_language(browser)
+    language = hall.get_language(request)
     names = [
         " ".join(council.charter.name.split())
         for council in hall.service.councils.values()
         if not council.charter.chooses
     ]
-    words = language.gettext("There is already a council here: %(name)s.", name=language.format_list(names))
-    return Response({"rule": "begun", "message": words}, status_code=409)
+    message = language.gettext("There is already a council here: %(name)s.", name=language.format_list(names))
+    return Response({"rule": "begun", "message": message}, status_code=409)
 
 
 def has_join_request(hall: Hall) -> bool:
@@ -103,29 +103,29 @@ def has_join_request(hall: Hall) -> bool:
 
     Founding a council as well would leave the node with two once the request is granted.
     """
-    return any(one.state != "admitted" for one in hall.service.list_pending_joins())
+    return any(join.state != "admitted" for join in hall.service.list_pending_joins())
 
 
-def _check_can_begin(hall: Hall, browser: BrowserRequest) -> Response[Any] | None:
+def _check_can_begin(hall: Hall, request: BrowserRequest) -> Response[Any] | None:
     """Return an error response if this node already has a council, so that none can be founded. Otherwise None.
 
     Raises `Refused` if a request to join a council was made from this computer.
     """
     if has_join_request(hall):
         raise Refused("joining", "Someone has already asked to join a council from this computer.")
-    return check_no_council(hall, browser)
+    return check_no_council(hall, request)
 
 
 @post("/begin/draft", status_code=200, sync_to_thread=False)
 def draft_founding(hall: HallDependency, request: BrowserRequest, data: JSONBody[NewCouncil]) -> Response[Any]:
     """Draft the operation that founds a council, with its charter and the proofs of this node as its teller."""
     _get_founder(hall, request)
-    if (no := _check_can_begin(hall, request)) is not None:
-        return no
+    if (refusal := _check_can_begin(hall, request)) is not None:
+        return refusal
     name, language = " ".join(data.name.split()), hall.get_language(request)
     if hall.room is not None:
         reason = language.gettext("A group of friends that starts small")
-        # The server's node is no member's: its administrator looks after it.
+        # The node belongs to the server's administrator, so it is not listed as the founder's.
         return Response(build_founding_draft(hall.local, create_founding_charter(name, reason), listed=False))
     if not MIN_MEMBERS <= data.people <= MAX_MEMBERS:
         raise Refused("people", f"A council has {MIN_MEMBERS} to {MAX_MEMBERS} people.")
@@ -158,33 +158,33 @@ async def submit_founding(
     """
     user = _get_founder(hall, request)
     async with hall.storage.first_council_lock:
-        if (no := _check_can_begin(hall, request)) is not None:
-            return no
-        said = decode_envelope(body).operation
-        if not _names_this_node(hall, said):
+        if (refusal := _check_can_begin(hall, request)) is not None:
+            return refusal
+        operation = decode_envelope(body).operation
+        if not _is_for_this_node(hall, operation):
             raise AccessDenied
-        came = await hall.service.submit([body])
-    hall.local.arrival_counts.note_submitted(came)
-    if isinstance(came[0], Rejected):
-        raise Refused(came[0].refusal.rule, came[0].refusal.message)
+        results = await hall.service.submit([body])
+    hall.local.arrival_counts.note_submitted(results)
+    if isinstance(results[0], Rejected):
+        raise Refused(results[0].refusal.rule, results[0].refusal.message)
     if user is None:
         hall.save_time_zone(zone)
     else:
         save_administrator(hall.local.config.hall_path, user)
-    hall.local.service.save_fact(_get_fact_key(said.id), b"%d" % people)
+    hall.local.service.save_fact(_get_fact_key(operation.id), b"%d" % people)
     return Response(Accepted())
 
 
-def _names_this_node(hall: Hall, operation: Operation) -> bool:
+def _is_for_this_node(hall: Hall, operation: Operation) -> bool:
     """Return whether the operation that founds a council names this node as its only teller.
 
     It also has to list the node as the founder's own, unless a server hosts the council.
     """
-    said = parse_body(operation)
-    if not isinstance(said, Found):
+    body = parse_body(operation)
+    if not isinstance(body, Found):
         return False
     node = hall.service.node
-    return said.node == (node if hall.room is None else None) and [one.node for one in said.tellers] == [node]
+    return body.node == (node if hall.room is None else None) and [teller.node for teller in body.tellers] == [node]
 
 
 ROUTES = [submit_founding, draft_founding]

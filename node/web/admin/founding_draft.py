@@ -43,10 +43,10 @@ def build_founding_body(local: NodeContext, charter: Charter, nonce: bytes, *, l
     nonce: 32 bytes that all key proofs in the body refer to.
     listed: whether to register this node as the founder's own, which makes the founder its administrator.
     """
-    ours = build_key_proofs(local, nonce)
-    listing = {"node": bytes.fromhex(ours.node), "addresses": ours.addresses}
-    teller = {**listing, "key": bytes.fromhex(ours.teller), "possession": bytes.fromhex(ours.teller_possession)}
+    proofs = build_key_proofs(local, nonce)
+    listing = {"node": bytes.fromhex(proofs.node), "addresses": proofs.addresses}
+    teller = {**listing, "key": bytes.fromhex(proofs.teller), "possession": bytes.fromhex(proofs.teller_possession)}
     body = {"nonce": nonce, "charter": charter.data(), "tellers": [teller]}
     if listed:
-        body |= {**listing, "node_possession": bytes.fromhex(ours.node_possession)}
+        body |= {**listing, "node_possession": bytes.fromhex(proofs.node_possession)}
     return body

@@ -75,14 +75,14 @@ class JoinStatus(msgspec.Struct, frozen=True):
 def read_invitation(hall: HallDependency, request: BrowserRequest, data: JSONBody[InvitationText]) -> Response[Any]:
     """Parse an invitation, and return what the browser needs in order to send a request to join."""
     get_local_user(request)
-    if (no := check_no_council(hall, request)) is not None:
-        return no
+    if (refusal := check_no_council(hall, request)) is not None:
+        return refusal
     ticket = parse_ticket(data.text)
-    ours = build_key_proofs(hall.local, ticket.invitation)
+    proofs = build_key_proofs(hall.local, ticket.invitation)
     listing = {
-        "node": bytes.fromhex(ours.node),
-        "node_possession": bytes.fromhex(ours.node_possession),
-        "addresses": ours.addresses,
+        "node": bytes.fromhex(proofs.node),
+        "node_possession": bytes.fromhex(proofs.node_possession),
+        "addresses": proofs.addresses,
     }
     council, invitation = format_operation_id(ticket.council), format_operation_id(ticket.invitation)
     body = encode(listing).hex()
@@ -101,14 +101,14 @@ async def submit_join_request(
     ticket = parse_ticket(data.text)
     try:
         envelope = bytes.fromhex(data.envelope)
-    except ValueError as fault:
-        raise Malformed("hex", "The request is sent as hex digits.") from fault
-    said = decode_envelope(envelope).operation
-    if (said.kind, said.council, said.deps) != ("council.request", ticket.council, (ticket.invitation,)):
+    except ValueError as error:
+        raise Malformed("hex", "The request is sent as hex digits.") from error
+    operation = decode_envelope(envelope).operation
+    if (operation.kind, operation.council, operation.deps) != ("council.request", ticket.council, (ticket.invitation,)):
         raise AccessDenied
     async with hall.storage.first_council_lock:
-        if (no := check_no_council(hall, request)) is not None:
-            return no
+        if (refusal := check_no_council(hall, request)) is not None:
+            return refusal
         await hall.local.service.request_join(envelope, [(node.key, node.addresses) for node in ticket.nodes])
     save_administrator(hall.local.config.hall_path, user)
     return Response(Accepted())
@@ -120,7 +120,7 @@ def get_join_status(hall: HallDependency, request: BrowserRequest) -> JoinStatus
     get_local_user(request)
     if hall.service.councils:
         return JoinStatus("here")
-    states = {one.state for one in hall.service.list_pending_joins()}
+    states = {join.state for join in hall.service.list_pending_joins()}
     return JoinStatus(
         "delivered" if states & {"delivered", "admitted"} else "waiting" if "waiting" in states else "refused"
     )
@@ -135,28 +135,30 @@ def withdraw_join_request(hall: HallDependency, request: BrowserRequest) -> Acce
     get_local_user(request)
     if hall.service.councils:
         raise Refused("admitted", "They have already agreed.")
-    for one in hall.service.list_pending_joins():
-        hall.local.service.withdraw_join(one.request)
+    for join in hall.service.list_pending_joins():
+        hall.local.service.withdraw_join(join.request)
     return Accepted()
 
 
-def format_invitation(visit: Visit, letter: InvitationCode) -> str | None:
+def format_invitation(visit: Visit, code: InvitationCode) -> str | None:
     """Return an invitation as text, with which another computer can join and keep a copy of the council.
 
     None if the code is not for an invitation, but lets a member register new keys.
     """
-    said = visit.service.find_envelope(visit.council.id, letter.invitation) if letter.invitation else None
-    if said is None:
+    envelope = visit.service.find_envelope(visit.council.id, code.invitation) if code.invitation else None
+    if envelope is None:
         return None
     council = visit.council
     ticket = Ticket(
         council.id,
         " ".join(council.charter.name.split()),
-        letter.invitation,
-        letter.seed,
-        said.operation.depth,
+        code.invitation,
+        code.seed,
+        envelope.operation.depth,
         council.head.number,
-        tuple(TicketNode(*one) for one in list_invitation_addresses(visit.service, council, visit.hall.local.network)),
+        tuple(
+            TicketNode(*node) for node in list_invitation_addresses(visit.service, council, visit.hall.local.network)
+        ),
         get_ticket_version(council.charter.rules),
     )
     return format_ticket(ticket)

@@ -43,8 +43,8 @@ _RESTORE_RULES: Final = {"backup-empty", "backup-version", "restore-room"}
 
 For all others, it says that the file is not a complete backup.
 """
-_CLOCK_ANSWER_MS: Final = 600_000  # ms; an older answer says nothing about the clock now
-_TEMPORARY_FOLDER: Final = Path("/var/tmp")  # files there are created so that only their owner can read them
+_MAX_CONFIRMATION_AGE_MS: Final = 600_000  # An older confirmation says nothing about the current time.
+_TEMPORARY_FOLDER: Final = Path("/var/tmp")  # Files are created there with access for their owner only.
 """The folder in which large files are stored for a short time.
 
 It is on disk, since memory is scarce, and outside the node's data folder, which these files contain.
@@ -94,33 +94,33 @@ class CreatedBackup(msgspec.Struct, frozen=True):
     address: str
 
 
-def _check_administrator(hall: Hall, browser: BrowserRequest) -> None:
+def _check_administrator(hall: Hall, request: BrowserRequest) -> None:
     """Raise `AccessDenied` unless the request comes from an administrator of this computer."""
-    if not is_administrator(find_request_user(browser.scope), hall.local.config.hall_path):
+    if not is_administrator(find_request_user(request.scope), hall.local.config.hall_path):
         raise AccessDenied
 
 
-def _get_first_user(hall: Hall, browser: BrowserRequest) -> int:
+def _get_first_user(hall: Hall, request: BrowserRequest) -> int:
     """Return the Unix user id of the local user who sends a request, while this node has no council yet.
 
     Raises `AccessDenied` if there is a council, or if the user is not a person with an account on this computer.
     """
     if hall.service.councils:
         raise AccessDenied
-    return get_local_user(browser)
+    return get_local_user(request)
 
 
-async def _run_program(*words: str, home: Path) -> "subprocess.CompletedProcess[bytes]":
+async def _run_python(*args: str, home: Path) -> "subprocess.CompletedProcess[bytes]":
     """Run Python with these arguments, as the node's own user and with `home` as the data folder."""
-    own = {"MOOT_HOME": str(home), "PYTHONPATH": os.pathsep.join(filter(None, sys.path))}
-    command = [sys.executable, "-P", *words]
+    overrides = {"MOOT_HOME": str(home), "PYTHONPATH": os.pathsep.join(filter(None, sys.path))}
+    command = [sys.executable, "-P", *args]
     return await trio.run_process(
-        command, env={**os.environ, **own}, capture_stdout=True, capture_stderr=True, check=False
+        command, env={**os.environ, **overrides}, capture_stdout=True, capture_stderr=True, check=False
     )
 
 
-async def _run_moot(hall: Hall, *words: str) -> "subprocess.CompletedProcess[bytes]":
-    return await _run_program("-c", "import cli; cli.main()", *words, home=hall.local.config.home)
+async def _run_moot(hall: Hall, *args: str) -> "subprocess.CompletedProcess[bytes]":
+    return await _run_python("-c", "import cli; cli.main()", *args, home=hall.local.config.home)
 
 
 @get("/keeper", sync_to_thread=False)
@@ -131,13 +131,13 @@ def show_admin_page(hall: HallDependency, request: BrowserRequest) -> Response[s
     """
     if not hall.service.councils:
         return Redirect("/")
-    keeps = is_administrator(find_request_user(request.scope), hall.local.config.hall_path)
+    is_admin = is_administrator(find_request_user(request.scope), hall.local.config.hall_path)
     return render_public_page(
         hall,
         request,
         "admin.html",
-        200 if keeps else 403,
-        keeps=keeps,
+        200 if is_admin else 403,
+        keeps=is_admin,
         anew=can_start_over(hall, request),
         returned=back_here(hall, request),
         newer=list_newer_copies(hall, request),
@@ -155,15 +155,15 @@ def show_restore_page(hall: HallDependency, request: BrowserRequest) -> Response
 async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeReport:
     """Run the checks of `moot doctor` on this computer, and return what they find."""
     _check_administrator(hall, request)
-    done = await _run_moot(hall, "doctor", "--json")
-    found = msgspec.json.decode(done.stdout, type=dict[str, Any])["findings"]
-    language, shown = hall.get_language(request), hall.local.clock()
-    councils = [" ".join(one.charter.name.split()) for one in hall.service.councils.values()]
+    process = await _run_moot(hall, "doctor", "--json")
+    findings = msgspec.json.decode(process.stdout, type=dict[str, Any])["findings"]
+    language, now = hall.get_language(request), hall.local.clock()
+    councils = [" ".join(council.charter.name.split()) for council in hall.service.councils.values()]
     return NodeReport(
         build_doctor_messages(
-            [msgspec.convert(one, Finding) for one in found],
+            [msgspec.convert(finding, Finding) for finding in findings],
             language,
-            shown if hall.local.list_doubted_councils() else None,
+            now if hall.local.list_doubted_councils() else None,
         ),
         councils,
         get_installed_version(),
@@ -172,7 +172,7 @@ async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeRepor
         if hall.public_address.secure and hall.sign_in_links.indoors
         else "",
         _format_backup_date(hall, language),
-        shown,
+        now,
     )
 
 
@@ -183,7 +183,7 @@ def confirm_clock(hall: HallDependency, request: BrowserRequest, data: JSONBody[
     An answer that arrives too late has no effect, and the page asks again.
     """
     _check_administrator(hall, request)
-    if abs(hall.local.clock() - data.shown) < _CLOCK_ANSWER_MS:
+    if abs(hall.local.clock() - data.shown) < _MAX_CONFIRMATION_AGE_MS:
         for council in hall.local.list_doubted_councils():
             hall.local.teller.resume_signing(council)
     return Accepted()
@@ -203,8 +203,8 @@ async def use_gateway(hall: HallDependency, request: BrowserRequest, data: JSONB
 
 
 def _format_backup_date(hall: Hall, language: Language) -> str:
-    at = find_last_copy_time(hall.local.config)
-    return "" if at is None else language.date(at, hall.local.clock())
+    copied_at = find_last_copy_time(hall.local.config)
+    return "" if copied_at is None else language.date(copied_at, hall.local.clock())
 
 
 @post("/keeper/backup", status_code=200)
@@ -237,14 +237,14 @@ def download_backup(hall: HallDependency, request: BrowserRequest, name: FromPat
 
 async def _stream_backup(hall: Hall, file: Path) -> AsyncIterator[bytes]:
     try:
-        async with await trio.open_file(file, "rb") as data:
-            piece = await data.read(_CHUNK_BYTES)
-            while piece:
-                after = await data.read(_CHUNK_BYTES)
-                if not after:
+        async with await trio.open_file(file, "rb") as reader:
+            chunk = await reader.read(_CHUNK_BYTES)
+            while chunk:
+                next_chunk = await reader.read(_CHUNK_BYTES)
+                if not next_chunk:
                     record_copy(hall.local.config, hall.local.clock())
-                yield piece
-                piece = after
+                yield chunk
+                chunk = next_chunk
     finally:
         shutil.rmtree(file.parent, ignore_errors=True)
 
@@ -261,29 +261,29 @@ async def restore_backup(hall: HallDependency, request: BrowserRequest) -> Respo
     """Restore a backup on a computer without a council. The node then restarts with it at once."""
     user = _get_first_user(hall, request)
     config = hall.local.config
-    new = prepare_incoming_home(config)
-    file = new / "brought.backup"
+    new_home = prepare_incoming_home(config)
+    file = new_home / "brought.backup"
     try:
         async with await trio.open_file(file, "wb") as out:
-            async for piece in request.stream():
-                await out.write(piece)
-        done = await _run_program("-m", "node.maintenance.unpack_backup", str(new), str(file), home=new)
-    except OSError as fault:
-        shutil.rmtree(new, ignore_errors=True)
-        raise Refused("restore-room", f"The backup could not be written ({fault.strerror}).") from fault
+            async for chunk in request.stream():
+                await out.write(chunk)
+        process = await _run_python("-m", "node.maintenance.unpack_backup", str(new_home), str(file), home=new_home)
+    except OSError as error:
+        shutil.rmtree(new_home, ignore_errors=True)
+        raise Refused("restore-room", f"The backup could not be written ({error.strerror}).") from error
     file.unlink()
-    said = msgspec.json.decode(done.stdout, type=dict[str, Any]) if done.returncode == 0 else {}
-    if "made" not in said:
-        shutil.rmtree(new, ignore_errors=True)
-        rule = str(said.get("rule"))
+    result = msgspec.json.decode(process.stdout, type=dict[str, Any]) if process.returncode == 0 else {}
+    if "made" not in result:
+        shutil.rmtree(new_home, ignore_errors=True)
+        rule = str(result.get("rule"))
         raise Refused(
             rule if rule in _RESTORE_RULES else "backup-damaged", "This is not a backup that can be restored."
         )
     async with hall.storage.first_council_lock:
         if hall.service.councils:
-            shutil.rmtree(new, ignore_errors=True)
+            shutil.rmtree(new_home, ignore_errors=True)
             raise AccessDenied
-        save_administrator(new / "hall", user)
+        save_administrator(new_home / "hall", user)
         confirm_incoming_home(config)
         hall.storage.is_restoring = True
         hall.local.restart()

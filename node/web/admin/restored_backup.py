@@ -92,40 +92,42 @@ def find_backup_time(hall: Hall) -> int | None:
 
 def find_restore_time(hall: Hall) -> int | None:
     """Return when this node's data was restored from a backup, in ms. None if it never was."""
-    _, _, at = (hall.service.load_fact(RESTORE_FACT) or b"").partition(b" ")
-    return int(at) if at else None
+    _, _, restored_at = (hall.service.load_fact(RESTORE_FACT) or b"").partition(b" ")
+    return int(restored_at) if restored_at else None
 
 
-def list_restored_councils(hall: Hall, browser: BrowserRequest) -> list[RestoredCouncil]:
+def list_restored_councils(hall: Hall, request: BrowserRequest) -> list[RestoredCouncil]:
     """List the councils that were restored from a backup.
 
     Empty unless the request comes from an administrator's browser on this computer.
     """
     if hall.address.secure:
         return []
-    made = find_backup_time(hall)
-    found = [
-        one
-        for one in hall.service.councils.values()
-        if made or hall.local.teller.find_possible_sources(one.id) is not None
+    backup_time = find_backup_time(hall)
+    councils = [
+        council
+        for council in hall.service.councils.values()
+        if backup_time or hall.local.teller.find_possible_sources(council.id) is not None
     ]
-    if not found or not is_administrator(find_request_user(browser.scope), hall.local.config.hall_path):
+    if not councils or not is_administrator(find_request_user(request.scope), hall.local.config.hall_path):
         return []
-    return [_build_restored_council(hall, browser, one, made or 0) for one in found]
+    return [_build_restored_council(hall, request, council, backup_time or 0) for council in councils]
 
 
-def _build_restored_council(hall: Hall, browser: BrowserRequest, council: Council, made: int) -> RestoredCouncil:
-    missing = hall.local.teller.find_possible_sources(council.id)
-    names, language = PeopleNames(hall.service, council), hall.get_language(browser)
-    last = next((one.title for one in list_decisions(hall.service, council, most=5) if one.title), None)
+def _build_restored_council(hall: Hall, request: BrowserRequest, council: Council, backup_time: int) -> RestoredCouncil:
+    sources = hall.local.teller.find_possible_sources(council.id)
+    names, language = PeopleNames(hall.service, council), hall.get_language(request)
+    last_title = next(
+        (decision.title for decision in list_decisions(hall.service, council, most=5) if decision.title), None
+    )
     return RestoredCouncil(
         format_operation_id(council.id),
         " ".join(council.charter.name.split()),
-        made,
+        backup_time,
         len(council.head.members),
-        None if last is None else capitalize(last),
-        missing is not None,
-        language.format_list(sorted({names.node(one) for one in missing or ()}, key=str.casefold)),
+        None if last_title is None else capitalize(last_title),
+        sources is not None,
+        language.format_list(sorted({names.node(node) for node in sources or ()}, key=str.casefold)),
     )
 
 
@@ -134,49 +136,49 @@ def list_unopenable_ballots(visit: Visit) -> list[UnopenableBallot]:
 
     Their keys were lost with the old disk, since backups do not contain them.
     """
-    made, service = find_backup_time(visit.hall), visit.service
-    if made is None:
+    backup_time, service = find_backup_time(visit.hall), visit.service
+    if backup_time is None:
         return []
     return [
-        UnopenableBallot(find_ballot_title(service, visit.council, one), visit.get_page_path(one.id))
-        for one in visit.council.box.running.values()
-        if one.secret
-        and visit.hall.local.service.teller in one.tellers
-        and len(one.tellers) <= one.charter.profile().q
-        and signed_at(service, visit.council, one.id) <= made
+        UnopenableBallot(find_ballot_title(service, visit.council, ballot), visit.get_page_path(ballot.id))
+        for ballot in visit.council.box.running.values()
+        if ballot.secret
+        and visit.hall.local.service.teller in ballot.tellers
+        and len(ballot.tellers) <= ballot.charter.profile().q
+        and signed_at(service, visit.council, ballot.id) <= backup_time
     ]
 
 
-def list_newer_copies(hall: Hall, browser: BrowserRequest) -> list[NewerCopy]:
+def list_newer_copies(hall: Hall, request: BrowserRequest) -> list[NewerCopy]:
     """List the councils whose votes are not counted here because a newer copy has appeared on another computer.
 
     Only an administrator at this computer gets them.
     """
     if hall.address.secure:
         return []
-    found = [
-        (one, _get_fork_times(hall, one))
-        for one in hall.service.councils.values()
-        if hall.local.teller.has_running_copy(one.id)
+    candidates = [
+        (council, _get_fork_times(hall, council))
+        for council in hall.service.councils.values()
+        if hall.local.teller.has_running_copy(council.id)
     ]
-    if not any(forks for _, forks in found) or not is_administrator(
-        find_request_user(browser.scope), hall.local.config.hall_path
+    if not any(forks for _, forks in candidates) or not is_administrator(
+        find_request_user(request.scope), hall.local.config.hall_path
     ):
         return []
     return [
         NewerCopy(
-            format_operation_id(one.id),
-            " ".join(one.charter.name.split()),
+            format_operation_id(council.id),
+            " ".join(council.charter.name.split()),
             max(forks.values()),
             [
                 capitalize(effect.words)
-                for epoch in list_epochs(hall.service, one)
-                if epoch.number >= _get_first_fork_number(hall, one)
+                for epoch in list_epochs(hall.service, council)
+                if epoch.number >= _get_first_fork_number(hall, council)
                 for effect in epoch.effects
                 if effect.kind != "lapse"
             ],
         )
-        for one, forks in found
+        for council, forks in candidates
         if forks
     ]
 
@@ -186,15 +188,15 @@ def _get_fork_times(hall: Hall, council: Council) -> dict[str, int]:
 
     The result maps the digest of each to the time at which it was signed, in ms.
     """
-    said = {
+    times = {
         format_operation_id(id): decode_envelope(raw).operation.time for id, raw in hall.service.list_rivals(council.id)
     }
-    return {one.digest: said[one.operation] for one in list_rival_epochs(hall.service, council)}
+    return {epoch.digest: times[epoch.operation] for epoch in list_rival_epochs(hall.service, council)}
 
 
 def _get_first_fork_number(hall: Hall, council: Council) -> int:
     """Return the number of the first epoch (record of decisions) in which another copy of the log differs."""
-    return min(one.number for one in list_rival_epochs(hall.service, council))
+    return min(epoch.number for epoch in list_rival_epochs(hall.service, council))
 
 
 @post("/keeper/newer", status_code=200, sync_to_thread=False)
@@ -216,8 +218,9 @@ def adopt_newer_copy(hall: HallDependency, request: BrowserRequest, data: JSONBo
 
 @post("/keeper/alone", status_code=200, sync_to_thread=False)
 def confirm_only_copy(hall: HallDependency, request: BrowserRequest, data: JSONBody[CouncilReference]) -> Accepted:
-    """Confirm that no other computer has a newer copy of the council's log than the backup that was restored here, so
-    that this computer counts votes again.
+    """Confirm that no other computer has a newer copy of the council's log than the backup that was restored here.
+
+    This computer then counts votes again.
     """
     council = hall.service.councils.get(parse_operation_id(data.council))
     if council is None or not is_administrator(find_request_user(request.scope), hall.local.config.hall_path):

@@ -24,22 +24,22 @@ If it exists, the node must keep its keys, by which these servers know it.
 def is_founder_alone(hall: Hall) -> bool:
     """Return whether there is a council here whose founder is still its only member."""
     councils = hall.service.councils.values()
-    return bool(councils) and all(len(one.head.members) == 1 for one in councils)
+    return bool(councils) and all(len(council.head.members) == 1 for council in councils)
 
 
-def can_start_over(hall: Hall, browser: BrowserRequest) -> bool:
+def can_start_over(hall: Hall, request: BrowserRequest) -> bool:
     """Return whether an administrator at this computer can discard the council and found another.
 
     The founder has to be the only member, and this computer must not be a gateway, which lends host names to other
     groups' web servers.
     """
     config = hall.local.config
-    lends = (config.home / _LEASED_NAMES_FILE).exists()
+    is_gateway = (config.home / _LEASED_NAMES_FILE).exists()
     return (
         not hall.address.secure
         and is_founder_alone(hall)
-        and not lends
-        and is_administrator(find_request_user(browser.scope), config.hall_path)
+        and not is_gateway
+        and is_administrator(find_request_user(request.scope), config.hall_path)
     )
 
 
@@ -55,9 +55,9 @@ async def reset_home(hall: HallDependency, request: BrowserRequest) -> Accepted:
     async with hall.storage.first_council_lock:
         if not can_start_over(hall, request):
             raise Refused("not-alone", "Others have already joined this council, so it is theirs too.")
-        new = prepare_incoming_home(config)
-        create_fresh_home(config, new, hall.service.load_fact)
-        save_administrator(new / config.hall_path.name, user)
+        new_home = prepare_incoming_home(config)
+        create_fresh_home(config, new_home, hall.service.load_fact)
+        save_administrator(new_home / config.hall_path.name, user)
         confirm_incoming_home(config)
         hall.storage.is_restoring = True
         hall.local.restart()

@@ -33,11 +33,11 @@ class AttemptLimit:
     client token that a gateway sends in place of one.
     """
 
-    def __init__(self, steady: Callable[[], float] = time.monotonic) -> None:
-        self._steady = steady
-        self._since = steady()
-        self._wrong: Counter[str] = Counter()
-        self._of_few = 0
+    def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
+        self._steady = clock
+        self._window_start = clock()
+        self._failures: Counter[str] = Counter()
+        self._short_code_failures = 0
 
     def check(self, address: str, digits: str = "") -> None:
         """Raise `Refused` if too many wrong invitation, sign-in or pairing codes were entered in this hour.
@@ -47,13 +47,13 @@ class AttemptLimit:
         digits: the typed code.
         """
         now = self._steady()
-        if now - self._since >= _HOUR:
-            self._since = now
-            self._wrong.clear()
-            self._of_few = 0
-        most = _MAX_PER_CLIENT_TOKEN if address.startswith(CLIENT_TOKEN_PREFIX) else _MAX_PER_ADDRESS
-        if self._wrong[address] >= most or (
-            len(digits) < _LONG_CODE_DIGITS and self._of_few >= _MAX_SHORT_CODE_FAILURES
+        if now - self._window_start >= _HOUR:
+            self._window_start = now
+            self._failures.clear()
+            self._short_code_failures = 0
+        limit = _MAX_PER_CLIENT_TOKEN if address.startswith(CLIENT_TOKEN_PREFIX) else _MAX_PER_ADDRESS
+        if self._failures[address] >= limit or (
+            len(digits) < _LONG_CODE_DIGITS and self._short_code_failures >= _MAX_SHORT_CODE_FAILURES
         ):
             raise Refused("tries", "Too many wrong codes were entered from here. Try again in an hour.")
 
@@ -62,5 +62,5 @@ class AttemptLimit:
 
         digits: the typed code.
         """
-        self._wrong[address] += 1
-        self._of_few += len(digits) < _LONG_CODE_DIGITS
+        self._failures[address] += 1
+        self._short_code_failures += len(digits) < _LONG_CODE_DIGITS

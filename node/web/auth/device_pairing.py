@@ -18,7 +18,7 @@ from node.web.auth.sign_in import OwnMembership
 from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
 from protocol.ids import format_did_key, format_operation_id, parse_did_key
 
-_PROOF_WAIT_SECONDS = 20.0  # seconds
+_PROOF_WAIT_SECONDS = 20.0
 
 
 class PairingRequest(msgspec.Struct, frozen=True):
@@ -62,20 +62,20 @@ def wait_for_owner(hall: HallDependency, data: JSONBody[PairingRequest]) -> Pair
     device = parse_did_key(data.device)
     if any(hall.is_device_removed(council, device) for council in hall.service.councils.values()):
         return PairingStatus(ended=True)
-    found = hall.pending_devices.register(device)
-    if found.person is None:
+    pending = hall.pending_devices.register(device)
+    if pending.person is None:
         return PairingStatus()
-    return PairingStatus(format_did_key(found.person), _list_memberships(hall, found.person))
+    return PairingStatus(format_did_key(pending.person), _list_memberships(hall, pending.person))
 
 
 @post("/waiting/proofs", status_code=200, sync_to_thread=False)
 def submit_pairing_proofs(hall: HallDependency, data: JSONBody[PairingProofs]) -> Accepted:
     """Store the signatures with which a new phone proves that it holds its key, once its owner has entered its code."""
-    found = hall.pending_devices.register(parse_did_key(data.device))
-    if found.person is None:
+    pending = hall.pending_devices.register(parse_did_key(data.device))
+    if pending.person is None:
         raise AccessDenied
-    found.proofs = dict(data.proofs)
-    found.proven.set()
+    pending.proofs = dict(data.proofs)
+    pending.proven.set()
     return Accepted()
 
 
@@ -89,15 +89,15 @@ async def claim_device(hall: HallDependency, request: BrowserRequest, data: JSON
     hall.attempt_limit.check(address)
     person = parse_did_key(data.person)
     await hall.check_proof(lambda: hall.sessions.is_valid_answer(person, data.challenge, data.signature))
-    found = hall.pending_devices.find(parse_digits(data.digits))
-    if found is None or found.person not in (None, person):
+    pending = hall.pending_devices.find(parse_digits(data.digits))
+    if pending is None or pending.person not in (None, person):
         hall.attempt_limit.record_failure(address)
         raise AccessDenied
-    again, found.person = found.person is not None, person
-    if again:  # a repeated claim: wait for the phone to send its proofs
+    is_repeated, pending.person = pending.person is not None, person
+    if is_repeated:
         with trio.move_on_after(_PROOF_WAIT_SECONDS):
-            await found.proven.wait()
-    return ClaimAnswer(device=format_did_key(found.device), proofs=dict(found.proofs))
+            await pending.proven.wait()
+    return ClaimAnswer(device=format_did_key(pending.device), proofs=dict(pending.proofs))
 
 
 def _list_memberships(hall: Hall, person: bytes) -> list[OwnMembership]:

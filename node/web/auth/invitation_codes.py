@@ -45,14 +45,14 @@ class InvitationCode(msgspec.Struct, frozen=True):
 
 def parse_digits(text: str) -> str:
     """Return the digits in a typed text, in any script, without spaces and punctuation."""
-    return "".join(str(unicodedata.decimal(letter)) for letter in text if letter.isdecimal())
+    return "".join(str(unicodedata.decimal(char)) for char in text if char.isdecimal())
 
 
 class InvitationCodes:
     """The invitation codes that a web server has stored, looked up by their digits."""
 
     def __init__(self, path: Path, now: Callable[[], float] = time.time, length: Callable[[], int] = lambda: 9) -> None:
-        self._shelf = JsonFile(path, InvitationCode)
+        self._store = JsonFile(path, InvitationCode)
         self._now = now
         self._length = length
 
@@ -96,31 +96,31 @@ class InvitationCodes:
     def _get_expiry(self) -> float:
         return self._now() + VALID_DAYS * 86_400
 
-    def _add(self, letter: InvitationCode) -> str:
-        self._shelf.drop(*(digits for digits, one in self._shelf.items() if one.until <= self._now()))
+    def _add(self, code: InvitationCode) -> str:
+        self._store.drop(*(digits for digits, stored in self._store.items() if stored.until <= self._now()))
         length = self.length
-        for digits, one in self._shelf.items():
-            same = (one.council, one.invitation, one.membership) == (
-                letter.council,
-                letter.invitation,
-                letter.membership,
+        for digits, stored in self._store.items():
+            same = (stored.council, stored.invitation, stored.membership) == (
+                code.council,
+                code.invitation,
+                code.membership,
             )
             if same and len(digits) >= length:
                 return digits
         digits = f"{secrets.randbelow(10**length):0{length}}"
-        while self._shelf.get(digits) is not None:
+        while self._store.get(digits) is not None:
             digits = f"{secrets.randbelow(10**length):0{length}}"
-        self._shelf.put(digits, letter)
+        self._store.put(digits, code)
         return digits
 
     def remove_key_renewal(self, membership: bytes) -> None:
         """Delete the code with which a member (`membership`) registered new keys, so that it works only once."""
-        self._shelf.drop(*(digits for digits, one in self._shelf.items() if one.membership == membership))
+        self._store.drop(*(digits for digits, code in self._store.items() if code.membership == membership))
 
     def find(self, digits: str) -> InvitationCode | None:
         """Return the invitation with these digits, or None if there is none or it has expired."""
-        letter = self._shelf.get(digits)
-        return letter if letter is not None and self._now() < letter.until else None
+        code = self._store.get(digits)
+        return code if code is not None and self._now() < code.until else None
 
     def list_valid(self, council: bytes) -> list[tuple[str, InvitationCode]]:
         """List a council's unexpired numeric codes, with which people ask to join or replace lost keys.
@@ -128,7 +128,9 @@ class InvitationCodes:
         Each is returned as `(digits, stored data)`, the oldest first.
         """
         return [
-            (digits, one) for digits, one in self._shelf.items() if one.council == council and self._now() < one.until
+            (digits, code)
+            for digits, code in self._store.items()
+            if code.council == council and self._now() < code.until
         ]
 
     def list_for_invitation(self, invitation: bytes) -> list[InvitationCode]:
@@ -136,8 +138,8 @@ class InvitationCodes:
 
         There is at most one, unless the invitation was stored again after the length of codes had increased.
         """
-        kept = [letter for _, letter in self._shelf.items() if self._now() < letter.until]
-        return [letter for letter in kept if letter.invitation == invitation != b""]
+        valid = [code for _, code in self._store.items() if self._now() < code.until]
+        return [code for code in valid if code.invitation == invitation != b""]
 
     def has_invitation(self, invitation: bytes) -> bool:
         """Return whether the invitation with this id has an unexpired numeric code, which people type to join."""

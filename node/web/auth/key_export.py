@@ -17,4 +17,4 @@ def find_export_command(visit: Visit) -> str | None:
     """
     person = format_did_key(visit.person)
     people = Keystore(visit.hall.local.config.keys_dir).people()
-    return next((f"moot key export {shlex.quote(one.name)}" for one in people if one.person == person), None)
+    return next((f"moot key export {shlex.quote(entry.name)}" for entry in people if entry.person == person), None)

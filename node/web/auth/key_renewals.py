@@ -47,7 +47,7 @@ class KeyRenewals:
     """
 
     def __init__(self, path: Path) -> None:
-        self._shelf = JsonFile(path, KeyRenewal)
+        self._store = JsonFile(path, KeyRenewal)
         self.proposing = trio.Lock()
         """Held while a member proposes new keys, so that two members do not start the same motion."""
 
@@ -56,15 +56,15 @@ class KeyRenewals:
 
         The caller has verified the signatures in `renewal`.
         """
-        self._shelf.put(renewal.membership.hex(), renewal)
+        self._store.put(renewal.membership.hex(), renewal)
 
     def has_renewal(self, renewal: KeyRenewal) -> bool:
         """Return whether a member who lost their keys has already submitted the new keys in `renewal`.
 
         The signatures can differ, since Safari creates a new one each time.
         """
-        kept = self._shelf.get(renewal.membership.hex())
-        return kept is not None and (kept.person, kept.device) == (renewal.person, renewal.device)
+        stored = self._store.get(renewal.membership.hex())
+        return stored is not None and (stored.person, stored.device) == (renewal.person, renewal.device)
 
     def list_waiting(self, council: Council) -> list[Rekey]:
         """Return the new keys of a council's members that no one has proposed yet.
@@ -72,11 +72,11 @@ class KeyRenewals:
         Keys that are or were in use in the council are left out.
         """
         head = council.head
-        kept = [(one, head.members.get(Membership(one.membership))) for _, one in self._shelf.items()]
+        renewals = [(renewal, head.members.get(Membership(renewal.membership))) for _, renewal in self._store.items()]
         return [
-            one.build_effect(member.person)
-            for one, member in kept
-            if member is not None and member.person != one.person and one.device not in head.devices_ever
+            renewal.build_effect(member.person)
+            for renewal, member in renewals
+            if member is not None and member.person != renewal.person and renewal.device not in head.devices_ever
         ]
 
     def drop(self, membership: bytes, person: bytes) -> None:
@@ -84,6 +84,6 @@ class KeyRenewals:
 
         person: the member's new public key. Nothing is deleted if the stored entry has a different one.
         """
-        kept = self._shelf.get(membership.hex())
-        if kept is not None and kept.person == person:
-            self._shelf.drop(membership.hex())
+        stored = self._store.get(membership.hex())
+        if stored is not None and stored.person == person:
+            self._store.drop(membership.hex())

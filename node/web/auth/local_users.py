@@ -44,14 +44,14 @@ def find_request_user(scope: Mapping[str, Any]) -> int | None:
     """
     if is_forwarded(scope) or not scope.get("client") or not scope.get("server"):
         return None
-    ends = [_format_endpoint(*scope["client"][:2]), _format_endpoint(*scope["server"][:2])]
-    mapped = [_IPV4_MAPPED_PREFIX + end for end in ends]
+    endpoints = [_format_endpoint(*scope["client"][:2]), _format_endpoint(*scope["server"][:2])]
+    mapped = [_IPV4_MAPPED_PREFIX + endpoint for endpoint in endpoints]
     for table in _CONNECTION_TABLES:
-        with suppress(FileNotFoundError):  # a computer without IPv6, or without Linux
+        with suppress(FileNotFoundError):  # The table is missing without IPv6, and outside Linux.
             for line in table.read_text().splitlines()[1:]:
                 fields = line.split()
                 # The kernel lists a closed connection as root's, without an inode.
-                if fields[1:3] in (ends, mapped) and fields[9] != "0":
+                if fields[1:3] in (endpoints, mapped) and fields[9] != "0":
                     return int(fields[7])
     return None
 
@@ -62,7 +62,7 @@ def _format_endpoint(host: str, port: int) -> str:
     Each group of four bytes is a number in native byte order.
     """
     raw = ip_address(host).packed
-    words = (int.from_bytes(raw[at : at + 4], sys.byteorder) for at in range(0, len(raw), 4))
+    words = (int.from_bytes(raw[offset : offset + 4], sys.byteorder) for offset in range(0, len(raw), 4))
     return "".join(f"{word:08X}" for word in words) + f":{port:04X}"
 
 
@@ -83,8 +83,8 @@ def is_person(user: int | None) -> bool:
 
 def _get_first_user() -> int:
     with suppress(OSError):
-        if found := re.search(r"^\s*UID_MIN\s+(\d+)", _LOGIN_DEFS.read_text(errors="replace"), re.MULTILINE):
-            return int(found[1])
+        if match := re.search(r"^\s*UID_MIN\s+(\d+)", _LOGIN_DEFS.read_text(errors="replace"), re.MULTILINE):
+            return int(match[1])
     return _DEFAULT_FIRST_USER
 
 

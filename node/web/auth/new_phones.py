@@ -49,8 +49,8 @@ class NewPhone(msgspec.Struct, frozen=True):
             self.device, POSSESSION_DOMAIN, message, self.possession
         )
         return enrolled and all(
-            verify(person, REVOCATION_DOMAIN, revocation_message(council, self.membership, one.device), one.grant)
-            for one in self.lost
+            verify(person, REVOCATION_DOMAIN, revocation_message(council, self.membership, phone.device), phone.grant)
+            for phone in self.lost
         )
 
 
@@ -62,21 +62,21 @@ class NewPhones:
     """
 
     def __init__(self, path: Path) -> None:
-        self._shelf = JsonFile(path, NewPhone)
+        self._store = JsonFile(path, NewPhone)
 
     def add_phone(self, phone: NewPhone) -> None:
         """Save a member's new phone until a member adds it to the council's log, in place of any earlier one.
 
         The caller has to check its signatures first, with `has_valid_proofs`.
         """
-        self._shelf.put(phone.membership.hex(), phone)
+        self._store.put(phone.membership.hex(), phone)
 
     def list_waiting(self, council: Council) -> list[NewPhone]:
         """List the members' new phones that still have to be added to the council's log, the oldest first.
 
         Phones that were added and later removed are left out too.
         """
-        phones = [phone for _, phone in self._shelf.items() if phone.membership in council.head.members]
+        phones = [phone for _, phone in self._store.items() if phone.membership in council.head.members]
         known = council.coming().devices_ever if phones else frozenset()
         return [phone for phone in phones if phone.device not in known]
 
@@ -85,6 +85,6 @@ class NewPhones:
 
         Does nothing if the phone that is stored for `membership` has another key than `device`.
         """
-        kept = self._shelf.get(membership.hex())
-        if kept is not None and kept.device == device:
-            self._shelf.drop(membership.hex())
+        stored = self._store.get(membership.hex())
+        if stored is not None and stored.device == device:
+            self._store.drop(membership.hex())

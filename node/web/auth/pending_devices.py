@@ -53,11 +53,11 @@ class PendingDevices:
         device: the phone's public key.
         """
         now = self._now()
-        self._open = {digits: one for digits, one in self._open.items() if now < one.until}
+        self._open = {digits: entry for digits, entry in self._open.items() if now < entry.until}
         digits = format_phone_code(device)
-        found = self._open.get(digits)
-        if found is not None and found.device == device:
-            return found
+        pending = self._open.get(digits)
+        if pending is not None and pending.device == device:
+            return pending
         if len(self._open) >= _MAX_DEVICES:
             raise Refused("phones", "Too many phones are waiting to be added. Try again in a quarter of an hour.")
         self._open[digits] = PendingDevice(device, now + _EXPIRY_SECONDS)
@@ -65,5 +65,5 @@ class PendingDevices:
 
     def find(self, digits: str) -> PendingDevice | None:
         """Return the waiting phone with this code, or None."""
-        found = self._open.get(digits)
-        return found if found is not None and self._now() < found.until else None
+        pending = self._open.get(digits)
+        return pending if pending is not None and self._now() < pending.until else None

@@ -60,23 +60,23 @@ def list_revocations(visit: VisitDependency) -> list[Revocation]:
 
     Phones store this list in case a restored backup undoes a revocation.
     """
-    found: list[Revocation] = []
+    revocations: list[Revocation] = []
     for link in reversed(visit.council.branch.links):
-        found += [_build_revocation(visit, effect) for effect in link.effects if effect["kind"] in _KINDS]
-        if len(found) >= _MAX_REVOCATIONS:
+        revocations += [_build_revocation(visit, effect) for effect in link.effects if effect["kind"] in _KINDS]
+        if len(revocations) >= _MAX_REVOCATIONS:
             break
-    return found[:_MAX_REVOCATIONS]
+    return revocations[:_MAX_REVOCATIONS]
 
 
 def _build_revocation(visit: Visit, effect: dict[str, object]) -> Revocation:
     kind, membership = _KINDS[str(effect["kind"])], effect["membership"]
     assert isinstance(membership, bytes)
-    said = None
+    envelope = None
     if kind == "phone" and isinstance(reason := effect["reason"], bytes):
-        said = visit.service.find_envelope(visit.council.id, reason)
-    if said is None:
-        return Revocation(kind, format_operation_id(membership))  # type: ignore[arg-type]  # one of the four
-    body = said.operation.body
+        envelope = visit.service.find_envelope(visit.council.id, reason)
+    if envelope is None:
+        return Revocation(kind, format_operation_id(membership))  # type: ignore[arg-type]  # a value of `_KINDS`
+    body = envelope.operation.body
     return Revocation("phone", format_operation_id(membership), format_did_key(body["device"]), body["grant"].hex())
 
 
@@ -89,23 +89,23 @@ def submit_revocations(visit: VisitDependency, data: JSONBody[list[Revocation]])
     """
     if find_backup_time(visit.hall) is None:
         return []
-    members, again, others = visit.council.head.members, list[Revocation](), _load_reminders(visit)
-    for one in data[:_MAX_REVOCATIONS]:
-        member = Membership(parse_operation_id(one.membership))
+    members, missing, reminders = visit.council.head.members, list[Revocation](), _load_reminders(visit)
+    for revocation in data[:_MAX_REVOCATIONS]:
+        member = Membership(parse_operation_id(revocation.membership))
         if member not in members or members[member].seat is not None:
             continue
-        if one.kind == "phone":
-            body = RevokeDevice(member, parse_did_key(one.device), _parse_hex(one.grant))
+        if revocation.kind == "phone":
+            body = RevokeDevice(member, parse_did_key(revocation.device), _parse_hex(revocation.grant))
             if body.device in members[member].devices and is_revocation_signed(
                 visit.council.id, members[member].person, body
             ):
-                again.append(one)
+                missing.append(revocation)
         elif member != visit.me:
-            others.setdefault(one.membership, one.kind)
-    if others != _load_reminders(visit):
-        visit.hall.local.service.save_fact(_FACT_PREFIX + visit.council.id.hex(), msgspec.json.encode(others))
+            reminders.setdefault(revocation.membership, revocation.kind)
+    if reminders != _load_reminders(visit):
+        visit.hall.local.service.save_fact(_FACT_PREFIX + visit.council.id.hex(), msgspec.json.encode(reminders))
         visit.hall.service.signal_change()
-    return again
+    return missing
 
 
 def _parse_hex(text: str) -> bytes:
@@ -116,8 +116,8 @@ def _parse_hex(text: str) -> bytes:
 
 
 def _load_reminders(visit: Visit) -> dict[str, str]:
-    noted = visit.service.load_fact(_FACT_PREFIX + visit.council.id.hex())
-    return {} if noted is None else msgspec.json.decode(noted, type=dict[str, str])
+    stored = visit.service.load_fact(_FACT_PREFIX + visit.council.id.hex())
+    return {} if stored is None else msgspec.json.decode(stored, type=dict[str, str])
 
 
 def list_reminders(visit: Visit) -> list[Reminder]:
@@ -128,10 +128,10 @@ def list_reminders(visit: Visit) -> list[Reminder]:
     if find_backup_time(visit.hall) is None:
         return []
     members = visit.council.head.members
-    found = [(kind, Membership(parse_operation_id(text))) for text, kind in _load_reminders(visit).items()]
+    revoked = [(kind, Membership(parse_operation_id(text))) for text, kind in _load_reminders(visit).items()]
     return [
         Reminder(kind, visit.names.person(member))
-        for kind, member in found
+        for kind, member in revoked
         if member in members and not _has_newer_keys(visit, kind, member)
     ]
 
@@ -142,7 +142,7 @@ def _has_newer_keys(visit: Visit, kind: str, member: Membership) -> bool:
     kind: the `kind` of the `Revocation`.
     """
     effects = (effect for link in visit.council.branch.links for effect in link.effects)
-    return kind == "keys" and any(one["kind"] == "rekey" and one["membership"] == member for one in effects)
+    return kind == "keys" and any(effect["kind"] == "rekey" and effect["membership"] == member for effect in effects)
 
 
 ROUTES = [list_revocations, submit_revocations]

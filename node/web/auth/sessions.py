@@ -52,15 +52,15 @@ class Sessions:
         self._steady = steady
         self._secret = secrets.token_bytes(32)
         self._open: dict[str, tuple[bytes, float]] = {}
-        self._brief: set[str] = set()
+        self._brief_cookies: set[str] = set()
 
     def create_challenge(self) -> str:
         """Return a challenge for a browser to sign, in hex.
 
         It is not stored, so no one can fill the memory with challenges.
         """
-        made = int(self._now()).to_bytes(8, "big")
-        return (made + hmac.digest(self._secret, made, "sha256")).hex()
+        timestamp = int(self._now()).to_bytes(8, "big")
+        return (timestamp + hmac.digest(self._secret, timestamp, "sha256")).hex()
 
     def is_valid_answer(self, key: bytes, challenge: str, signature: str) -> bool:
         """Return whether a browser that wants to sign in has signed a recent challenge from this web server.
@@ -72,12 +72,12 @@ class Sessions:
         challenge, signature: in hex.
         """
         try:
-            made, signed = bytes.fromhex(challenge), bytes.fromhex(signature)
+            raw_challenge, raw_signature = bytes.fromhex(challenge), bytes.fromhex(signature)
         except ValueError:
             return False
-        ours = hmac.compare_digest(made[8:], hmac.digest(self._secret, made[:8], "sha256"))
-        fresh = ours and self._now() < int.from_bytes(made[:8], "big") + _CHALLENGE_SECONDS
-        return fresh and verify(key, SESSION_DOMAIN, encode([self._origin, made]), signed)
+        is_ours = hmac.compare_digest(raw_challenge[8:], hmac.digest(self._secret, raw_challenge[:8], "sha256"))
+        is_fresh = is_ours and self._now() < int.from_bytes(raw_challenge[:8], "big") + _CHALLENGE_SECONDS
+        return is_fresh and verify(key, SESSION_DOMAIN, encode([self._origin, raw_challenge]), raw_signature)
 
     def create_session(self, device: bytes, *, brief: bool = False) -> str:
         """Sign a browser in for 12 hours, and return the cookie of its new session.
@@ -88,15 +88,15 @@ class Sessions:
         brief: whether to end the session after ten idle minutes instead, since others use the same computer.
         """
         now = self._steady()
-        self._open = {cookie: one for cookie, one in self._open.items() if now < one[1]}
-        mine = [cookie for cookie, one in self._open.items() if one[0] == device]
-        for cookie in mine[: max(0, len(mine) + 1 - _MAX_PER_DEVICE)]:
+        self._open = {cookie: session for cookie, session in self._open.items() if now < session[1]}
+        device_cookies = [cookie for cookie, session in self._open.items() if session[0] == device]
+        for cookie in device_cookies[: max(0, len(device_cookies) + 1 - _MAX_PER_DEVICE)]:
             del self._open[cookie]
-        self._brief &= self._open.keys()
+        self._brief_cookies &= self._open.keys()
         cookie = secrets.token_urlsafe(32)
         self._open[cookie] = (device, now + (_SHARED_SESSION_SECONDS if brief else _SESSION_SECONDS))
         if brief:
-            self._brief.add(cookie)
+            self._brief_cookies.add(cookie)
         return cookie
 
     def find_device(self, cookie: str) -> bytes | None:
@@ -108,19 +108,19 @@ class Sessions:
         now = self._steady()
         if device is None or now >= until:
             return None
-        if cookie in self._brief:
+        if cookie in self._brief_cookies:
             self._open[cookie] = (device, now + _SHARED_SESSION_SECONDS)
         return device
 
     def is_brief(self, cookie: str) -> bool:
         """Return whether this cookie's session is on a shared computer, where it ends after ten idle minutes."""
-        return cookie in self._brief
+        return cookie in self._brief_cookies
 
     def export_sessions(self) -> dict[str, SavedSession]:
         """Return all sessions by their cookies, for the next process of this web server."""
-        ahead = self._now() - self._steady()
+        clock_offset = self._now() - self._steady()
         return {
-            cookie: SavedSession(device, until + ahead, cookie in self._brief)
+            cookie: SavedSession(device, until + clock_offset, cookie in self._brief_cookies)
             for cookie, (device, until) in self._open.items()
         }
 
@@ -130,11 +130,11 @@ class Sessions:
         None of them lasts longer than a new session would.
         """
         now = self._now()
-        for cookie, one in saved.items():
-            left = min(one.until - now, _SHARED_SESSION_SECONDS if one.brief else _SESSION_SECONDS)
-            if left > 0:
-                self._open[cookie] = (one.device, self._steady() + left)
-                self._brief |= {cookie} if one.brief else set()
+        for cookie, session in saved.items():
+            remaining = min(session.until - now, _SHARED_SESSION_SECONDS if session.brief else _SESSION_SECONDS)
+            if remaining > 0:
+                self._open[cookie] = (session.device, self._steady() + remaining)
+                self._brief_cookies |= {cookie} if session.brief else set()
 
     def end_session(self, cookie: str) -> None:
         """End the session with this cookie."""

@@ -200,18 +200,22 @@ async def sign_in(hall: HallDependency, request: BrowserRequest, data: JSONBody[
     """Sign in with the key of a member's device."""
     device = parse_did_key(data.key)
     status, language = 200 if data.waits else 403, hall.get_language(request)
-    over, name, returns = hall.is_device_locked_out(device), None, False
-    if not over and not hall.list_device_memberships(device):
+    is_locked_out, name, is_returning = hall.is_device_locked_out(device), None, False
+    if not is_locked_out and not hall.list_device_memberships(device):
         name = hall.find_applicant_name(device)
-        if returns := name is None:
+        if is_returning := name is None:
             name = hall.find_returning_member(device)
         if name is None:
             return build_refusal_response(status, "stranger", language)
     await hall.check_proof(lambda: hall.sessions.is_valid_answer(device, data.challenge, data.signature))
     if name is not None:
-        thanks = {"rule": "asked", "message": language.gettext("Thank you, %(name)s.", name=name), "returns": returns}
-        return Response(thanks, status_code=status)
-    if over:
+        reply = {
+            "rule": "asked",
+            "message": language.gettext("Thank you, %(name)s.", name=name),
+            "returns": is_returning,
+        }
+        return Response(reply, status_code=status)
+    if is_locked_out:
         return build_refusal_response(status, "standing", language)
     return Response(
         Accepted(), cookies=[hall.build_session_cookie(hall.sessions.create_session(device, brief=data.brief))]
@@ -235,36 +239,40 @@ def open_code(hall: HallDependency, request: BrowserRequest, data: JSONBody[Type
     hall.attempt_limit.check(address, digits)
     if data.text.strip().lower().startswith("moot1"):
         ticket = parse_ticket(data.text)
-        said = hall.service.find_envelope(ticket.council, ticket.invitation)
-        if said is None or said.operation.kind != "council.invite" or said.operation.body["key"] != ticket.author:
+        envelope = hall.service.find_envelope(ticket.council, ticket.invitation)
+        if (
+            envelope is None
+            or envelope.operation.kind != "council.invite"
+            or envelope.operation.body["key"] != ticket.author
+        ):
             raise AccessDenied
         digits = hall.invitation_codes.add_invitation(ticket.council, ticket.invitation, ticket.seed)
-    if (door := hall.sign_in_links.find(digits)) is not None:
-        mine = [format_operation_id(membership) for _, membership in hall.list_person_memberships(door.person)]
-        return Response(CodeResult(door.name, format_did_key(door.person), mine))
-    letter = hall.find_invitation(digits)
-    if letter is None:
+    if (link := hall.sign_in_links.find(digits)) is not None:
+        memberships = [format_operation_id(membership) for _, membership in hall.list_person_memberships(link.person)]
+        return Response(CodeResult(link.name, format_did_key(link.person), memberships))
+    code = hall.find_invitation(digits)
+    if code is None:
         hall.attempt_limit.record_failure(address, digits)
         raise AccessDenied
-    if (spent := hall.check_uses_left(letter)) is not None:
-        return build_refusal_response(403, spent, hall.get_language(request))
+    if (rule := hall.check_uses_left(code)) is not None:
+        return build_refusal_response(403, rule, hall.get_language(request))
     return Response(CodeResult(), cookies=[hall.build_invitation_cookie(digits, VALID_DAYS * 86_400)])
 
 
 @post("/knock", status_code=200)
 async def prove_browser(hall: HallDependency, data: JSONBody[BrowserProofs]) -> Accepted:
     """Verify and store the key of a browser that has opened a sign-in link from the command `moot hall`."""
-    door = hall.sign_in_links.find(data.digits)
-    if door is None:
+    link = hall.sign_in_links.find(data.digits)
+    if link is None:
         raise AccessDenied
     device = parse_did_key(data.device)
     proofs: dict[bytes, bytes] = {
         parse_operation_id(membership): _parse_hex(proof) for membership, proof in data.proofs.items()
     }
     for membership, proof in proofs.items():
-        message = enrolment_message(membership, door.person, device)
+        message = enrolment_message(membership, link.person, device)
         await hall.check_proof(partial(verify, device, POSSESSION_DOMAIN, message, proof))
-    hall.sign_in_links.register_browser(door, device, proofs)
+    hall.sign_in_links.register_browser(link, device, proofs)
     return Accepted()
 
 
@@ -283,9 +291,9 @@ async def list_own_memberships(hall: HallDependency, data: JSONBody[SignedChalle
 
 def _build_membership(hall: Hall, council: Council, membership: Membership) -> OwnMembership:
     devices = [
-        SigningDevice(one.device, one.since, one.deeds[0].time if one.deeds else None)
-        for one in build_signed_operations(hall.service, council, membership, most=1).devices
-        if one.until is None
+        SigningDevice(entry.device, entry.since, entry.deeds[0].time if entry.deeds else None)
+        for entry in build_signed_operations(hall.service, council, membership, most=1).devices
+        if entry.until is None
     ]
     name = PeopleNames(hall.service, council).person(membership).name
     return OwnMembership(format_operation_id(council.id), format_operation_id(membership), name, devices)
@@ -302,16 +310,16 @@ async def add_new_phone(hall: HallDependency, data: JSONBody[PhoneProofs]) -> Ad
         parse_did_key(data.device),
         _parse_hex(data.grant),
         _parse_hex(data.possession),
-        tuple(LostPhone(parse_did_key(one.device), _parse_hex(one.grant)) for one in data.lost),
+        tuple(LostPhone(parse_did_key(lost.device), _parse_hex(lost.grant)) for lost in data.lost),
     )
     for council in hall.service.councils.values():
-        member = next((one for id, one in council.head.members.items() if id == phone.membership), None)
+        member = next((member for id, member in council.head.members.items() if id == phone.membership), None)
         if member is not None:
             await hall.check_proof(partial(phone.has_valid_proofs, council.id, member.person))
             if hall.is_device_retired(phone.device):
                 return AdmissionStatus(ended=True)
             hall.new_phones.add_phone(phone)
-            hall.service.signal_change()  # open pages show it at once
+            hall.service.signal_change()  # Open pages then show the new phone at once.
             return AdmissionStatus()
     raise AccessDenied
 
@@ -320,16 +328,16 @@ async def add_new_phone(hall: HallDependency, data: JSONBody[PhoneProofs]) -> Ad
 def create_invitation_code(visit: VisitDependency, data: JSONBody[InvitationCodeRequest]) -> CreatedCode:
     """Store the secret key of a member's invitation, and return a numeric code that the invitee types to use it."""
     invitation = parse_operation_id(data.invitation)
-    said = visit.service.find_envelope(visit.council.id, invitation)
-    if said is None or said.operation.kind != "council.invite":
+    envelope = visit.service.find_envelope(visit.council.id, invitation)
+    if envelope is None or envelope.operation.kind != "council.invite":
         raise Malformed("invitation", "That is not an invitation of this council.")
-    whom = " ".join(data.whom.split())
-    expires = said.operation.body.get("expires")
-    if whom and said.operation.body["uses"] == 1:
-        remember_invited_person(visit, invitation, whom)
+    invitee = " ".join(data.whom.split())
+    expires = envelope.operation.body.get("expires")
+    if invitee and envelope.operation.body["uses"] == 1:
+        remember_invited_person(visit, invitation, invitee)
     return CreatedCode(
         visit.hall.invitation_codes.add_invitation(
-            visit.council.id, invitation, _parse_hex(data.seed), whom, visit.me, expires
+            visit.council.id, invitation, _parse_hex(data.seed), invitee, visit.me, expires
         )
     )
 
@@ -347,11 +355,11 @@ def create_renewal_code(visit: VisitDependency, data: JSONBody[MemberReference])
 @post("/called", status_code=200, sync_to_thread=False)
 def check_requested_name(hall: HallDependency, request: BrowserRequest, data: JSONBody[NameRequest]) -> NameAnswer:
     """Check whether a name is free in the council to which this browser is invited."""
-    letter = hall.find_browser_invitation(request)
-    if letter is None:
+    code = hall.find_browser_invitation(request)
+    if code is None:
         raise AccessDenied
     return check_name(
-        hall.service, hall.service.councils[letter.council], data.name, data.apart, hall.get_language(request)
+        hall.service, hall.service.councils[code.council], data.name, data.apart, hall.get_language(request)
     )
 
 
@@ -364,7 +372,7 @@ async def add_new_keys(
     The browser must have entered the code that another member created for this (`create_renewal_code`). A member then
     has to propose the keys, and enough others have to agree.
     """
-    letter = hall.find_browser_invitation(request)
+    code = hall.find_browser_invitation(request)
     membership = parse_operation_id(data.membership)
     renewal = KeyRenewal(
         membership,
@@ -373,13 +381,13 @@ async def add_new_keys(
         _parse_hex(data.grant),
         _parse_hex(data.possession),
     )
-    again = hall.key_renewals.has_renewal(renewal)
-    if not again and (letter is None or letter.membership != membership):
+    is_retry = hall.key_renewals.has_renewal(renewal)
+    if not is_retry and (code is None or code.membership != membership):
         raise AccessDenied
     await hall.check_proof(renewal.build_effect(bytes(32)).proven)
-    if letter is None or again:  # the first answer was lost, and the code is used up
+    if code is None or is_retry:  # This is a retry after a lost response, and the code is used up.
         return Response(AdmissionStatus(), cookies=[hall.build_invitation_cookie("", 0)])
-    if renewal.device in hall.service.councils[letter.council].head.devices_ever:
+    if renewal.device in hall.service.councils[code.council].head.devices_ever:
         return Response(AdmissionStatus(ended=True))
     hall.key_renewals.add_renewal(renewal)
     hall.service.signal_change()

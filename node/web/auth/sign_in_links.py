@@ -19,7 +19,7 @@ _EXPIRY_SECONDS: Final = 15 * 60
 """How long a sign-in link is valid, in seconds."""
 
 
-_WAIT_SECONDS: Final = 20.0  # seconds
+_WAIT_SECONDS: Final = 20.0
 _DIGITS: Final = re.compile("[0-9]{9}")
 
 
@@ -89,7 +89,7 @@ class SignInLinks:
         digits = (again or "").rpartition("#")[2]
         if not _DIGITS.fullmatch(digits):
             digits = f"{secrets.randbelow(10**9):09}"
-        self._open = {digits: door for digits, door in self._open.items() if now < door.until}
+        self._open = {digits: link for digits, link in self._open.items() if now < link.until}
         self._open[digits] = SignInLink(person, name, now + _EXPIRY_SECONDS)
         return f"{origin}/open#{digits}"
 
@@ -101,17 +101,17 @@ class SignInLinks:
         None if no browser has opened the link within 20 seconds; then call this again. Raises `Refused` if the link has
         expired.
         """
-        door = self.find(address.rpartition("#")[2])
-        if door is None:
+        link = self.find(address.rpartition("#")[2])
+        if link is None:
             raise Refused("hall-door", "The address was valid for a quarter of an hour. Type 'moot hall' again.")
         with trio.move_on_after(_WAIT_SECONDS):
-            await door.browser_arrived.wait()
-        return None if door.device is None else (door.device, door.proofs)
+            await link.browser_arrived.wait()
+        return None if link.device is None else (link.device, link.proofs)
 
     def find(self, digits: str) -> SignInLink | None:
         """Return the sign-in link whose URL ends in the nine-digit code `digits`, or None if unknown or expired."""
-        door = self._open.get(digits)
-        return door if door is not None and self._now() < door.until else None
+        link = self._open.get(digits)
+        return link if link is not None and self._now() < link.until else None
 
     def register_browser(self, link: SignInLink, device: bytes, proofs: Mapping[bytes, bytes]) -> None:
         """Store the public key (`device`) of the browser that opened a sign-in link.

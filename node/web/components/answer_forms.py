@@ -31,15 +31,17 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
 
     None if the item has to be answered on its own page, and for all other items.
     """
-    about = parse_operation_id(id)
-    if (ballot := visit.council.box.ballots.get(about)) is not None:
+    item_id = parse_operation_id(id)
+    if (ballot := visit.council.box.ballots.get(item_id)) is not None:
         return _build_ballot_form(visit, ballot)
-    if (proposal := visit.council.talk.proposals.get(about)) is not None:
+    if (proposal := visit.council.talk.proposals.get(item_id)) is not None:
         return _build_proposal_form(visit, proposal)
-    if is_common_council(visit.council):  # its page explains what a vote for a person would mean there
+    # In a common council, only the request's own page explains what it means to admit a person.
+    if is_common_council(visit.council):
         return None
     request = next(
-        (one for one in councils.list_join_requests(visit.service, visit.council) if one.request == id), None
+        (request for request in councils.list_join_requests(visit.service, visit.council) if request.request == id),
+        None,
     )
     if request is None or len(request.letter or "") > _MAX_TEXT:
         return None
@@ -56,19 +58,22 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     """
     if isinstance(ballot, ItemBallot):
         return None
-    it, reader = ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=visit.me), get_reader(visit)
-    has_more = it.texts or it.touched or list_ballot_files(visit.service, visit.council, ballot.id)
-    if has_more or it.secret or it.hidden or it.question.options or len(it.text or "") > _MAX_TEXT:
+    details, reader = (
+        ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=visit.me),
+        get_reader(visit),
+    )
+    has_more = details.texts or details.touched or list_ballot_files(visit.service, visit.council, ballot.id)
+    if has_more or details.secret or details.hidden or details.question.options or len(details.text or "") > _MAX_TEXT:
         return None
-    if not it.question.answers or not set(it.question.answers) <= _PLAIN_ANSWERS:
+    if not details.question.answers or not set(details.question.answers) <= _PLAIN_ANSWERS:
         return None
-    mine = next((one.cast for one in it.votes if one.voter.membership == reader.me), None)
-    what = {
-        "it": it,
-        "said": None if mine is None else format_choice(it.question, mine.choice, reader.language),
-        "answers": [(one, reader.language.gettext(ANSWER_LABELS[one])) for one in it.question.answers],
+    own_cast = next((vote.cast for vote in details.votes if vote.voter.membership == reader.me), None)
+    context = {
+        "it": details,
+        "said": None if own_cast is None else format_choice(details.question, own_cast.choice, reader.language),
+        "answers": [(answer, reader.language.gettext(ANSWER_LABELS[answer])) for answer in details.question.answers],
     }
-    return AnswerForm("answer_ballot.html", what, it.title, it.deadline)
+    return AnswerForm("answer_ballot.html", context, details.title, details.deadline)
 
 
 def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
@@ -79,15 +84,21 @@ def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
     latest = list_latest_versions(visit.council, proposal)
     if len(latest) > 1 or list_objections(visit.service, visit.council, [latest[0].id]):
         return None
-    if find_proposed_matter(visit.council, proposal, latest[0].id):  # its page says to which communes it applies
+    # Only the proposal's own page says to which communes a matter applies.
+    if find_proposed_matter(visit.council, proposal, latest[0].id):
         return None
-    it = build_proposal_answer(visit.service, visit.council, proposal, newest=0)
-    text = next(one for one in it.versions if one.version == format_operation_id(latest[0].id))
-    if it.touched or text.files or text.text is None or len(text.text) > _MAX_TEXT:
+    details = build_proposal_answer(visit.service, visit.council, proposal, newest=0)
+    version = next(version for version in details.versions if version.version == format_operation_id(latest[0].id))
+    if details.touched or version.files or version.text is None or len(version.text) > _MAX_TEXT:
         return None
-    title, standing = proposal_title(visit.service, visit.council, proposal, latest[0]), it.standing
+    title, standing = proposal_title(visit.service, visit.council, proposal, latest[0]), details.standing
     if standing is None:
         return None
-    decides = not standing.forming and len(standing.agree) + 1 >= standing.needed
-    what = {"it": it, "text": text, "decides": decides, "unheard": describe_silent_members(visit, it.proposal)}
-    return AnswerForm("answer_proposal.html", what, title)
+    is_decisive = not standing.forming and len(standing.agree) + 1 >= standing.needed
+    context = {
+        "it": details,
+        "text": version,
+        "decides": is_decisive,
+        "unheard": describe_silent_members(visit, details.proposal),
+    }
+    return AnswerForm("answer_proposal.html", context, title)

@@ -23,20 +23,21 @@ class Applicant(NamedTuple):
     needed: int
     refused: bool
     idle: bool
-    """True if enough members agree that the person can join, but one more signature is needed, which any member can
-    give by agreeing again.
+    """Whether enough members agree, but one more signature is needed to admit the person.
+
+    Any member can give it by agreeing again.
     """
 
 
 def list_applicants(visit: Visit) -> list[Applicant]:
     """List the people who want to join."""
-    return [_build_applicant(visit, one) for one in councils.list_join_requests(visit.service, visit.council)]
+    return [_build_applicant(visit, request) for request in councils.list_join_requests(visit.service, visit.council)]
 
 
 def _build_applicant(visit: Visit, request: RequestAnswer) -> Applicant:
     council, id = visit.council, parse_operation_id(request.request)
     motions = council.pending().motions
-    counts = [council.count(motions[parse_operation_id(one)]) for one in request.motions]
+    counts = [council.count(motions[parse_operation_id(motion)]) for motion in request.motions]
     needed = council.charter.thresholds["admission"].needed(len(council.head.members))
     best = max(counts, key=lambda count: len(count.yes), default=None)
     return Applicant(

@@ -57,44 +57,45 @@ class AssignmentSection(NamedTuple):
 
 
 def build_decision_kind(visit: Visit, decision: bytes) -> DecisionKind:
-    """Return whether a decision set a rule for everyone or is something to do once, and whether the reader can correct
-    that.
+    """Return whether a decision is a permanent rule or a one-off task, and whether the reader can change that.
 
     decision: the id of a text's version or of a ballot.
     """
     subject = find_subject(visit.council, decision)
     author = get_author(visit.council, subject)
-    said = visit.council.beside.classification(subject, author)
+    classification = visit.council.beside.classification(subject, author)
     return DecisionKind(
-        None if said is None else said[1],
+        None if classification is None else classification[1],
         format_operation_id(subject),
-        said is None or author == visit.me or said[0].author != author,
+        classification is None or author == visit.me or classification[0].author != author,
     )
 
 
-def build_assignment_section(visit: Visit, page: str, on: str, told: UndertakingAnswer | None) -> AssignmentSection:
+def build_assignment_section(
+    visit: Visit, page: str, on: str, assignment: UndertakingAnswer | None
+) -> AssignmentSection:
     """Return what the page of a proposal or a ballot shows about the people who carry it out.
 
     page: the id of the proposal or ballot.
     on: the version or ballot to which the form's operations refer.
-    told: who carries it out, as last stated, None if no one has.
+    assignment: who carries it out, as last stated, None if no one has.
     """
     reader = get_reader(visit)
-    people = [] if told is None else [one.membership for one in told.people]
+    people = [] if assignment is None else [person.membership for person in assignment.people]
     day = today(reader.now, reader.language.zone).isoformat()
     return AssignmentSection(
         on=on,
-        words=describe_assignment(told, reader),
-        review=describe_review(told, reader),
-        told=told,
+        words=describe_assignment(assignment, reader),
+        review=describe_review(assignment, reader),
+        told=assignment,
         mine=reader.me in people,
-        others=any(one != reader.me for one in people),
+        others=any(member != reader.me for member in people),
         due=[
-            status.describe_pending_item(one, reader)
-            for one in list_inbox_items(
+            status.describe_pending_item(item, reader)
+            for item in list_inbox_items(
                 visit.service, visit.council, visit.me, zone=reader.language.zone, only=_DUE_KINDS
             )
-            if one.id == page
+            if item.id == page
         ],
-        earliest=day if told is None or told.again is None else min(day, told.again),
+        earliest=day if assignment is None or assignment.again is None else min(day, assignment.again),
     )

@@ -69,7 +69,7 @@ class BallotForm(NamedTuple):
     def order(self) -> list[int]:
         """The indexes of the options that the voter has ranked, the best first."""
         ranked = sorted((option.given, option.place) for option in self.options if option.given is not None)
-        return [place for _, place in ranked]
+        return [index for _, index in ranked]
 
 
 def build_ballot_form(question: BallotQuestion, voter: bytes, ballot: bytes, choice: Any = None) -> BallotForm:
@@ -79,51 +79,51 @@ def build_ballot_form(question: BallotQuestion, voter: bytes, ballot: bytes, cho
     choice: her earlier choice, if it is known.
     """
     rule = get_rule(question)
-    needed = read_pledge_question(question)
+    pledge = read_pledge_question(question)
     shape: Shape = "points" if "points" in rule.name else _SHAPES.get(rule.takes, "none")
-    given = _map_given_values(shape, choice, has_unnamed_last(rule))
+    values = _map_choice_by_option(shape, choice, has_unnamed_last(rule))
     # Other rules ignore costs, so this setting could contain anything.
     costs = question.settings["costs"] if rule.takes is BudgetElection else [None] * len(question.options)
-    stays = question.settings.get("status_quo")
+    status_quo = question.settings.get("status_quo")
 
-    def turn(place: int) -> tuple[bool, bytes]:
-        # The first option gets votes just for being first. So each voter has her own order, which stays the same.
+    def sort_key(index: int) -> tuple[bool, bytes]:
+        # The first option gets votes just for being first, so each voter gets a different, stable order.
         # "Everything stays as it is" always comes last.
-        return place == stays, sha256(ballot + voter + place.to_bytes(2, "big")).digest()
+        return index == status_quo, sha256(ballot + voter + index.to_bytes(2, "big")).digest()
 
     options = [
-        Option(place, question.options[place], costs[place], given.get(place))
-        for place in sorted(range(len(question.options)), key=turn)
+        Option(index, question.options[index], costs[index], values.get(index))
+        for index in sorted(range(len(question.options)), key=sort_key)
     ]
     return BallotForm(
-        shape="amounts" if needed else shape,
+        shape="amounts" if pledge else shape,
         options=options,
         last=has_unnamed_last(rule),
         points=max(_MIN_POINTS, len(options)),
         answer=choice if isinstance(choice, str) else None,
-        nothing=choice is not None and not given and not isinstance(choice, str),
-        giving=needed,
+        nothing=choice is not None and not values and not isinstance(choice, str),
+        giving=pledge,
         amounts=[]
-        if needed is None or not choice
-        else [amount for said in needed.to_amounts(choice) for amount in said],
+        if pledge is None or not choice
+        else [amount for amounts in pledge.to_amounts(choice) for amount in amounts],
     )
 
 
-def _map_given_values(shape: Shape, choice: Any, last: bool) -> dict[int, Any]:
+def _map_choice_by_option(shape: Shape, choice: Any, has_tied_last: bool) -> dict[int, Any]:
     """Return what the voter gave to each option: its index -> its mark, points or rank, or True if it was ticked.
 
     shape: the type of the form.
     choice: the voter's choice, None if there is none.
-    last: whether the options that a voter leaves out share the last place. These are then not returned.
+    has_tied_last: whether the options that a voter leaves out share the last place. These are then not returned.
     """
     if choice is None or shape in ("answer", "none"):
         return {}
     if shape == "marks":
-        return {place: mark for place, mark in enumerate(choice) if mark is not None}
+        return {index: mark for index, mark in enumerate(choice) if mark is not None}
     if shape == "points":
         return dict(choice)
     if shape == "order":
-        tiers = choice[:-1] if last and len(choice) > 1 and len(choice[-1]) > 1 else choice
-        named = [place for tier in tiers for place in tier]
-        return {place: rank for rank, place in enumerate(named)}
-    return {place[0] if isinstance(place, list | tuple) else place: True for place in choice}
+        tiers = choice[:-1] if has_tied_last and len(choice) > 1 and len(choice[-1]) > 1 else choice
+        ranked = [index for tier in tiers for index in tier]
+        return {index: rank for rank, index in enumerate(ranked)}
+    return {index[0] if isinstance(index, list | tuple) else index: True for index in choice}

@@ -20,16 +20,16 @@ class Thread:
     @property
     def waits(self) -> bool:
         """Whether the comment asks a question that no one else has answered."""
-        asks = not _QUESTION_MARKS.isdisjoint(self.said.text or "")
-        return asks and all(one.author.membership == self.said.author.membership for one in self.answers)
+        is_question = not _QUESTION_MARKS.isdisjoint(self.said.text or "")
+        return is_question and all(answer.author.membership == self.said.author.membership for answer in self.answers)
 
 
 def group_comments(comments: Sequence[CommentAnswer]) -> list[Thread]:
     """Group comments in reading order into threads. Questions without an answer come first."""
-    found: list[Thread] = []
-    for one in comments:
-        if one.level and found:
-            found[-1].answers.append(one)
+    threads: list[Thread] = []
+    for comment in comments:
+        if comment.level and threads:
+            threads[-1].answers.append(comment)
         else:
-            found.append(Thread(one))
-    return sorted(found, key=lambda one: not one.waits)
+            threads.append(Thread(comment))
+    return sorted(threads, key=lambda thread: not thread.waits)

@@ -85,21 +85,29 @@ def list_open_questions(visit: Visit, *, short: bool) -> OpenQuestions:
     short: return only as many as fit on the home page.
     """
     faults, now = visit.service.faults, get_reader(visit).now
-    others: list[CommuneQuestion] = features.collect_from_features(faults, "pages", "list_commune_questions", visit)
-    every: list[tuple[int, Ballot | CommuneQuestion]] = [
-        *((one.current.deadline, one) for one in visit.council.box.running.values() if is_running(visit, one)),
-        *((one.until, one) for one in others),
+    surveys: list[CommuneQuestion] = features.collect_from_features(faults, "pages", "list_commune_questions", visit)
+    questions: list[tuple[int, Ballot | CommuneQuestion]] = [
+        *(
+            (ballot.current.deadline, ballot)
+            for ballot in visit.council.box.running.values()
+            if is_running(visit, ballot)
+        ),
+        *((survey.until, survey) for survey in surveys),
     ]
-    every.sort(key=lambda one: (one[0] <= now, one[0]))
-    shown = [one for _, one in every[: _MAX_HOME_QUESTIONS if short else None]]
+    questions.sort(key=lambda entry: (entry[0] <= now, entry[0]))
+    shown = [question for _, question in questions[: _MAX_HOME_QUESTIONS if short else None]]
 
-    def describe(one: Ballot | CommuneQuestion) -> AskedQuestion:
-        if isinstance(one, CommuneQuestion):
-            return AskedQuestion(one.title, f"{visit.path}/{one.page}", f"{_format_end(visit, one.until)} {one.words}")
-        return describe_question(visit, one, most=_MAX_LISTED_COMMUNES)
+    def describe(question: Ballot | CommuneQuestion) -> AskedQuestion:
+        if isinstance(question, CommuneQuestion):
+            return AskedQuestion(
+                question.title,
+                f"{visit.path}/{question.page}",
+                f"{_format_end(visit, question.until)} {question.words}",
+            )
+        return describe_question(visit, question, most=_MAX_LISTED_COMMUNES)
 
     described = faults.build_each("features", "a question to the communes", shown, describe)
-    return OpenQuestions(described, len(every) - len(shown))
+    return OpenQuestions(described, len(questions) - len(shown))
 
 
 def is_running(visit: Visit, ballot: Ballot) -> bool:
@@ -133,23 +141,23 @@ def describe_question(visit: Visit, ballot: Ballot, most: int | None = None) -> 
         state = language.gettext("This ended %(day)s.", day=language.day(line.deadline, reader.now))
     else:
         state = _format_end(visit, line.deadline)
-    words = _RowTexts(ballot, language, is_over)
+    texts = _RowTexts(ballot, language, is_over)
     rows = [
         CommuneRow(
-            visit.names.person(one.seat).name,
-            " ".join(words.describe_instruction(one)),
-            " ".join(words.describe_delegate(one)),
-            "" if one.instruction is None else " ".join(one.instruction.why.split()),
-            one.is_overruled or one.is_replaced or one.is_being_replaced,
+            visit.names.person(vote.seat).name,
+            " ".join(texts.describe_instruction(vote)),
+            " ".join(texts.describe_delegate(vote)),
+            "" if vote.instruction is None else " ".join(vote.instruction.why.split()),
+            vote.is_overruled or vote.is_replaced or vote.is_being_replaced,
         )
-        for one in (votes if most is None or len(votes) <= most else ())
+        for vote in (votes if most is None or len(votes) <= most else ())
     ]
     return AskedQuestion(
         get_question_title(visit, ballot),
         f"{visit.path}/b/{line.ballot}",
         " ".join([state, *_summarize_votes(ballot, votes, language)]),
         format_operation_id(ballot.id),
-        sorted(rows, key=lambda one: (not one.is_unusual, one.name.casefold())),
+        sorted(rows, key=lambda row: (not row.is_unusual, row.name.casefold())),
     )
 
 
@@ -164,8 +172,8 @@ def _summarize_votes(ballot: Ballot, votes: Sequence[DelegateVote], language: La
     Further ones count the instructions, the delegates who voted against theirs, and those who were recalled or
     replaced, or say that the votes are hidden. None of them says how a commune voted.
     """
-    votes = [one for one in votes if one.is_asked]
-    counted = [one for one in votes if one.counted is not None]
+    votes = [vote for vote in votes if vote.is_asked]
+    counted = [vote for vote in votes if vote.counted is not None]
     numbers = {"number": language.number(len(counted)), "communes": language.number(len(votes))}
     if ballot.endorsing:
         yield language.gettext("Do the communes agree to this? Answers: %(number)s of %(communes)s.", **numbers)
@@ -173,16 +181,16 @@ def _summarize_votes(ballot: Ballot, votes: Sequence[DelegateVote], language: La
     yield language.gettext("Communes that have voted: %(number)s of %(communes)s.", **numbers)
     if ballot.secret or (ballot.body.hidden and not ballot.certified):
         yield language.gettext("The votes are hidden, so the communes cannot give instructions.")
-    for words, number in (
-        (gettext_noop("Instructions: %(number)s."), sum(one.instruction is not None for one in votes)),
+    for message, number in (
+        (gettext_noop("Instructions: %(number)s."), sum(vote.instruction is not None for vote in votes)),
         (
             gettext_noop("Delegates who voted against their instruction: %(number)s."),
-            sum(one.is_overruled for one in votes),
+            sum(vote.is_overruled for vote in votes),
         ),
-        (gettext_noop("Delegates recalled or replaced: %(number)s."), sum(one.is_replaced for one in votes)),
+        (gettext_noop("Delegates recalled or replaced: %(number)s."), sum(vote.is_replaced for vote in votes)),
     ):
         if number:
-            yield language.gettext(words, number=language.number(number))
+            yield language.gettext(message, number=language.number(number))
 
 
 class _RowTexts:
@@ -198,7 +206,7 @@ class _RowTexts:
 
     def describe_instruction(self, vote: DelegateVote) -> Iterator[str]:
         """Yield sentences about how a commune told its delegate to vote, or that it gave no instruction."""
-        language, told, later = self._language, vote.instruction, vote.undelivered
+        language, instruction, undelivered = self._language, vote.instruction, vote.undelivered
         is_final = self._is_over or vote.has_left
         if not vote.is_asked:
             yield language.gettext("This commune no longer takes part in this vote.")
@@ -206,33 +214,33 @@ class _RowTexts:
             yield language.gettext("This commune has since left.")
         if self._is_hidden:
             return
-        if told is not None:
-            yield self._format_decision(told)
-        elif self._ballot.endorsing and later is None:
+        if instruction is not None:
+            yield self._format_decision(instruction)
+        elif self._ballot.endorsing and undelivered is None:
             yield language.gettext("No answer.") if is_final else language.gettext("No answer yet.")
-        elif later is None:
+        elif undelivered is None:
             yield language.gettext("No instruction.") if is_final else language.gettext("No instruction yet.")
-        if later is not None:
-            words = (
+        if undelivered is not None:
+            message = (
                 gettext_noop("Its decision “%(what)s” did not reach this vote in time.")
                 if self._is_over
                 else gettext_noop("Its decision “%(what)s” is on its way, and counts once it reaches this vote.")
             )
-            yield language.gettext(words, what=self._format_instruction(later))
+            yield language.gettext(message, what=self._format_instruction(undelivered))
 
-    def _format_decision(self, told: Instruction) -> str:
+    def _format_decision(self, instruction: Instruction) -> str:
         language = self._language
-        if not self._is_valid(told):
+        if not self._is_valid(instruction):
             return language.gettext("Its instruction does not fit the question, so it has no vote.")
         if self._ballot.endorsing:
-            words = gettext_noop("Its answer: %(what)s.")
-        elif told.allowed:
-            words = gettext_noop("The delegate may choose from: %(what)s.")
-        elif len(told.split) > 1:
-            words = gettext_noop("Instruction to split the vote: %(what)s.")
+            message = gettext_noop("Its answer: %(what)s.")
+        elif instruction.allowed:
+            message = gettext_noop("The delegate may choose from: %(what)s.")
+        elif len(instruction.split) > 1:
+            message = gettext_noop("Instruction to split the vote: %(what)s.")
         else:
-            words = gettext_noop("Instruction: %(what)s.")
-        return language.gettext(words, what=self._format_instruction(told))
+            message = gettext_noop("Instruction: %(what)s.")
+        return language.gettext(message, what=self._format_instruction(instruction))
 
     def describe_delegate(self, vote: DelegateVote) -> Iterator[str]:
         """Yield sentences about what a commune's delegate did. There are none for endorsements."""
@@ -278,31 +286,31 @@ class _RowTexts:
             choice = counted.choice
         is_bound = vote.instruction is not None and bool(vote.instruction.split)
         if counted is None:
-            words = gettext_noop("The delegate voted: %(what)s. That does not count.")
+            message = gettext_noop("The delegate voted: %(what)s. That does not count.")
         elif is_bound and vote.is_overruled:
-            words = gettext_noop("The delegate voted: %(what)s. The instruction counts instead.")
+            message = gettext_noop("The delegate voted: %(what)s. The instruction counts instead.")
         elif is_bound:
             return language.gettext("The delegate voted as instructed.")
         elif counted.choice != choice:
-            # An earlier vote within the instruction stays if a later one is outside it.
+            # If a later vote breaks the instruction, an earlier vote that follows it still counts.
             return language.gettext(
                 "The delegate voted: %(what)s. Their earlier vote counts instead: %(earlier)s.",
                 what=self._format_choice(choice),
                 earlier=self._format_choice(counted.choice),
             )
         else:
-            words = gettext_noop("The delegate voted: %(what)s.")
-        return language.gettext(words, what=self._format_choice(choice))
+            message = gettext_noop("The delegate voted: %(what)s.")
+        return language.gettext(message, what=self._format_choice(choice))
 
-    def _is_valid(self, told: Instruction) -> bool:
-        return all(check_choice(self._ballot.body.question, choice) is None for choice in told.choices)
+    def _is_valid(self, instruction: Instruction) -> bool:
+        return all(check_choice(self._ballot.body.question, choice) is None for choice in instruction.choices)
 
-    def _format_instruction(self, told: Instruction) -> str:
-        if not self._is_valid(told):
+    def _format_instruction(self, instruction: Instruction) -> str:
+        if not self._is_valid(instruction):
             return self._language.gettext("an invalid answer")
-        if told.allowed:
-            return " / ".join(map(self._format_choice, told.allowed))
-        return self._format_choice(SplitChoice(told.split))
+        if instruction.allowed:
+            return " / ".join(map(self._format_choice, instruction.allowed))
+        return self._format_choice(SplitChoice(instruction.split))
 
     def _format_choice(self, choice: Any) -> str:
         if not isinstance(choice, SplitChoice):

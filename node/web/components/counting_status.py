@@ -34,15 +34,16 @@ def get_counting_status(
     if not peers:
         peers = [format_node_key(teller.node) for teller in council.head.tellers]
         needed = council.head.charter.profile().q
-    own = format_node_key(local.service.node)
-    there = {
-        own,
+    own_node = format_node_key(local.service.node)
+    reachable = {
+        own_node,
         *map(
             format_node_key,
             local.network.list_connected_peers() - local.service.peer_branches.list_refusing_peers(council.id),
         ),
     }
-    reached = sum(peer in there for peer in peers)
+    reachable_count = sum(peer in reachable for peer in peers)
     return CountingStatus(
-        reached < needed, own in peers and reached == needed and local.teller.is_waiting_for_administrator(council.id)
+        reachable_count < needed,
+        own_node in peers and reachable_count == needed and local.teller.is_waiting_for_administrator(council.id),
     )

@@ -75,19 +75,21 @@ def list_days(visit: Visit, *, short: bool = False) -> list[Day]:
     """
     reader, faults = get_reader(visit), visit.service.faults
     zone, first = reader.language.zone, today(reader.now, reader.language.zone)
-    found = features.collect_from_features(faults, "pages", "list_day_entries", visit, first, DAYS)
-    found.sort(key=lambda one: _ORDER.index(one.whose))
+    entries = features.collect_from_features(faults, "pages", "list_day_entries", visit, first, DAYS)
+    entries.sort(key=lambda entry: _ORDER.index(entry.whose))
     is_large = short and len(visit.council.head.members) > _MAX_PEOPLE
     if is_large:
-        found = [one for one in found if one.whose != "others"]
+        entries = [entry for entry in entries if entry.whose != "others"]
     absences = [] if is_large else _list_absences(visit, first)
     days = list[Day]()
     for day in (first + timedelta(days=number) for number in range(DAYS)):
-        lines = [DayLine(one.label, one.parts, one.is_due) for one in found if one.day == day]
-        if away := [_describe_absence(visit, one, first) for one in absences if one.first <= day <= one.last]:
+        lines = [DayLine(entry.label, entry.parts, entry.is_due) for entry in entries if entry.day == day]
+        if away := [
+            _describe_absence(visit, absence, first) for absence in absences if absence.first <= day <= absence.last
+        ]:
             lines.append(DayLine(reader.language.gettext("Away"), away))
         name = capitalize(reader.language.get_weekday_name(day.weekday()), reader.language)
-        begins, ends = (day_start(one.isoformat(), zone) for one in (day, day + timedelta(days=1)))
+        begins, ends = (day_start(bound.isoformat(), zone) for bound in (day, day + timedelta(days=1)))
         days.append(Day(name, begins, ends, lines[:_MAX_LINES] if short else lines))
     return days
 
@@ -99,24 +101,32 @@ def _list_absences(visit: Visit, current_day: date) -> list[_Absence]:
     """
     council, zone = visit.council, get_reader(visit).language.zone
     absent, wishes = list_absent_members(council), council.rota.wishes() if council.rota.said else {}
-    found = list[_Absence]()
-    for who, member in council.head.members.items():
-        periods = [] if who not in wishes else [one for one in wishes[who].away if one[1] >= current_day]
-        found += [_Absence(who, first, last, last) for first, last in periods]
-        if who in absent and member.seat is None and not any(first <= current_day for first, _ in periods):
-            at = find_return_time(visit.service, council, who)
-            last = None if at is None else max(current_day, today(at - _HALF_DAY_MS, zone))
-            found.append(_Absence(who, current_day, last or date.max, last))
-    return sorted(found, key=lambda one: (one.who != visit.me, visit.names.person(one.who).name.casefold()))
+    absences = list[_Absence]()
+    for membership, member in council.head.members.items():
+        periods = (
+            []
+            if membership not in wishes
+            else [period for period in wishes[membership].away if period[1] >= current_day]
+        )
+        absences += [_Absence(membership, first, last, last) for first, last in periods]
+        if membership in absent and member.seat is None and not any(first <= current_day for first, _ in periods):
+            returns_at = find_return_time(visit.service, council, membership)
+            last = None if returns_at is None else max(current_day, today(returns_at - _HALF_DAY_MS, zone))
+            absences.append(_Absence(membership, current_day, last or date.max, last))
+    return sorted(
+        absences, key=lambda absence: (absence.who != visit.me, visit.names.person(absence.who).name.casefold())
+    )
 
 
-def _describe_absence(visit: Visit, one: _Absence, here: date) -> DayPart:
+def _describe_absence(visit: Visit, absence: _Absence, current_day: date) -> DayPart:
     reader = get_reader(visit)
-    language, mine = reader.language, one.who == visit.me
-    name, page = (language.gettext("You"), "away") if mine else (visit.names.person(one.who).name, "")
-    if one.until is None:
+    language, is_own = reader.language, absence.who == visit.me
+    name, page = (language.gettext("You"), "away") if is_own else (visit.names.person(absence.who).name, "")
+    if absence.until is None:
         return DayPart(name, page)
-    is_soon = one.until < here + timedelta(days=DAYS)
-    day = one.until.isoformat()
-    until = language.get_weekday_name(one.until.weekday()) if is_soon else language.format_calendar_day(day, reader.now)
+    is_soon = absence.until < current_day + timedelta(days=DAYS)
+    day = absence.until.isoformat()
+    until = (
+        language.get_weekday_name(absence.until.weekday()) if is_soon else language.format_calendar_day(day, reader.now)
+    )
     return DayPart(language.gettext("%(name)s until %(day)s", name=name, day=until), page)

@@ -39,13 +39,20 @@ def build_decision_path(
     parent: the parent council's id.
     """
     language = get_reader(visit).language
-    wanted = list_requested_instructions(visit.service, visit.council, parse_operation_id(ballot.ballot), visit.me)
-    mine = next((one for one in wanted if one.own == "yes"), None) or next((one for one in wanted if one.own), None)
-    ours = next((one for one in wanted if one.decided), None)
-    steps = [PathStep(_describe_own_instruction(mine, language), None if mine is None else _get_item_path(visit, mine))]
+    proposed = list_requested_instructions(visit.service, visit.council, parse_operation_id(ballot.ballot), visit.me)
+    own_choice = next((choice for choice in proposed if choice.own == "yes"), None) or next(
+        (choice for choice in proposed if choice.own), None
+    )
+    adopted = next((choice for choice in proposed if choice.decided), None)
+    steps = [
+        PathStep(
+            _describe_own_instruction(own_choice, language),
+            None if own_choice is None else _get_item_path(visit, own_choice),
+        )
+    ]
     if seat is not None and seat.seat is not None:
-        there = f"{visit.path}/above/{parent}" if ours is None else _get_item_path(visit, ours)
-        steps.append(PathStep(words.describe_seat_vote(seat.seat, language), there))
+        address = f"{visit.path}/above/{parent}" if adopted is None else _get_item_path(visit, adopted)
+        steps.append(PathStep(words.describe_seat_vote(seat.seat, language), address))
     if ballot.endorsement is not None:
         return [*steps, PathStep(result_text, "#councils")]
     return [
@@ -58,8 +65,8 @@ def build_decision_path(
     ]
 
 
-def _get_item_path(visit: Visit, one: WordAnswer) -> str:
-    return f"{visit.path}/{'b' if one.sort == 'ballot' else 'm'}/{one.id}"
+def _get_item_path(visit: Visit, item: WordAnswer) -> str:
+    return f"{visit.path}/{'b' if item.sort == 'ballot' else 'm'}/{item.id}"
 
 
 def _describe_own_instruction(own_choice: WordAnswer | None, language: Language) -> str:
@@ -69,16 +76,16 @@ def _describe_own_instruction(own_choice: WordAnswer | None, language: Language)
     """
     if own_choice is None:
         return language.gettext("You did not answer.")
-    what = translate_choice(own_choice.words, language)
+    choice_text = translate_choice(own_choice.words, language)
     if own_choice.own != "yes":
-        return language.gettext("You did not want us to say: %(what)s.", what=what)
+        return language.gettext("You did not want us to say: %(what)s.", what=choice_text)
     if own_choice.decided:
-        return language.gettext("You said: %(what)s, and so did we.", what=what)
+        return language.gettext("You said: %(what)s, and so did we.", what=choice_text)
     return language.ngettext(
         "You said: %(what)s. %(yes)s of the %(needed)s needed said the same.",
         "You said: %(what)s. %(yes)s of the %(needed)s needed said the same.",
         own_choice.yes,
-        what=what,
+        what=choice_text,
         yes=own_choice.yes,
         needed=own_choice.needed,
     )
@@ -86,10 +93,10 @@ def _describe_own_instruction(own_choice: WordAnswer | None, language: Language)
 
 def _list_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, str]]:
     """List the votes that were counted in a parent council's ballot: the voter's name, and the choice."""
-    found = []
-    for one in ballot.votes:
-        if one.seat is not None and one.seat.vote is not None:
-            found.append((one.voter.name, translate_choice(one.seat.vote, language)))
-        elif one.seat is None and one.cast is not None and one.cast.choice is not None and one.cast.counted:
-            found.append((one.voter.name, format_choice(ballot.question, one.cast.choice, language)))
-    return found
+    votes = []
+    for entry in ballot.votes:
+        if entry.seat is not None and entry.seat.vote is not None:
+            votes.append((entry.voter.name, translate_choice(entry.seat.vote, language)))
+        elif entry.seat is None and entry.cast is not None and entry.cast.choice is not None and entry.cast.counted:
+            votes.append((entry.voter.name, format_choice(ballot.question, entry.cast.choice, language)))
+    return votes

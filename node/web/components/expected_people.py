@@ -52,25 +52,25 @@ def remember_invited_person(visit: Visit, invitation: bytes, name: str) -> None:
     Records of earlier invitations for the same name are dropped, as are those older than a year.
     """
     now = visit.hall.local.clock()
-    kept = {
-        id: one
-        for id, one in load_invited_people(visit).items()
-        if now - one.time < _YEAR_MS and normalized_name(one.name) != normalized_name(name)
+    invited = {
+        id: person
+        for id, person in load_invited_people(visit).items()
+        if now - person.time < _YEAR_MS and normalized_name(person.name) != normalized_name(name)
     }
-    kept[format_operation_id(invitation)] = InvitedPerson(name, now)
-    visit.hall.local.service.save_fact(_get_fact_name(visit), msgspec.json.encode(kept))
+    invited[format_operation_id(invitation)] = InvitedPerson(name, now)
+    visit.hall.local.service.save_fact(_get_fact_name(visit), msgspec.json.encode(invited))
 
 
 def list_known_people(visit: Visit, sent: list[SentInvitation]) -> set[str]:
     """Return the normalized names of all members, of people who asked to join, and of people with a valid invitation."""
     invited = load_invited_people(visit)
-    named = (invited.get(format_operation_id(one.invitation)) for one in sent if one.state == "open")
-    return _list_arrived_people(visit, sent) | {normalized_name(one.name) for one in named if one is not None}
+    named = (invited.get(format_operation_id(entry.invitation)) for entry in sent if entry.state == "open")
+    return _list_arrived_people(visit, sent) | {normalized_name(person.name) for person in named if person is not None}
 
 
 def _list_arrived_people(visit: Visit, sent: list[SentInvitation]) -> set[str]:
-    here = {normalized_name(one.own_name or one.name) for one in visit.people}
-    return here | {normalized_name(name) for one in sent for name in (*one.joined, *one.asked)}
+    members = {normalized_name(person.own_name or person.name) for person in visit.people}
+    return members | {normalized_name(name) for entry in sent for name in (*entry.joined, *entry.asked)}
 
 
 def list_missing_people(visit: Visit, sent: list[SentInvitation]) -> list[MissingPerson]:
@@ -78,12 +78,12 @@ def list_missing_people(visit: Visit, sent: list[SentInvitation]) -> list[Missin
 
     sent: all invitations. A person can also have joined with another one, under the same name.
     """
-    states = {format_operation_id(one.invitation): one for one in sent}
-    here, missing = _list_arrived_people(visit, sent), list[MissingPerson]()
+    by_id = {format_operation_id(entry.invitation): entry for entry in sent}
+    arrived, missing = _list_arrived_people(visit, sent), list[MissingPerson]()
     for id, person in load_invited_people(visit).items():
-        one = states.get(id)
-        if one is None or one.state in ("used", "withdrawn") or one.joined or one.asked:
+        entry = by_id.get(id)
+        if entry is None or entry.state in ("used", "withdrawn") or entry.joined or entry.asked:
             continue
-        if normalized_name(person.name) not in here:
-            missing.append(MissingPerson(person.name, one.state == "open"))
-    return sorted(missing, key=lambda one: one.name.casefold())
+        if normalized_name(person.name) not in arrived:
+            missing.append(MissingPerson(person.name, entry.state == "open"))
+    return sorted(missing, key=lambda person: person.name.casefold())

@@ -103,19 +103,21 @@ def build_first_evening(visit: Visit) -> FirstEvening | None:
         return None
     charter, age = council.coming().charter, now - council.time_of(council.id)
     vote = find_rules_vote(council, charter)
-    begins = age < _YOUNG_MS and not _has_begun(council, charter)
+    is_starting = age < _YOUNG_MS and not _has_begun(council, charter)
     rules = _build_rules_vote(visit, charter, vote, age) if is_founding_charter(charter) else None
-    if rules is None and len(council.head.members) > 1 and (visit.hall.room is None or not begins):
+    if rules is None and len(council.head.members) > 1 and (visit.hall.room is None or not is_starting):
         return None
     members, language = council.head.members, get_reader(visit).language
-    names = sorted((visit.names.person(one).name for one in members if one != visit.me), key=str.casefold)
+    names = sorted((visit.names.person(member).name for member in members if member != visit.me), key=str.casefold)
     places = max(0, charter.size.max - len(members))
-    applicants = [one for one in list_applicants(visit) if one.idle or not (one.mine or one.refused)]
+    applicants = [
+        applicant for applicant in list_applicants(visit) if applicant.idle or not (applicant.mine or applicant.refused)
+    ]
     return FirstEvening(
-        begins,
+        is_starting,
         join_names([*names, language.gettext("you")], language),
         applicants[:places],
-        max((one.needed for one in applicants), default=1),
+        max((applicant.needed for applicant in applicants), default=1),
         not places,
         rules,
         _build_invitation(visit, places, now) if visit.hall.room is not None and places else None,
@@ -125,12 +127,12 @@ def build_first_evening(visit: Visit) -> FirstEvening | None:
 
 def find_rules_vote(council: Council, charter: Charter) -> Ballot | None:
     """Return the open ballot that would replace the founding rules in `charter` with the usual ones, or None."""
-    wanted = _build_usual_rules(charter)
+    usual = _build_usual_rules(charter)
     return next(
         (
-            one
-            for one in council.box.running.values()
-            if not one.refused() and one.called_off() is None and read_effect(one.body.effect) == wanted
+            ballot
+            for ballot in council.box.running.values()
+            if not ballot.refused() and ballot.called_off() is None and read_effect(ballot.body.effect) == usual
         ),
         None,
     )
@@ -157,9 +159,17 @@ def _has_begun(council: Council, charter: Charter) -> bool:
         council.rota,
         council.meetings,
     )
-    moved = any(not isinstance(getattr(one.body, "effect", None), Admit) for one in council.motions.values())
-    voted = any(read_effect(one.body.effect) != usual for one in council.box.ballots.values())
-    return bool(moved or voted or council.talk.proposals or council.talk.thread or any(one.changes for one in subjects))
+    has_motions = any(
+        not isinstance(getattr(motion.body, "effect", None), Admit) for motion in council.motions.values()
+    )
+    has_ballots = any(read_effect(ballot.body.effect) != usual for ballot in council.box.ballots.values())
+    return bool(
+        has_motions
+        or has_ballots
+        or council.talk.proposals
+        or council.talk.thread
+        or any(subject.changes for subject in subjects)
+    )
 
 
 def _build_rules_vote(visit: Visit, charter: Charter, vote: Ballot | None, age: int) -> RulesVote:
@@ -178,7 +188,7 @@ def _build_rules_vote(visit: Visit, charter: Charter, vote: Ballot | None, age: 
 
 
 def _build_invitation(visit: Visit, places: int, now: int) -> ChatInvitation:
-    own = next((one for one in list_own_codes(visit) if is_for_chat(visit, one[1])), None)
+    own = next((entry for entry in list_own_codes(visit) if is_for_chat(visit, entry[1])), None)
     if own is None:
         return ChatInvitation("", places, now + 24 * _HOUR_MS)
     digits, code = own

@@ -61,32 +61,34 @@ class Guest:
         """The URL path below which all web pages of the visited council are found: `/c/<council id>`."""
         return f"/c/{format_operation_id(self.council.id)}"
 
-    def render(self, template: str, **what: Any) -> Response[Any]:
+    def render(self, template: str, **context: Any) -> Response[Any]:
         """Render `template` as a page of a public council, for a visitor who is not a member.
 
-        what: the values for the template.
+        context: the values for the template.
 
         Search engines may list the page only if the council allows that. The response header `readers` tells a member's
         browser that signing in would give it the members' version (`static/worker.js`).
         """
-        answer: Response[Any] = render_guest_page(
+        response: Response[Any] = render_guest_page(
             self.hall,
             self.browser,
             self.council,
             template,
             purpose=self.council.charter.purpose,
             is_signed_in=self.hall.find_device(self.browser) is not None,
-            **what,
+            **context,
         )
-        answer.headers["readers"] = "everyone"
+        response.headers["readers"] = "everyone"
         if self.hall.storage.search_engines.find(self.council.id) is None:
-            answer.headers["x-robots-tag"] = "noindex"
-        return answer
+            response.headers["x-robots-tag"] = "noindex"
+        return response
 
 
-def build_decision_line(guest: Guest, one: DecidedAnswer) -> GuestLine:
+def build_decision_line(guest: Guest, decision: DecidedAnswer) -> GuestLine:
     """Return the list item for a decision on a public page: its title, its outcome and its link."""
-    page = "b" if one.sort == "ballot" else "p"
+    page = "b" if decision.sort == "ballot" else "p"
     return GuestLine(
-        one.title or "", status.describe_decision(one, guest.reader).words, f"{guest.path}/{page}/{one.id}"
+        decision.title or "",
+        status.describe_decision(decision, guest.reader).words,
+        f"{guest.path}/{page}/{decision.id}",
     )

@@ -23,17 +23,16 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 _MAX_SHOWN: Final = 5
 _MAX_FORMS: Final = 10
-"""The number of cards with buttons on the first page. The others have a link to the page on which the vote or question
-is answered.
-"""
+"""The most cards with buttons on the home page. The others link to the page on which their item is answered."""
 _MAX_ANSWERED: Final = 20
 _VOTES: Final = ("vote", "vote-again", "touched")
 _READ_KINDS: Final = (*_VOTES, "proposal", "changed", "join", "motion", "instruct", "endorse", "question")
-"""The kinds of cards on which members first read a text or a question, and then answer it. Cards of other kinds ask
-members to do something, such as to take a shift.
+"""The kinds of cards on which members first read a text or a question, and then answer it.
+
+Cards of other kinds ask members to do something, such as to take a shift.
 """
 _FORM_KINDS: Final = ("vote", "vote-again", "proposal", "join")
-"""The kinds of cards on the first page for which `answer_forms` can build the buttons.
+"""The kinds of cards on the home page for which `answer_forms` can build the buttons.
 
 Cards of other kinds can be about the same ballots and proposals, for example if a decision has to be carried out.
 """
@@ -70,20 +69,20 @@ class HomeCard(NamedTuple):
         return f"i{self.item[-16:]}{'' if self.form else self.key.partition(' ')[0]}"
 
 
-def build_cards(visit: Visit, waits: Sequence[tuple[Visit, TurnAnswer]]) -> list[HomeCard]:
+def build_cards(visit: Visit, pending: Sequence[tuple[Visit, TurnAnswer]]) -> list[HomeCard]:
     """Build the home page's cards for the votes, questions and tasks that the reader has to answer or just answered.
 
     The earliest deadline comes first.
 
-    waits: the unanswered items, each with a `Visit` to the council that asks, as `list_waiting` returns them.
+    pending: the unanswered items, each with a `Visit` to the council that asks, as `list_waiting` returns them.
     """
-    found = list[tuple[float, int, str, HomeCard]]()
-    for number, (place, one) in enumerate(waits):
+    entries = list[tuple[float, int, str, HomeCard]]()
+    for index, (item_visit, item) in enumerate(pending):
         with visit.service.faults.isolate("features", "a pending item"):
-            card = _build_card(visit, place, one, has_form=number < _MAX_FORMS)
-            found.append((get_due_time(one), one.time, one.id, card))
-    found += _list_answered(visit, {one.id for _, one in waits})
-    return [card for *_, card in sorted(found, key=lambda one: one[:3])]
+            card = _build_card(visit, item_visit, item, has_form=index < _MAX_FORMS)
+            entries.append((get_due_time(item), item.time, item.id, card))
+    entries += _list_answered(visit, {item.id for _, item in pending})
+    return [card for *_, card in sorted(entries, key=lambda entry: entry[:3])]
 
 
 def build_own_cards(visit: Visit) -> list[HomeCard]:
@@ -92,11 +91,11 @@ def build_own_cards(visit: Visit) -> list[HomeCard]:
     A card is marked as answered if its form has the template variable `is_answered` set, which means that the reader is
     waiting for others.
     """
-    found: list[AnswerForm] = features.collect_from_features(visit.service.faults, "pages", "list_own_questions", visit)
+    forms: list[AnswerForm] = features.collect_from_features(visit.service.faults, "pages", "list_own_questions", visit)
     return [
-        HomeCard(id, id, one.title or "", form=one, answered=bool(one.what.get("is_answered")))
-        for one in found
-        for id in [str(one.what["id"])]
+        HomeCard(id, id, form.title or "", form=form, answered=bool(form.what.get("is_answered")))
+        for form in forms
+        for id in [str(form.what["id"])]
     ]
 
 
@@ -105,52 +104,52 @@ def split_cards(cards: Sequence[HomeCard], before: int) -> tuple[Sequence[HomeCa
 
     before: how many other items the page shows above the cards. Each leaves room for one card less.
     """
-    room = max(1, _MAX_SHOWN - before) + sum(one.answered for one in cards)
+    room = max(1, _MAX_SHOWN - before) + sum(card.answered for card in cards)
     return (cards, ()) if len(cards) <= room + 1 else (cards[:room], cards[room:])
 
 
-def _build_card(visit: Visit, place: Visit, one: TurnAnswer, *, has_form: bool) -> HomeCard:
-    """Build the card for the pending item `one`.
+def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: bool) -> HomeCard:
+    """Build the card for the pending item `item`.
 
     visit: the reader's `Visit` to the council whose page is shown.
-    place: their `Visit` to the council that the item belongs to.
+    item_visit: their `Visit` to the council that the item belongs to.
     has_form: whether the card may have buttons.
     """
-    reader = get_reader(place)
-    state = _describe_extended_vote(place, one) or describe_pending(place, one, reader)
-    words = state.words
-    if place is not visit:
-        own = " ".join(visit.council.charter.name.split())
-        above = (
-            reader.language.gettext("In %(name)s.", name=one.council_name)
-            if is_group_visit(visit, place)
-            else reader.language.gettext("For %(council)s, in %(above)s.", council=own, above=one.council_name)
+    reader = get_reader(item_visit)
+    state = _describe_extended_vote(item_visit, item) or describe_pending(item_visit, item, reader)
+    text = state.words
+    if item_visit is not visit:
+        own_name = " ".join(visit.council.charter.name.split())
+        prefix = (
+            reader.language.gettext("In %(name)s.", name=item.council_name)
+            if is_group_visit(visit, item_visit)
+            else reader.language.gettext("For %(council)s, in %(above)s.", council=own_name, above=item.council_name)
         )
-        words = f"{above} {words}"
-    form = _build_form(visit, one.id, one.kind) if has_form and place is visit else None
+        text = f"{prefix} {text}"
+    form = _build_form(visit, item.id, item.kind) if has_form and item_visit is visit else None
     return HomeCard(
-        item=one.id,
-        key=get_item_key(one),
-        title=one.title or words,
-        words=words if one.title else "",
-        until=one.until,
-        address=get_answer_path(place, one),
+        item=item.id,
+        key=get_item_key(item),
+        title=item.title or text,
+        words=text if item.title else "",
+        until=item.until,
+        address=get_answer_path(item_visit, item),
         form=form,
-        is_vote=one.kind in _VOTES,
-        is_read_first=one.kind in _READ_KINDS,
+        is_vote=item.kind in _VOTES,
+        is_read_first=item.kind in _READ_KINDS,
     )
 
 
-def _describe_extended_vote(place: Visit, one: TurnAnswer) -> StatusText | None:
-    """Say until when a vote was extended, and why. None unless the pending item `one` is an extended vote.
+def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None:
+    """Say until when a vote was extended, and why. None unless the pending item `item` is an extended vote.
 
-    place: the reader's `Visit` to the council that the item belongs to.
+    visit: the reader's `Visit` to the council that the item belongs to.
     """
-    if one.kind not in _VOTES:
+    if item.kind not in _VOTES:
         return None
-    ballot = ballots.get_ballot(place.council, parse_operation_id(one.id))
-    line = ballots.build_ballot_line(place.service, place.council, place.names, ballot)
-    state = status.describe_ballot_status(line, get_reader(place))
+    ballot = ballots.get_ballot(visit.council, parse_operation_id(item.id))
+    line = ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot)
+    state = status.describe_ballot_status(line, get_reader(visit))
     return state if state.name == "extended" else None
 
 
@@ -168,10 +167,10 @@ def _build_form(visit: Visit, id: str, kind: str | None = None) -> AnswerForm | 
 def _find_operation(visit: Visit, id: str) -> bytes | None:
     """Return the operation with this id. None if the council has none, since not every card is about an operation."""
     try:
-        about = parse_operation_id(id)
+        operation_id = parse_operation_id(id)
     except Malformed:
         return None
-    return about if about in visit.council.dag.rows else None
+    return operation_id if operation_id in visit.council.dag.rows else None
 
 
 def _list_answered(visit: Visit, waiting: Collection[str]) -> Iterator[tuple[float, int, str, HomeCard]]:
@@ -180,12 +179,12 @@ def _list_answered(visit: Visit, waiting: Collection[str]) -> Iterator[tuple[flo
     The page's script reports these items in the header `answered`. The first three values are the sort key.
     """
     for id in visit.browser.headers.get("answered", "").split()[:_MAX_ANSWERED]:
-        about = _find_operation(visit, id)
-        if id in waiting or about is None:
+        operation_id = _find_operation(visit, id)
+        if id in waiting or operation_id is None:
             continue
         form = None
         with visit.service.faults.isolate("features", "an answered item", (Refused,)):
-            form = _build_form(visit, format_operation_id(about))
+            form = _build_form(visit, format_operation_id(operation_id))
         if form is not None and form.title is not None:
             card = HomeCard(id, "", form.title, form=form, answered=True)
-            yield form.until or float("inf"), visit.council.time_of(about), id, card
+            yield form.until or float("inf"), visit.council.time_of(operation_id), id, card

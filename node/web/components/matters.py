@@ -111,8 +111,8 @@ def describe_texts(visit: Visit, council: Council | None, matter: str) -> str:
         return ""
     language, rest = get_reader(visit).language, len(versions) - _MAX_TITLES
     titles = [
-        language.gettext("“%(title)s”", title=format_version_title(visit.service, council, one))
-        for one in versions[:_MAX_TITLES]
+        language.gettext("“%(title)s”", title=format_version_title(visit.service, council, version))
+        for version in versions[:_MAX_TITLES]
     ]
     if rest > 0:
         titles.append(language.ngettext("%(number)s other", "%(number)s others", rest, number=language.number(rest)))

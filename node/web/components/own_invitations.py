@@ -9,7 +9,7 @@ _DAY: Final = 86_400
 _CHAT_INVITATION_SECONDS: Final = 1.5 * _DAY
 """The longest remaining validity, in seconds, of an invitation that may be sent in a chat.
 
-There it could be copied, forwarded and found again.
+In a chat, an invitation can be copied, forwarded or found much later.
 """
 
 
@@ -19,13 +19,15 @@ def list_own_codes(visit: Visit) -> list[tuple[str, InvitationCode]]:
     Each is a pair of the digits that an invited person types, and the data that is stored for this code.
     """
     hall = visit.hall
-    found = [
-        (digits, one) for digits, one in hall.invitation_codes.list_valid(visit.council.id) if one.by == visit.me != b""
+    own_codes = [
+        (digits, code)
+        for digits, code in hall.invitation_codes.list_valid(visit.council.id)
+        if code.by == visit.me != b""
     ]
     return [
-        (digits, one)
-        for digits, one in found
-        if hall.find_invitation(digits) and one.invitation and not hall.check_uses_left(one)
+        (digits, code)
+        for digits, code in own_codes
+        if hall.find_invitation(digits) and code.invitation and not hall.check_uses_left(code)
     ]
 
 

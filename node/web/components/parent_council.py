@@ -33,107 +33,110 @@ class ParentDecision(NamedTuple):
     address: str | None = None
 
 
-def describe_missing_vote(visit: Visit, there: Council | None, name: str) -> str | None:
+def describe_missing_vote(visit: Visit, parent: Council | None, name: str) -> str | None:
     """Return a sentence that says why this council cannot vote in a parent council, or None if it can.
 
     One such reason is that its application has not been accepted yet.
 
-    there: the parent council, None if its log is not on this node.
+    parent: the parent council, None if its log is not on this node.
     name: the parent council's name.
     """
     language = get_reader(visit).language
-    if there is None:
+    if parent is None:
         return language.gettext(
             "We want to join %(council)s. This computer does not know yet whether we have been let in.", council=name
         )
-    found, own = build_seats(visit.service, there), format_operation_id(visit.council.id)
-    seat = next((one for one in found.seats if one.council == own), None)
+    seats, own_id = build_seats(visit.service, parent), format_operation_id(visit.council.id)
+    seat = next((seat for seat in seats.seats if seat.council == own_id), None)
     if seat is not None and (seat.reviews or seat.suspended):
         return language.gettext("We can ask questions about what they decide, but have no vote there.")
     if seat is not None:
         return None
-    if any(one.council == own for one in found.applications):
+    if any(application.council == own_id for application in seats.applications):
         return language.gettext("%(council)s has our application, but has not let us in yet.", council=name)
     return language.gettext(
         "%(council)s has not let us in yet. Next, someone has to hand in our application.", council=name
     )
 
 
-def describe_parent_decisions(visit: Visit, there: Council) -> list[ParentDecision]:
-    """List the decisions of a parent council (`there`), the latest first.
+def describe_parent_decisions(visit: Visit, parent: Council) -> list[ParentDecision]:
+    """List the decisions of a parent council, the latest first.
 
     If its member councils were asked whether they agree to a text, the description says whether the text is in force.
     """
-    reader, own = get_reader(visit), visit.council.id
-    came = [
-        one
-        for one in list_endorsement_results(visit.service, visit.council)
-        if parse_operation_id(one.id) in there.box.ballots
+    reader, own_id = get_reader(visit), visit.council.id
+    endorsements = [
+        decision
+        for decision in list_endorsement_results(visit.service, visit.council)
+        if parse_operation_id(decision.id) in parent.box.ballots
     ]
-    told = {one.title for one in came}
-    found = [
+    listed_titles = {decision.title for decision in endorsements}
+    entries = [
         (
-            one.time,
+            decision.time,
             ParentDecision(
-                one.title or "", status.describe_decision(one, reader).words, f"{visit.path}/asked/{one.id}"
+                decision.title or "",
+                status.describe_decision(decision, reader).words,
+                f"{visit.path}/asked/{decision.id}",
             ),
         )
-        for one in came
+        for decision in endorsements
     ]
-    for one in list_decisions(visit.service, there):
-        ballot = there.box.ballots.get(parse_operation_id(one.id))
-        if (ballot is not None and ballot.endorsing) or one.kind in ("in-force", "returned"):
-            continue  # the results above already say what the councils answered
-        asked = ballot is not None and any(member.person == own for member in ballot.roll.values())
-        address = f"{visit.path}/asked/{one.id}" if asked else None
-        if one.kind != "adopt" or one.title not in told:
-            day = capitalize(f"{reader.language.day(one.time, reader.now)}.", reader.language)
-            put = (
+    for decision in list_decisions(visit.service, parent):
+        ballot = parent.box.ballots.get(parse_operation_id(decision.id))
+        if (ballot is not None and ballot.endorsing) or decision.kind in ("in-force", "returned"):
+            continue  # The endorsement results above already cover this.
+        was_asked = ballot is not None and any(member.person == own_id for member in ballot.roll.values())
+        address = f"{visit.path}/asked/{decision.id}" if was_asked else None
+        if decision.kind != "adopt" or decision.title not in listed_titles:
+            day = capitalize(f"{reader.language.day(decision.time, reader.now)}.", reader.language)
+            summary = (
                 None
-                if one.brief is None
+                if decision.brief is None
                 else describe_parent_result(
-                    visit.names.council(there.id),
-                    one.brief,
+                    visit.names.council(parent.id),
+                    decision.brief,
                     reader.language,
-                    "" if ballot is None else get_ballot_matter(there, ballot),
+                    "" if ballot is None else get_ballot_matter(parent, ballot),
                 )
             )
-            how = put or (status.describe_decision(one, reader).words if one.brief else day)
-            ended = f" {capitalize(one.ended, reader.language)}." if one.ended else ""
-            found.append((one.time, ParentDecision(_describe_decision(visit, there, one), f"{how}{ended}", address)))
-    return [one for _, one in sorted(found, key=lambda one: -one[0])]
+            outcome = summary or (status.describe_decision(decision, reader).words if decision.brief else day)
+            ended = f" {capitalize(decision.ended, reader.language)}." if decision.ended else ""
+            entries.append(
+                (
+                    decision.time,
+                    ParentDecision(_describe_decision(visit, parent, decision), f"{outcome}{ended}", address),
+                )
+            )
+    return [decision for _, decision in sorted(entries, key=lambda entry: -entry[0])]
 
 
-def _describe_decision(visit: Visit, there: Council, one: DecidedAnswer) -> str:
-    """Describe a decision of a parent council (`there`) to the members of this council.
-
-    one: the decision.
-    """
-    language, fact = get_reader(visit).language, there.motions.get(parse_operation_id(one.id))
+def _describe_decision(visit: Visit, parent: Council, decision: DecidedAnswer) -> str:
+    """Describe a decision of a parent council to the members of this council."""
+    language, fact = get_reader(visit).language, parent.motions.get(parse_operation_id(decision.id))
     effect = fact.body.effect if fact is not None and isinstance(fact.body, Move) else None
     if (
         isinstance(effect, SeatChild)
-        and (name := PeopleNames(visit.service, there).applicant_council(effect.application)) is not None
+        and (name := PeopleNames(visit.service, parent).applicant_council(effect.application)) is not None
     ):
-        if Membership(effect.application) in there.head.members:
+        if Membership(effect.application) in parent.head.members:
             return language.gettext("%(council)s has a seat there", council=name)
         return language.gettext("%(council)s no longer has a seat there", council=name)
-    return one.title or language.gettext(
-        "“%(title)s”", title=capitalize(one.words, language)
-    )  # as a quotation, since "we" are its members
+    # Quote the text, since "we" in it means the members of the parent council.
+    return decision.title or language.gettext("“%(title)s”", title=capitalize(decision.words, language))
 
 
-def get_parent_ballot(visit: Visit, named: str) -> tuple[Council, Ballot]:
-    """Return a parent council and its ballot with the id `named`, if this council has a seat in that ballot.
+def get_parent_ballot(visit: Visit, ballot_id: str) -> tuple[Council, Ballot]:
+    """Return a parent council and its ballot with the id `ballot_id`, if this council has a seat in that ballot.
 
     Raises `AccessDenied` otherwise, since other ballots are only for the parent council's own members.
     """
-    id = parse_operation_id(named)
-    for parent in visit.council.head.parents & visit.service.councils.keys():
-        there = visit.service.councils[parent]
-        found = there.box.ballots.get(id)
-        if found is not None and any(
-            one.seat is not None and one.person == visit.council.id for one in found.roll.values()
+    id = parse_operation_id(ballot_id)
+    for parent_id in visit.council.head.parents & visit.service.councils.keys():
+        parent = visit.service.councils[parent_id]
+        ballot = parent.box.ballots.get(id)
+        if ballot is not None and any(
+            member.seat is not None and member.person == visit.council.id for member in ballot.roll.values()
         ):
-            return there, found
+            return parent, ballot
     raise AccessDenied

@@ -17,13 +17,15 @@ def can_leave_to_communes(visit: Visit) -> bool:
     the council can continue without the reader.
     """
     members = visit.council.head.members
-    speak = any(one.seat is not None and one.devices for one in members.values())
-    return speak and members[visit.me].seat is None
+    has_delegate = any(member.seat is not None and member.devices for member in members.values())
+    return has_delegate and members[visit.me].seat is None
 
 
-def encode_delegates(others: Sequence[Delegate]) -> str:
+def encode_delegates(delegates: Sequence[Delegate]) -> str:
     """Return, as JSON, the signed consents of people who agreed to be our delegates or substitutes in a parent council.
 
     A phone needs them to propose the same people again.
     """
-    return json.dumps([{name: getattr(one, name).hex() for name in one.__struct_fields__} for one in others])
+    return json.dumps(
+        [{name: getattr(delegate, name).hex() for name in delegate.__struct_fields__} for delegate in delegates]
+    )

@@ -21,11 +21,9 @@ from protocol.ids import parse_operation_id
 WEEK_MS: Final = 7 * 86_400_000
 """The age up to which a vote, question or task counts as new for someone who has never opened the pages, in ms."""
 
-_DAY_MS: Final = 86_400_000  # ms
+_DAY_MS: Final = 86_400_000
 QUIET_MS: Final = 30 * _DAY_MS
-"""The time in ms after which a proposal is quiet, if no one answers it: members are no longer asked about it on their
-first pages.
-"""
+"""The time in ms after which home pages stop asking about a proposal that no one has answered."""
 _KEYS_URGENCY: Final = 1
 """The highest `TurnAnswer.urgency` of questions about someone's new phone or keys. A lower number is more urgent."""
 _MAX_NAMES: Final = 6
@@ -61,15 +59,15 @@ def list_waiting(visit: Visit) -> list[tuple[Visit, TurnAnswer]]:
     Members who are away are only asked to confirm others' new keys.
     """
     now, opened = get_reader(visit).now, visit.hall.get_opened_pages(visit.browser)
-    away = visit.me in list_absent_members(visit.council)
-    found = [
-        (place, one)
-        for place, one in list_all_pending(visit, now - QUIET_MS)
-        if one.section == "waiting"
-        and not (away and one.urgency > _KEYS_URGENCY)
-        and get_page_key(get_item_key(one)) not in opened
+    is_away = visit.me in list_absent_members(visit.council)
+    waiting = [
+        (item_visit, item)
+        for item_visit, item in list_all_pending(visit, now - QUIET_MS)
+        if item.section == "waiting"
+        and not (is_away and item.urgency > _KEYS_URGENCY)
+        and get_page_key(get_item_key(item)) not in opened
     ]
-    return sorted(found, key=lambda one: (get_due_time(one[1]), one[1].time, one[1].id))
+    return sorted(waiting, key=lambda entry: (get_due_time(entry[1]), entry[1].time, entry[1].id))
 
 
 def get_due_time(item: TurnAnswer) -> float:
@@ -97,32 +95,33 @@ def list_pending_elsewhere(visit: Visit) -> list[PendingElsewhere]:
     listed here.
     """
     listed = (visit, *list_parent_visits(visit), *list_group_visits(visit))
-    here, found = {one.council.id for one in listed}, []
+    listed_ids, elsewhere = {listed_visit.council.id for listed_visit in listed}, []
     for council, me in visit.hall.list_device_memberships(visit.device):
-        if council.id in here:
+        if council.id in listed_ids:
             continue
-        place = Visit(visit.hall, visit.browser, council, me, visit.device)
-        if waits := [one for where, one in list_waiting(place) if where is place]:
-            who = place.names.person(me)
-            words = format_inbox_headline(who.own_name or who.name, len(waits), get_reader(visit).language)
-            found.append(PendingElsewhere(" ".join(council.charter.name.split()), words, place.path))
-    return found
+        other_visit = Visit(visit.hall, visit.browser, council, me, visit.device)
+        if items := [item for item_visit, item in list_waiting(other_visit) if item_visit is other_visit]:
+            person = other_visit.names.person(me)
+            headline = format_inbox_headline(person.own_name or person.name, len(items), get_reader(visit).language)
+            elsewhere.append(PendingElsewhere(" ".join(council.charter.name.split()), headline, other_visit.path))
+    return elsewhere
 
 
-def find_next_item(visit: Visit, *done: str) -> NextItem | None:
-    """Return the vote, question or task that the page offers after the reader has answered one, or None if there is
-    nothing else.
+def find_next_item(visit: Visit, *answered_ids: str) -> NextItem | None:
+    """Return the pending item that a page offers after the reader has answered one, or None if none is left.
 
-    done: the ids of what they have just answered.
+    answered_ids: the ids of the items that the reader has just answered.
     """
     reader = get_reader(visit)
-    place, left = next(((place, one) for place, one in list_waiting(visit) if one.id not in done), (visit, None))
-    if (left is None or left.urgency > _KEYS_URGENCY) and list_lost_assents(visit.service, visit.council, visit.me):
+    item_visit, item = next(
+        ((item_visit, item) for item_visit, item in list_waiting(visit) if item.id not in answered_ids), (visit, None)
+    )
+    if (item is None or item.urgency > _KEYS_URGENCY) and list_lost_assents(visit.service, visit.council, visit.me):
         return NextItem(reader.language.gettext("What you agreed to on your lost phone no longer counts."), visit.path)
     return (
         None
-        if left is None
-        else NextItem(left.title or describe_pending(place, left, reader).words, get_answer_path(place, left))
+        if item is None
+        else NextItem(item.title or describe_pending(item_visit, item, reader).words, get_answer_path(item_visit, item))
     )
 
 
@@ -133,16 +132,16 @@ def list_status_notes(visit: Visit, id: str) -> list[str]:
     pending items whose kind has `shown_on_page` set.
     """
     language = get_reader(visit).language
-    asks = [
-        ask
-        for one in list_pending_items(visit.service, visit.council, language.zone)
-        if one.id == id
-        for ask in one.requests
+    requests = [
+        request
+        for item in list_pending_items(visit.service, visit.council, language.zone)
+        if item.id == id
+        for request in item.requests
     ]
     return [
-        language.gettext(load_item_kinds()[ask.kind].says, words=ask.words)
-        for ask in asks
-        if load_item_kinds()[ask.kind].shown_on_page
+        language.gettext(load_item_kinds()[request.kind].says, words=request.words)
+        for request in requests
+        if load_item_kinds()[request.kind].shown_on_page
     ]
 
 
@@ -155,14 +154,18 @@ def describe_silent_members(visit: Visit, id: str) -> str | None:
     id: the id of an open ballot, proposal or motion.
     """
     language, council = get_reader(visit).language, visit.council
-    one = next((one for one in list_pending_items(visit.service, council, language.zone) if one.id == id), None)
-    if one is None or not one.decides or one.idle or council.head.forming or visit.me in one.participants:
+    item = next((item for item in list_pending_items(visit.service, council, language.zone) if item.id == id), None)
+    if item is None or not item.decides or item.idle or council.head.forming or visit.me in item.participants:
         return None
-    about = parse_operation_id(id)
-    texts = council.talk.proposals[about].versions if about in council.talk.proposals else ()
-    spoke = {council.membership_of(word) for on in (about, *texts) for word in council.talk.thread.get(on, ())}
-    silent = one.can.get("motion.assent", frozenset()) - one.answered - spoke - {visit.me}
-    names = sorted((visit.names.person(who).name for who in silent), key=str.casefold)
+    item_id = parse_operation_id(id)
+    versions = council.talk.proposals[item_id].versions if item_id in council.talk.proposals else ()
+    commenters = {
+        council.membership_of(comment)
+        for target in (item_id, *versions)
+        for comment in council.talk.thread.get(target, ())
+    }
+    silent = item.can.get("motion.assent", frozenset()) - item.answered - commenters - {visit.me}
+    names = sorted((visit.names.person(member).name for member in silent), key=str.casefold)
     if not names:
         return None
     if len(names) > _MAX_NAMES:
@@ -186,34 +189,33 @@ def is_recently_decided(visit: Visit, decided: int | None) -> bool:
     return decided is not None and decided > get_reader(visit).now - _DAY_MS
 
 
-def describe_pending(visit: Visit, one: TurnAnswer, reader: Reader) -> StatusText:
+def describe_pending(visit: Visit, item: TurnAnswer, reader: Reader) -> StatusText:
     """Describe in one sentence what the reader is asked to decide or do.
 
     If the decision is about members or rules, this is the question on its page.
 
-    one: the vote, question or task.
+    item: the vote, question or task.
     """
-    state = status.describe_pending_item(one, reader)
-    if one.kind == "seat" and _is_too_old(visit, parse_operation_id(one.id)):
-        words = reader.language.gettext(
-            "%(name)s wants to decide with us, but its version of Folkmoot is too old.", name=one.words
+    state = status.describe_pending_item(item, reader)
+    if item.kind == "seat" and _is_too_old(visit, parse_operation_id(item.id)):
+        text = reader.language.gettext(
+            "%(name)s wants to decide with us, but its version of Folkmoot is too old.", name=item.words
         )
-        return state._replace(words=words)
-    if one.kind != "motion":
+        return state._replace(words=text)
+    if item.kind != "motion":
         return state
-    moved = visit.council.motions[parse_operation_id(one.id)]
-    question = format_short_question(visit.council, visit.names, getattr(moved.body, "effect", None), reader.language)
+    motion = visit.council.motions[parse_operation_id(item.id)]
+    question = format_short_question(visit.council, visit.names, getattr(motion.body, "effect", None), reader.language)
     return state if question is None else state._replace(words=question)
 
 
 def _is_too_old(visit: Visit, child: bytes) -> bool:
-    """Return whether a council that wants to belong to this one uses a program that is too old for this council's
-    rules.
+    """Return whether a council that applies for a seat runs a program that is too old for this council's rules.
 
     child: the id of that council.
     """
-    waits = visit.service.seat_applications.list_waiting(visit.council)
-    link = next((one.link for one in waits if one.link.council == child), None)
+    applications = visit.service.seat_applications.list_waiting(visit.council)
+    link = next((application.link for application in applications if application.link.council == child), None)
     return link is not None and bool(list_missing_rules(visit.service, visit.council, link, visit.hall.local.network))
 
 

@@ -46,55 +46,59 @@ def apply_parent_result(visit: Visit, own_ballot: Ballot, result: ResultLine) ->
     is the one at which all member councils together cover the need. If no level does, the returned result has no
     amounts. `result` is unchanged while the parent council's ballot is open, or if there is none.
     """
-    for parent in visit.council.head.parents & visit.service.councils.keys():
-        there = visit.service.councils[parent]
-        for ballot in there.box.ballots.values():
-            if (came := counted(ballot)) and find_matching_ballot(
-                visit.service, there, ballot, visit.council
+    for parent_id in visit.council.head.parents & visit.service.councils.keys():
+        parent = visit.service.councils[parent_id]
+        for ballot in parent.box.ballots.values():
+            if (totals := counted(ballot)) and find_matching_ballot(
+                visit.service, parent, ballot, visit.council
             ) is own_ballot:
-                if any(one.enough is None for one in came):
+                if any(total.enough is None for total in totals):
                     return replace(result, given=[])
-                at = [one.enough or 0 for one in came]
-                given = [
-                    replace(one, enough=up, need=one.sums[up], short=0)
-                    for one, up in zip(result.given, at, strict=True)
+                levels = [total.enough or 0 for total in totals]
+                adjusted = [
+                    replace(total, enough=level, need=total.sums[level], short=0)
+                    for total, level in zip(result.given, levels, strict=True)
                 ]
-                return replace(result, given=given)
+                return replace(result, given=adjusted)
     return result
 
 
 def list_pledges(visit: Visit, ballot: Ballot) -> AmountsByName:
     """List the amounts that each current member has publicly pledged in a ballot, by name. Empty for secret votes."""
-    asked = find_pledge_question(ballot)
-    said = {} if asked is None else list_votes_by_member(ballot)
-    here = [
-        (visit.names.person(member).name, vote) for member, vote in said.items() if member in visit.council.head.members
+    question = find_pledge_question(ballot)
+    votes = {} if question is None else list_votes_by_member(ballot)
+    named_votes = [
+        (visit.names.person(member).name, vote)
+        for member, vote in votes.items()
+        if member in visit.council.head.members
     ]
-    return [] if asked is None else [(name, asked.to_amounts(vote)) for name, vote in sorted(here)]
+    return [] if question is None else [(name, question.to_amounts(vote)) for name, vote in sorted(named_votes)]
 
 
-def build_follow_up(visit: Visit, after: str, chosen: int = 0) -> FollowUpDraft | None:
+def build_follow_up(visit: Visit, ballot_id: str, chosen: int = 0) -> FollowUpDraft | None:
     """Draft the proposal or the new round that follows a pledge round, in which members said how much they can give.
 
     None if the ballot was not a pledge round.
 
-    after: the ballot's id.
+    ballot_id: the ballot's id.
     chosen: which of the suggested proposal texts to use, by index.
     """
-    found = ballots.get_ballot(visit.council, parse_operation_id(after))
-    asked = find_pledge_question(found)
-    if asked is None:
+    ballot = ballots.get_ballot(visit.council, parse_operation_id(ballot_id))
+    question = find_pledge_question(ballot)
+    if question is None:
         return None
-    it = ballots.build_ballot_line(visit.service, visit.council, visit.names, found)
-    needs = [f"{need.name} = {need.whole}" if need.name else str(need.whole) for need in asked.needs]
-    came = None if it.brief is None else apply_parent_result(visit, found, it.brief)
-    fitting = (
-        suggest_proposal_texts(came, list_pledges(visit, found), get_reader(visit).language)
-        if came is not None and came.given
+    line = ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot)
+    needs = [f"{need.name} = {need.whole}" if need.name else str(need.whole) for need in question.needs]
+    result = None if line.brief is None else apply_parent_result(visit, ballot, line.brief)
+    texts = (
+        suggest_proposal_texts(result, list_pledges(visit, ballot), get_reader(visit).language)
+        if result is not None and result.given
         else [""]
     )
-    about = attachment_text(visit.service, visit.council, found.id, found.body.text) or ""
-    return FollowUpDraft(it.title or "", needs, asked.shares, fitting[min(max(chosen, 0), len(fitting) - 1)], about)
+    description = attachment_text(visit.service, visit.council, ballot.id, ballot.body.text) or ""
+    return FollowUpDraft(
+        line.title or "", needs, question.shares, texts[min(max(chosen, 0), len(texts) - 1)], description
+    )
 
 
 def build_own_share(visit: Visit, parent_ballot: str) -> FollowUpDraft | None:
@@ -103,14 +107,14 @@ def build_own_share(visit: Visit, parent_ballot: str) -> FollowUpDraft | None:
     The draft asks for an equal share of the parent council's needs. None if the ballot with the id `parent_ballot` does
     not ask for pledges.
     """
-    there, found = get_parent_ballot(visit, parent_ballot)
-    asked = find_pledge_question(found)
-    if asked is None:
+    parent, ballot = get_parent_ballot(visit, parent_ballot)
+    question = find_pledge_question(ballot)
+    if question is None:
         return None
-    parts = [(need.name, need.each(len(found.roll))) for need in asked.needs]
+    parts = [(need.name, need.each(len(ballot.roll))) for need in question.needs]
     needs = [f"{name} = {part}" if name else str(part) for name, part in parts]
-    about = attachment_text(visit.service, there, found.id, found.body.text) or ""
-    return FollowUpDraft(ballots.find_ballot_title(visit.service, there, found) or "", needs, None, "", about)
+    description = attachment_text(visit.service, parent, ballot.id, ballot.body.text) or ""
+    return FollowUpDraft(ballots.find_ballot_title(visit.service, parent, ballot) or "", needs, None, "", description)
 
 
 class ChildRound(NamedTuple):
@@ -131,13 +135,15 @@ def find_child_round(visit: Visit, ballot: Ballot, child: bytes) -> ChildRound |
 
     None if `ballot` does not ask for pledges, or if this node does not have the member council's log.
     """
-    wanted, council = find_pledge_question(ballot), visit.service.councils.get(child)
-    if wanted is None or council is None:
+    question, council = find_pledge_question(ballot), visit.service.councils.get(child)
+    if question is None or council is None:
         return None
-    own = find_matching_ballot(visit.service, visit.council, ballot, council)
-    ours = None if own is None else sum_own_pledges(visit.service, council, own, wanted)
+    own_ballot = find_matching_ballot(visit.service, visit.council, ballot, council)
+    sums = None if own_ballot is None else sum_own_pledges(visit.service, council, own_ballot, question)
     return ChildRound(
-        f"/c/{format_operation_id(council.id)}", None if own is None else format_operation_id(own.id), ours
+        f"/c/{format_operation_id(council.id)}",
+        None if own_ballot is None else format_operation_id(own_ballot.id),
+        sums,
     )
 
 
@@ -146,9 +152,9 @@ def find_parent_ballot_path(visit: Visit, own_ballot: Ballot) -> str | None:
 
     On that page, this council answers through its delegate. None if no such round is open.
     """
-    for parent in visit.council.head.parents & visit.service.councils.keys():
-        there = visit.service.councils[parent]
-        for ballot in there.box.running.values():
-            if find_matching_ballot(visit.service, there, ballot, visit.council) is own_ballot:
+    for parent_id in visit.council.head.parents & visit.service.councils.keys():
+        parent = visit.service.councils[parent_id]
+        for ballot in parent.box.running.values():
+            if find_matching_ballot(visit.service, parent, ballot, visit.council) is own_ballot:
                 return f"{visit.path}/asked/{format_operation_id(ballot.id)}"
     return None

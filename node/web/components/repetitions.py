@@ -68,12 +68,10 @@ def find_proposal_repetition(visit: Visit, proposal: ProposalAnswer, *, is_rule:
         or (is_rule and proposal.adopted is not None)
     ):
         return None
-    version = _find_text(visit, visit.council.talk.proposals[parse_operation_id(proposal.proposal)])
-    found: tuple[str, str] | None = features.find_in_features(
-        faults, "pages", "find_repetition_link", visit, version.id
-    )
-    if found is not None:
-        return found[0], f"{visit.path}/{found[1]}"
+    version = _get_current_version(visit, visit.council.talk.proposals[parse_operation_id(proposal.proposal)])
+    link: tuple[str, str] | None = features.find_in_features(faults, "pages", "find_repetition_link", visit, version.id)
+    if link is not None:
+        return link[0], f"{visit.path}/{link[1]}"
     if any(features.collect_from_features(faults, "pages", "list_openable_files", visit, version.id)):
         return None
     return language.gettext("Propose the same again"), f"{visit.path}/new?what=proposal&again={proposal.proposal}"
@@ -83,17 +81,19 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
     """Return the initial content of the form that repeats an earlier vote or proposal, whose id is `id`."""
     proposal = visit.council.talk.proposals.get(parse_operation_id(id))
     if proposal is not None:
-        text = _find_text(visit, proposal)
-        title = proposal_title(visit.service, visit.council, proposal, text) or ""
-        written = attachment_text(visit.service, visit.council, text.id, text.body.text) or ""
-        return FormDefaults(title, "" if written == title else written)
-    found = ballots.get_ballot(visit.council, parse_operation_id(id))
-    it = ballots.build_ballot_answer(visit.service, visit.council, found)
-    costs, budget = it.question.settings.get("costs"), it.question.settings.get("budget", "")
-    options = it.question.options
+        version = _get_current_version(visit, proposal)
+        title = proposal_title(visit.service, visit.council, proposal, version) or ""
+        text = attachment_text(visit.service, visit.council, version.id, version.body.text) or ""
+        return FormDefaults(title, "" if text == title else text)
+    ballot = ballots.get_ballot(visit.council, parse_operation_id(id))
+    answer = ballots.build_ballot_answer(visit.service, visit.council, ballot)
+    costs, budget = answer.question.settings.get("costs"), answer.question.settings.get("budget", "")
+    options = answer.question.options
     lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
-    sees = "secret" if it.secret else "hidden" if it.hidden else ""
-    return FormDefaults(it.title or "", it.text or "", "\n".join(lines), it.question.rule, str(budget), sees)
+    visibility = "secret" if answer.secret else "hidden" if answer.hidden else ""
+    return FormDefaults(
+        answer.title or "", answer.text or "", "\n".join(lines), answer.question.rule, str(budget), visibility
+    )
 
 
 def find_repeated_files(visit: Visit, id: str) -> RepeatedFiles:
@@ -107,12 +107,12 @@ def find_repeated_files(visit: Visit, id: str) -> RepeatedFiles:
     if proposal is None:
         ballot = parse_operation_id(id)
         return RepeatedFiles(id, list_ballot_files(visit.service, visit.council, ballot))
-    text = _find_text(visit, proposal)
-    files = list_attached_files(visit.service, visit.council, text.id, text.body.files or ())
-    return RepeatedFiles(format_operation_id(text.id), files)
+    version = _get_current_version(visit, proposal)
+    files = list_attached_files(visit.service, visit.council, version.id, version.body.files or ())
+    return RepeatedFiles(format_operation_id(version.id), files)
 
 
-def _find_text(visit: Visit, proposal: Proposal) -> Version:
+def _get_current_version(visit: Visit, proposal: Proposal) -> Version:
     """Return the adopted version of a proposal, or else the latest one."""
     adopted = visit.council.head.adopted.get(proposal.id)
     if adopted is not None and adopted.version in proposal.versions:

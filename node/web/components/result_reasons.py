@@ -17,9 +17,10 @@ from protocol.counting.rules import COUNTING_RULES
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id, parse_operation_id
 
-_OWN_PAGES: Final = frozenset({"adopt", "decision", "lapse"})
-"""The kinds of changes by a vote that its result page does not describe in a sentence, since the text has a page of its
-own, or there is no change.
+_UNDESCRIBED_EFFECTS: Final = frozenset({"adopt", "decision", "lapse"})
+"""The kinds of effects that a vote's result page does not describe in a sentence.
+
+Either the adopted text has a page of its own, or nothing changes.
 """
 
 
@@ -39,7 +40,7 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
     """
     assert answer.result is not None
     language, result = get_reader(visit).language, answer.result.result
-    if not _has_money(answer):
+    if not _is_budget_result(answer):
         reasons, wishes = describe_threshold(answer.question, result, language), {}
     else:
         reasons = [describe_shares(answer.question, answer.result.voted, language)]
@@ -47,44 +48,44 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
     return {"reasons": reasons, "wishes": wishes, "steps": _list_next_steps(visit, ballot, answer)}
 
 
-def _has_money(it: BallotAnswer) -> bool:
+def _is_budget_result(answer: BallotAnswer) -> bool:
     """Return whether a vote distributed a budget, and the result has its figures."""
-    rounds = ((it.result and it.result.result) or {}).get("rounds") or [{"digest": ""}]
-    return COUNTING_RULES[it.question.rule].takes is BudgetElection and "digest" not in rounds[0]
+    rounds = ((answer.result and answer.result.result) or {}).get("rounds") or [{"digest": ""}]
+    return COUNTING_RULES[answer.question.rule].takes is BudgetElection and "digest" not in rounds[0]
 
 
-def _list_choices(it: BallotAnswer) -> list[Any]:
+def _list_choices(answer: BallotAnswer) -> list[Any]:
     """List the choices of all voters whose votes were counted."""
-    if it.result is not None and it.result.votes is not None:
-        return it.result.votes
-    return [one.cast.choice for one in it.votes if one.cast is not None and one.cast.counted]
+    if answer.result is not None and answer.result.votes is not None:
+        return answer.result.votes
+    return [vote.cast.choice for vote in answer.votes if vote.cast is not None and vote.cast.counted]
 
 
-def _list_next_steps(visit: Visit, found: Ballot, it: BallotAnswer) -> list[NextStep]:
-    language, came, council = get_reader(visit).language, it.brief, visit.council
-    assert it.result is not None
-    assert came is not None
-    if came.withdrawn is not None or it.question.round:
+def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:
+    language, summary, council = get_reader(visit).language, answer.brief, visit.council
+    assert answer.result is not None
+    assert summary is not None
+    if summary.withdrawn is not None or answer.question.round:
         return []
-    if came.outcome != "decided":
-        return _list_repetitions(visit, found, it)
+    if summary.outcome != "decided":
+        return _list_repetitions(visit, ballot, answer)
     steps = []
-    if found.adopts is not None and came.adopted:
-        text = format_operation_id(council.talk.proposal_of[found.adopts])
-        steps.append(NextStep("", language.gettext("Read what we decided"), f"{visit.path}/p/{text}"))
-    taken = next((council.settled[id][1] for id in sorted(found.certificates) if id in council.settled), None)
-    if taken is not None and taken["kind"] not in _OWN_PAGES:
-        words = capitalize(describe_effect(visit.service, council, visit.names, taken), language)
-        steps.append(NextStep(f"{words}."))
-    elif came.persons and came.elected and found.body.effect is None:
-        steps.append(_build_task_step(visit, found, came.elected))
-    if _has_money(it) and list_affordable_options(it.question, it.result.result or {}):
-        left = language.number(get_money_left(it.question, it.result.result or {}))
+    if ballot.adopts is not None and summary.adopted:
+        proposal_id = format_operation_id(council.talk.proposal_of[ballot.adopts])
+        steps.append(NextStep("", language.gettext("Read what we decided"), f"{visit.path}/p/{proposal_id}"))
+    effect = next((council.settled[id][1] for id in sorted(ballot.certificates) if id in council.settled), None)
+    if effect is not None and effect["kind"] not in _UNDESCRIBED_EFFECTS:
+        sentence = capitalize(describe_effect(visit.service, council, visit.names, effect), language)
+        steps.append(NextStep(f"{sentence}."))
+    elif summary.persons and summary.elected and ballot.body.effect is None:
+        steps.append(_build_task_step(visit, ballot, summary.elected))
+    if _is_budget_result(answer) and list_affordable_options(answer.question, answer.result.result or {}):
+        left = language.number(get_money_left(answer.question, answer.result.result or {}))
         steps.append(
             NextStep(
                 language.gettext("%(left)s is left.", left=left),
                 language.gettext("Ask what we do with it"),
-                f"{visit.path}/new?what=vote&rest={it.ballot}",
+                f"{visit.path}/new?what=vote&rest={answer.ballot}",
             )
         )
     return steps
@@ -109,12 +110,12 @@ def _build_task_step(visit: Visit, ballot: Ballot, elected: list[str]) -> NextSt
     elected: the names of the winners.
     """
     language, names = get_reader(visit).language, {name.casefold() for name in elected}
-    chosen = [one for one in ballot.roll if visit.names.person(one).name.casefold() in names]
-    who = "&".join(f"who={format_operation_id(one)}" for one in chosen)
+    winners = [member for member in ballot.roll if visit.names.person(member).name.casefold() in names]
+    query = "&".join(f"who={format_operation_id(member)}" for member in winners)
     return NextStep(
         language.gettext("This vote alone gives no one a task. Ask the others to agree to that."),
         language.gettext("Make it official"),
-        f"{visit.path}/tasks?{who}",
+        f"{visit.path}/tasks?{query}",
     )
 
 
@@ -123,15 +124,15 @@ def prefill_rest(visit: Visit, id: str) -> FormDefaults:
 
     id: the id of the budget vote.
     """
-    language, it = get_reader(visit).language, _get_answer(visit, id)
-    if it.result is None or not _has_money(it):
+    language, answer = get_reader(visit).language, _get_answer(visit, id)
+    if answer.result is None or not _is_budget_result(answer):
         raise Malformed("ballot", "This vote has no money left over.")
-    left = language.number(get_money_left(it.question, it.result.result or {}))
-    options = list_affordable_options(it.question, it.result.result or {})
+    left = language.number(get_money_left(answer.question, answer.result.result or {}))
+    options = list_affordable_options(answer.question, answer.result.result or {})
     lines = [*(f"{name} ({language.number(cost)})" for name, cost in options), language.gettext("Keep the money")]
     return FormDefaults(language.gettext("What do we do with the remaining %(left)s?", left=left), "", "\n".join(lines))
 
 
 def _get_answer(visit: Visit, id: str) -> BallotAnswer:
-    found = ballots.get_ballot(visit.council, parse_operation_id(id))
-    return ballots.build_ballot_answer(visit.service, visit.council, found)
+    ballot = ballots.get_ballot(visit.council, parse_operation_id(id))
+    return ballots.build_ballot_answer(visit.service, visit.council, ballot)

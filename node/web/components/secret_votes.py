@@ -72,17 +72,17 @@ def get_secrecy_options(visit: Visit) -> SecrecyOptions:
         return SecrecyOptions(None, None)
     secrecy = build_secrecy_answer(visit.service, council, get_reader(visit).language)
     if not secrecy.ready:
-        decided = secrecy.on or SECRET_RULES in council.coming().charter.rules
+        is_decided = secrecy.on or SECRET_RULES in council.coming().charter.rules
         return SecrecyOptions(
-            secrecy, None if decided else build_rules_offer(visit, [*council.coming().charter.rules, SECRET_RULES])
+            secrecy, None if is_decided else build_rules_offer(visit, [*council.coming().charter.rules, SECRET_RULES])
         )
-    who, language = (secrecy.openers, secrecy.needed), get_reader(visit).language
+    quorum, language = (secrecy.openers, secrecy.needed), get_reader(visit).language
     return SecrecyOptions(
         secrecy,
         None,
-        format_secrecy_option(*who, language),
-        find_sole_observer(*who),
-        describe_opening_quorum(*who, language),
+        format_secrecy_option(*quorum, language),
+        find_sole_observer(*quorum),
+        describe_opening_quorum(*quorum, language),
     )
 
 
@@ -114,37 +114,37 @@ def _find_blocker(tellers: Sequence[ListedNode], rules: Sequence[str], needed: i
 
     needed: how many tellers have to sign.
     """
-    if old := list_outdated_nodes(tellers, rules):
+    if outdated := list_outdated_nodes(tellers, rules):
         return language.gettext(
             "The version of Folkmoot used by %(people)s is too old for this, and nothing could be decided any more. The latest version has to be installed there first.",
-            people=_format_administrators(old, language),
+            people=_format_administrators(outdated, language),
         )
-    away = list_unknown_nodes(tellers)
-    if len(tellers) - len(away) < needed:
+    unknown = list_unknown_nodes(tellers)
+    if len(tellers) - len(unknown) < needed:
         return language.gettext(
             "The version of Folkmoot used by %(people)s may be too old for this: it has not been online for a while. Check again when it is.",
-            people=_format_administrators(away, language),
+            people=_format_administrators(unknown, language),
         )
     return None
 
 
 def _list_outdated_nodes(nodes: Sequence[ListedNode], rules: Sequence[str], language: Language) -> list[str]:
-    told = []
-    if old := list_outdated_nodes(nodes, rules):
-        told.append(
+    warnings = []
+    if outdated := list_outdated_nodes(nodes, rules):
+        warnings.append(
             language.gettext(
                 "The version of Folkmoot used by %(people)s is too old for this: it will get nothing new from us until the latest version is installed there.",
-                people=_format_administrators(old, language),
+                people=_format_administrators(outdated, language),
             )
         )
-    if away := list_unknown_nodes(nodes):
-        told.append(
+    if unknown := list_unknown_nodes(nodes):
+        warnings.append(
             language.gettext(
                 "The version of Folkmoot used by %(people)s may be too old for this: it has not been online for a while.",
-                people=_format_administrators(away, language),
+                people=_format_administrators(unknown, language),
             )
         )
-    return told
+    return warnings
 
 
 def _format_administrators(nodes: Sequence[ListedNode], language: Language) -> str:

@@ -41,7 +41,9 @@ def build_affected_section(statements: Sequence[TouchAnswer], on: str | None, re
     statements: what these members wrote. Those who gave no reason are only named in the summary sentence.
     on: the id of the version or ballot that the reader is asked about, None if no one is asked.
     """
-    mine = next((one for one in statements if one.member.membership == reader.me), None)
-    others = [one for one in statements if one is not mine]
-    written = [one for one in others if one.text is not None]
-    return AffectedSection(describe_affected(others, reader), written[:_MAX_SHOWN], written[_MAX_SHOWN:], mine, on)
+    own_statement = next((statement for statement in statements if statement.member.membership == reader.me), None)
+    others = [statement for statement in statements if statement is not own_statement]
+    with_text = [statement for statement in others if statement.text is not None]
+    return AffectedSection(
+        describe_affected(others, reader), with_text[:_MAX_SHOWN], with_text[_MAX_SHOWN:], own_statement, on
+    )

@@ -85,16 +85,19 @@ class MotionReference(msgspec.Struct, frozen=True):
 
 def _get_last_seen(local: NodeContext, council: Council) -> dict[bytes, int | None]:
     """Return when each teller was last reached, in ms, by its key. None for those that can be reached now."""
-    seen = {one.peer: one.seen for one in local.network.list_known_peers()}
-    there = {
+    seen = {peer.peer: peer.seen for peer in local.network.list_known_peers()}
+    reachable = {
         local.service.node,
         *local.network.list_connected_peers(),
     } - local.service.peer_branches.list_refusing_peers(council.id)
-    away = {one.node for one in council.head.tellers} - there
-    if not away:
-        return dict.fromkeys((one.node for one in council.head.tellers), None)
+    offline = {teller.node for teller in council.head.tellers} - reachable
+    if not offline:
+        return dict.fromkeys((teller.node for teller in council.head.tellers), None)
     latest = signed_at(local.service, council, council.branch.links[-1].operation)
-    return {one.node: (seen.get(one.node) or latest) if one.node in away else None for one in council.head.tellers}
+    return {
+        teller.node: (seen.get(teller.node) or latest) if teller.node in offline else None
+        for teller in council.head.tellers
+    }
 
 
 def find_silence_start(local: NodeContext, council: Council) -> int | None:
@@ -103,31 +106,31 @@ def find_silence_start(local: NodeContext, council: Council) -> int | None:
     None if enough are reachable now, or if the outage has lasted less than a day. This grace period does not apply to a
     subgroup that has moved to this computer with its council.
     """
-    heard = _get_last_seen(local, council)
-    lacking = council.head.charter.profile().q - sum(at is None for at in heard.values())
+    last_seen = _get_last_seen(local, council)
+    lacking = council.head.charter.profile().q - sum(seen_at is None for seen_at in last_seen.values())
     if lacking <= 0:
         return None
-    since = sorted((at for at in heard.values() if at is not None), reverse=True)[lacking - 1]
+    since = sorted((seen_at for seen_at in last_seen.values() if seen_at is not None), reverse=True)[lacking - 1]
     return since if local.clock() - since >= _SILENCE_MS or has_lost_its_server(local.service, council) else None
 
 
 def list_teller_status(local: NodeContext, council: Council, names: PeopleNames) -> list[TellerStatus]:
     """List the tellers of a council, and whether each of them can be reached."""
-    heard = _get_last_seen(local, council)
-    found = []
-    for one in council.head.tellers:
-        left, at = find_former_administrator(council, one.node), heard[one.node]
-        found.append(
+    last_seen = _get_last_seen(local, council)
+    statuses = []
+    for teller in council.head.tellers:
+        former, seen_at = find_former_administrator(council, teller.node), last_seen[teller.node]
+        statuses.append(
             TellerStatus(
-                names.computer(one.node),
-                names.administrator(one.node),
-                one.node == local.service.node,
-                at is None,
-                at if at is not None and local.clock() - at >= _SILENCE_MS else None,
-                None if left is None else names.person(left.whose).name,
+                names.computer(teller.node),
+                names.administrator(teller.node),
+                teller.node == local.service.node,
+                seen_at is None,
+                seen_at if seen_at is not None and local.clock() - seen_at >= _SILENCE_MS else None,
+                None if former is None else names.person(former.whose).name,
             )
         )
-    return found
+    return statuses
 
 
 def describe_silence(visit: Visit, language: Language) -> str | None:
@@ -152,11 +155,11 @@ def describe_parent_silence(visit: Visit, parent: bytes, language: Language) -> 
 
     The notice says when they were last online. None while enough of them can be reached.
     """
-    there = visit.service.councils.get(parent)
+    council = visit.service.councils.get(parent)
     since = (
         None
-        if there is None or find_seat(there, visit.council.id) is None
-        else find_silence_start(visit.hall.local, there)
+        if council is None or find_seat(council, visit.council.id) is None
+        else find_silence_start(visit.hall.local, council)
     )
     if since is None:
         return None
@@ -173,15 +176,17 @@ def list_silent_parents(visit: Visit, language: Language) -> list[tuple[str, str
     The path leads to the page for choosing another such computer. It is None unless the reader is this council's
     delegate in that parent council.
     """
-    speaks: dict[bytes, str] = {one.council.id: f"{one.path}/computers" for one in list_parent_visits(visit)}
-    found = [(id, describe_parent_silence(visit, id, language)) for id in sorted(visit.council.head.parents)]
-    return [(words, speaks.get(id)) for id, words in found if words is not None]
+    paths: dict[bytes, str] = {
+        parent_visit.council.id: f"{parent_visit.path}/computers" for parent_visit in list_parent_visits(visit)
+    }
+    warnings = [(id, describe_parent_silence(visit, id, language)) for id in sorted(visit.council.head.parents)]
+    return [(warning, paths.get(id)) for id, warning in warnings if warning is not None]
 
 
 def list_leaving_warnings(visit: Visit, parent: bytes) -> list[str]:
     """Return a warning if one of our computers counts votes for the parent council that this council wants to leave."""
-    there, ours = visit.service.councils.get(parent), {visit.service.node, *visit.council.head.listed()}
-    if there is None or not any(one.node in ours for one in there.head.tellers):
+    council, own_nodes = visit.service.councils.get(parent), {visit.service.node, *visit.council.head.listed()}
+    if council is None or not any(teller.node in own_nodes for teller in council.head.tellers):
         return []
     language = get_reader(visit).language
     return [
@@ -199,32 +204,32 @@ def list_replacement_warnings(visit: Visit) -> list[str]:
     """
     if find_silence_start(visit.hall.local, visit.council) is None:
         return []
-    language, of = get_reader(visit).language, len(visit.council.head.members)
-    lost = [
+    language, total = get_reader(visit).language, len(visit.council.head.members)
+    lost_titles = [
         capitalize(title)
-        for one in list_open_votes(visit.council)
-        if (title := find_ballot_title(visit.service, visit.council, one))
+        for ballot in list_open_votes(visit.council)
+        if (title := find_ballot_title(visit.service, visit.council, ballot))
     ]
     return [
         language.gettext(
             "The server no longer counts this group’s votes. Once %(needed)s of %(of)s agree, it is replaced.",
-            needed=-(-2 * of // 3),
-            of=of,
+            needed=-(-2 * total // 3),
+            of=total,
         )
         if has_lost_its_server(visit.service, visit.council)
         else language.gettext(
             "The previous one has been offline for a long time, so no one waits for it: once %(needed)s of %(of)s agree, it is replaced.",
-            needed=-(-2 * of // 3),
-            of=of,
+            needed=-(-2 * total // 3),
+            of=total,
         ),
         *(
             [
                 language.gettext(
                     "These votes will then have no result, and will have to be held again: %(titles)s.",
-                    titles=language.format_list(lost),
+                    titles=language.format_list(lost_titles),
                 )
             ]
-            if lost
+            if lost_titles
             else []
         ),
     ]
@@ -235,17 +240,19 @@ def can_become_teller(local: NodeContext, council: Council) -> bool:
 
     It must receive everything in the council, and not be a teller already.
     """
-    return council.entitled(local.service.node) and all(one.key != local.service.teller for one in council.head.tellers)
+    return council.entitled(local.service.node) and all(
+        teller.key != local.service.teller for teller in council.head.tellers
+    )
 
 
 def build_teller_change(local: NodeContext, council: Council) -> TellersChange:
     """Return the change to which members have to agree so that this computer becomes the only teller."""
-    ours = build_key_proofs(local, council.id)
+    proofs = build_key_proofs(local, council.id)
     keys = TellerKeys(
-        bytes.fromhex(ours.teller),
-        bytes.fromhex(ours.node),
-        bytes.fromhex(ours.teller_possession),
-        ours.addresses or None,
+        bytes.fromhex(proofs.teller),
+        bytes.fromhex(proofs.node),
+        bytes.fromhex(proofs.teller_possession),
+        proofs.addresses or None,
     )
     return TellersChange(_SINGLE_TELLER_PROFILE, [keys], council.head.tellers_digest())
 
@@ -277,14 +284,14 @@ def offer_as_teller(visit: VisitDependency) -> TellerOffer:
     if not can_become_teller(visit.hall.local, visit.council):
         raise AccessDenied
     effect = build_teller_change(visit.hall.local, visit.council)
-    (ours,) = effect.tellers
+    (keys,) = effect.tellers
     return TellerOffer(
         find_teller_motion(visit) or "",
         effect.profile,
-        ours.key.hex(),
-        ours.node.hex(),
-        ours.possession.hex(),
-        list(ours.addresses or ()),
+        keys.key.hex(),
+        keys.node.hex(),
+        keys.possession.hex(),
+        list(keys.addresses or ()),
         effect.replaces.hex(),
     )
 
@@ -303,15 +310,15 @@ def become_administrator(visit: VisitDependency) -> NodeKeyProof:
     member = visit.council.head.members[visit.me]
     if member.seat is not None or find_former_administrator(visit.council, visit.hall.local.service.node) is None:
         raise AccessDenied
-    ours = build_key_proofs(visit.hall.local, visit.me)
-    return NodeKeyProof(ours.node, ours.node_possession, ours.addresses)
+    proofs = build_key_proofs(visit.hall.local, visit.me)
+    return NodeKeyProof(proofs.node, proofs.node_possession, proofs.addresses)
 
 
 def find_teller_motion(visit: Visit) -> str | None:
     """Return the id of an open motion that would make this computer a teller (one that counts votes), or None."""
-    ours = visit.hall.local.service.teller
+    own_key = visit.hall.local.service.teller
     for motion in visit.council.pending().motions.values():
-        if isinstance(motion.effect, TellersChange) and ours in {one.key for one in motion.effect.tellers}:
+        if isinstance(motion.effect, TellersChange) and own_key in {teller.key for teller in motion.effect.tellers}:
             return format_operation_id(motion.id)
     return None
 
@@ -325,45 +332,45 @@ def get_signing_step(visit: VisitDependency, data: JSONBody[MotionReference]) ->
     return _find_signing_step(visit, parse_operation_id(data.motion))
 
 
-def is_signing_unfinished(visit: Visit, motion: bytes) -> bool:
+def is_signing_unfinished(visit: Visit, motion_id: bytes) -> bool:
     """Return whether the reader has agreed to a motion to replace offline tellers, but their phone has more to sign.
 
     Agreeing takes several signatures, which the phone sends one after the other. Some are missing if the connection
     breaks, or this computer stops, in between.
     """
-    found = visit.council.pending().motions.get(motion)
-    if found is None or visit.me not in visit.council.count(found).yes:
+    motion = visit.council.pending().motions.get(motion_id)
+    if motion is None or visit.me not in visit.council.count(motion).yes:
         return False
-    return _find_signing_step(visit, motion) != SigningStep()
+    return _find_signing_step(visit, motion_id) != SigningStep()
 
 
-def _find_signing_step(visit: Visit, motion: bytes) -> SigningStep:
+def _find_signing_step(visit: Visit, motion_id: bytes) -> SigningStep:
     council = visit.council
-    found = council.motions.get(motion)
-    effect = found.body.effect if found is not None and isinstance(found.body, Move) else None
+    motion = council.motions.get(motion_id)
+    effect = motion.body.effect if motion is not None and isinstance(motion.body, Move) else None
     if not isinstance(effect, TellersChange) or find_silence_start(visit.hall.local, council) is None:
         return SigningStep()
-    wanted = sorted(format_node_key(one.node) for one in effect.tellers)
-    offered = [
-        one
-        for one in list_replacements(visit.service, council)
-        if one.state == "open" and sorted(one.tellers) == wanted
+    wanted = sorted(format_node_key(teller.node) for teller in effect.tellers)
+    offers = [
+        offer
+        for offer in list_replacements(visit.service, council)
+        if offer.state == "open" and sorted(offer.tellers) == wanted
     ]
-    if not offered:
-        made = council.compose_replacement(effect)
-        return SigningStep() if isinstance(made, Refusal) else SigningStep(record=made.data.hex())
-    best = max(offered, key=lambda one: (one.signed, one.offer))
-    if all(one.member.membership != format_operation_id(visit.me) for one in best.signatures):
+    if not offers:
+        composed = council.compose_replacement(effect)
+        return SigningStep() if isinstance(composed, Refusal) else SigningStep(record=composed.data.hex())
+    best = max(offers, key=lambda offer: (offer.signed, offer.offer))
+    if all(entry.member.membership != format_operation_id(visit.me) for entry in best.signatures):
         return SigningStep(offer=best.offer, digest=best.digest)
     if best.signed < best.needed:
         return SigningStep()
     record = decode(best.record, MAX_PARTS)
-    signatures = [(bytes(parse_did_key(one.device)), bytes.fromhex(one.signature)) for one in best.signatures]
+    signatures = [(bytes(parse_did_key(entry.device)), bytes.fromhex(entry.signature)) for entry in best.signatures]
     return SigningStep(
         record=best.record.hex(),
         number=record["number"],
         signatures=pack_signatures(0, signatures).hex(),
-        deps=[format_operation_id(one) for one in record["basis"]],
+        deps=[format_operation_id(dep) for dep in record["basis"]],
         depth=best.depth,
     )
 

@@ -15,8 +15,8 @@ def build_health_route(find_problems: Callable[[], Sequence[str]]) -> Any:
     @get("/health", sync_to_thread=False)
     def show_health() -> Response[str]:
         """Answer 200 if everything is fine, and otherwise 503 with the most urgent problem."""
-        found = find_problems()
-        text, status = (found[0], 503) if found else ("Everything is fine.", 200)
+        problems = find_problems()
+        text, status = (problems[0], 503) if problems else ("Everything is fine.", 200)
         return Response(f"{text}\n", status_code=status, media_type=MediaType.TEXT)
 
     return show_health

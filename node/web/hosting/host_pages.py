@@ -39,18 +39,18 @@ def build_host_application(
     find_alarms: returns the server's problems in sentences, the most urgent first.
     is_paused: returns whether all hosted councils are closed for now.
     """
-    start = build_start_application(
+    start_app = build_start_application(
         create_room, notice, is_start_secret, [build_health_route(find_alarms), build_notice_route(notice)]
     )
-    unavailable = cast("Application", _build_unavailable_app(notice, is_paused))
+    unavailable_app = cast("Application", _build_unavailable_app(notice, is_paused))
 
-    async def answer(scope: Scope, receive: Receive, send: Send) -> None:
+    async def app(scope: Scope, receive: Receive, send: Send) -> None:
         hosts = [value.decode("latin-1").lower() for name, value in scope.get("headers", ()) if name == b"host"]
         if scope["type"] != "http" or [host.partition(":")[0] for host in hosts] == [domain]:
-            return await start(scope, receive, send)
-        return await RequestGuard(unavailable, HallAddress("".join(hosts)))(scope, receive, send)
+            return await start_app(scope, receive, send)
+        return await RequestGuard(unavailable_app, HallAddress("".join(hosts)))(scope, receive, send)
 
-    return answer
+    return app
 
 
 def _build_unavailable_app(notice: HostNotice, is_paused: Callable[[], bool]) -> Litestar:
@@ -58,8 +58,8 @@ def _build_unavailable_app(notice: HostNotice, is_paused: Callable[[], bool]) ->
     def show_unavailable_room(request: Request[Any, Any, Any], path: FromPath[str] = "") -> Response[str]:
         """Say that the council at this address cannot be opened, without any details about it."""
         language = load_language(parse_accept_language(request.headers.get("accept-language", "")))
-        soon = is_paused()
-        html = render_host_page(language, notice, "unavailable_council.html", soon=soon)
-        return Response(html, status_code=_UNAVAILABLE if soon else _GONE, media_type=MediaType.HTML)
+        is_temporary = is_paused()
+        html = render_host_page(language, notice, "unavailable_council.html", soon=is_temporary)
+        return Response(html, status_code=_UNAVAILABLE if is_temporary else _GONE, media_type=MediaType.HTML)
 
     return Litestar([show_unavailable_room, serve_static_file], openapi_config=None, logging_config=None)

@@ -21,17 +21,17 @@ class StartLimit:
     A client is identified by its IP address, or by the pseudonym (client token) that a gateway sends in its place.
     """
 
-    def __init__(self, steady: Callable[[], float] = time.monotonic) -> None:
-        self._steady = steady
-        self._since = steady()
-        self._started: Counter[str] = Counter()
+    def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
+        self._steady = clock
+        self._window_start = clock()
+        self._counts: Counter[str] = Counter()
 
     def count_start(self, client: str) -> None:
         """Record that a client starts a council. Raise `Refused` if it has reached its limit for this hour."""
         now = self._steady()
-        if now - self._since >= _HOUR:
-            self._since = now
-            self._started.clear()
-        if self._started[client] >= _MAX_STARTS:
+        if now - self._window_start >= _HOUR:
+            self._window_start = now
+            self._counts.clear()
+        if self._counts[client] >= _MAX_STARTS:
             raise Refused("host-often", "Too many councils were started from this connection. Try again in an hour.")
-        self._started[client] += 1
+        self._counts[client] += 1

@@ -78,13 +78,13 @@ def build_start_application(
         logging_config=None,
     )
 
-    async def answer(scope: Scope, receive: Receive, send: Send) -> None:
-        # There is nothing to protect from a page that poses as this address, so each `Host` is its own.
+    async def guarded_app(scope: Scope, receive: Receive, send: Send) -> None:
+        # Any `Host` header is accepted, since a page that poses as this address could gain nothing.
         hosts = [value for name, value in scope.get("headers", ()) if name == b"host"]
         address = HallAddress(b"".join(hosts).decode("latin-1").lower())
         await RequestGuard(cast("Application", app), address)(scope, receive, send)
 
-    return answer
+    return guarded_app
 
 
 def _get_language(request: Request[Any, Any, Any]) -> Language:
@@ -96,8 +96,8 @@ def _render(request: Request[Any, Any, Any], notice: HostNotice, *, invited: boo
     return Response(html, media_type=MediaType.HTML)
 
 
-def _handle_refusal(request: Request[Any, Any, Any], why: Refused) -> Response[Any]:
-    return build_refusal_response(400, why.rule, _get_language(request))
+def _handle_refusal(request: Request[Any, Any, Any], error: Refused) -> Response[Any]:
+    return build_refusal_response(400, error.rule, _get_language(request))
 
 
 def _handle_http_error(request: Request[Any, Any, Any], error: HTTPException) -> Response[Any]:

@@ -43,24 +43,26 @@ def list_calendar_events(
     These are votes that she has not cast, meetings, her assignments and shifts, and decisions to look at again. What
     she has completed is left out.
     """
-    places = [(council, me), *list_delegate_seats(service, council, me)]
-    for turn in [one for place, voice in places for one in list_votes_to_cast(service, place, voice)]:
-        called = turn.title or language.gettext("A vote")
+    memberships = [(council, me), *list_delegate_seats(service, council, me)]
+    for item in [
+        item for voting_council, voter in memberships for item in list_votes_to_cast(service, voting_council, voter)
+    ]:
+        title = item.title or language.gettext("A vote")
         yield CalendarEvent(
-            parse_operation_id(turn.id), "vote", language.gettext("Vote ends: %(title)s", title=called), at=turn.until
+            parse_operation_id(item.id), "vote", language.gettext("Vote ends: %(title)s", title=title), at=item.until
         )
     for decision in list_assigned_decisions(council):
-        found = get_assignment(council, decision)
-        if found.word is None or not isinstance(found.word.body, Undertake):
+        assignment = get_assignment(council, decision)
+        if assignment.word is None or not isinstance(assignment.word.body, Undertake):
             continue
-        told = found.word.body
-        if told.by is not None and told.stands != "done" and me in found.people:
-            id, called = _get_page_title(service, council, decision, language)
-            yield CalendarEvent(id, "by", language.gettext("Your task is due: %(title)s", title=called), day=told.by)
-        if told.again is not None:
-            id, called = _get_page_title(service, council, decision, language)
+        terms = assignment.word.body
+        if terms.by is not None and terms.stands != "done" and me in assignment.people:
+            id, title = _get_page_title(service, council, decision, language)
+            yield CalendarEvent(id, "by", language.gettext("Your task is due: %(title)s", title=title), day=terms.by)
+        if terms.again is not None:
+            id, title = _get_page_title(service, council, decision, language)
             yield CalendarEvent(
-                id, "again", language.gettext("Look at this again: %(title)s", title=called), day=told.again
+                id, "again", language.gettext("Look at this again: %(title)s", title=title), day=terms.again
             )
     yield from features.collect_from_features(service.faults, "calendar", "list_events", service, council, me, language)
 

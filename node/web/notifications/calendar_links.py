@@ -23,24 +23,24 @@ class CalendarLinks:
     """The secret addresses of members' calendars on one web server, one for each member, stored in a file."""
 
     def __init__(self, path: Path) -> None:
-        self._shelf = JsonFile(path, CalendarOwner)
+        self._store = JsonFile(path, CalendarOwner)
 
     def find_secret(self, member: bytes) -> str | None:
         """Return the secret part of a member's calendar URL, or None if they have no such URL."""
-        return next((secret for secret, owner in self._shelf.items() if owner.member == member), None)
+        return next((secret for secret, owner in self._store.items() if owner.member == member), None)
 
     def create_link(self, council: bytes, member: bytes, language: str) -> str:
         """Create a secret calendar URL for a member, replacing any earlier one, and return its secret part."""
         self.remove_link(member)
         secret = secrets.token_urlsafe(24)
-        self._shelf.put(secret, CalendarOwner(council, member, language))
+        self._store.put(secret, CalendarOwner(council, member, language))
         return secret
 
     def remove_link(self, member: bytes) -> None:
         """Delete a member's secret calendar URL, so that it stops working."""
         if (secret := self.find_secret(member)) is not None:
-            self._shelf.drop(secret)
+            self._store.drop(secret)
 
     def find(self, secret: str) -> CalendarOwner | None:
         """Return the member whose calendar URL contains `secret`, or None if there is none."""
-        return self._shelf.get(secret)
+        return self._store.get(secret)

@@ -19,10 +19,10 @@ import trio
 from node.errors import Refused
 from node.peer_addresses import is_public_ip
 
-_PART_SECONDS: Final = 20.0
+_STEP_TIMEOUT: Final = 20.0
 """How long each step of a connection may take, in seconds."""
-_TOTAL_SECONDS: Final = 60.0
-_MAX_ANSWER_BYTES: Final = 1 << 20
+_TOTAL_TIMEOUT: Final = 60.0
+_MAX_RESPONSE_BYTES: Final = 1 << 20
 _HTTPS_PORT: Final = 443
 
 
@@ -61,20 +61,20 @@ class UnclearDelivery(Exception):
     """Raised if a request was sent but not answered, so that the message may have arrived."""
 
 
-def parse_origin(address: str, listed: Collection[str]) -> str:
+def parse_origin(address: str, allowed: Collection[str]) -> str:
     """Return the origin of a chat server's address, such as `https://chat.example`.
 
     Raise `Refused` unless it is an https address on the usual port, or the setting `chat_servers` lists it.
 
-    listed: that setting.
+    allowed: that setting.
     """
     try:
         parts = urlsplit(address)
         host, port = (parts.hostname or "").encode("idna").decode(), parts.port
-    except ValueError:  # also of encodings
+    except ValueError:  # includes UnicodeError
         host, port, parts = "", None, urlsplit("")
     origin = f"{parts.scheme}://{host}" + ("" if port is None else f":{port}")
-    if host and parts.username is None and origin in listed:
+    if host and parts.username is None and origin in allowed:
         return origin
     if parts.scheme != "https" or not host or parts.username is not None or port not in (None, _HTTPS_PORT):
         raise Refused("chat-address", "This is not the https address of a chat server.")
@@ -86,22 +86,22 @@ class _PublicConnection(http.client.HTTPSConnection):
 
     def connect(self) -> None:
         context = ssl.create_default_context()
-        fault = OSError("this address is not public")
+        last_error = OSError("this address is not public")
         for *_, target in socket.getaddrinfo(self.host, self.port, type=socket.SOCK_STREAM):
             ip = str(target[0])
             if not is_public_ip(ip):
                 continue
             try:
-                line = socket.create_connection((ip, self.port), self.timeout)
+                sock = socket.create_connection((ip, self.port), self.timeout)
             except OSError as error:
-                fault = error
+                last_error = error
                 continue
-            if line.getpeername()[0] == line.getsockname()[0]:  # a public address of this computer
-                line.close()
+            if sock.getpeername()[0] == sock.getsockname()[0]:  # The address is one of this computer's own.
+                sock.close()
                 continue
-            self.sock = context.wrap_socket(line, server_hostname=self.host)
+            self.sock = context.wrap_socket(sock, server_hostname=self.host)
             return
-        raise fault
+        raise last_error
 
 
 class ChatConnector:
@@ -118,39 +118,39 @@ class ChatConnector:
 
         Raise `OSError` if the server cannot be reached, and `UnclearDelivery` if it does not answer.
         """
-        line = self._open(request.origin)
-        found: ChatAnswer | None = None
-        with trio.move_on_after(_TOTAL_SECONDS):
-            found = await trio.to_thread.run_sync(_exchange, line, request, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing knows its older name
-        if found is None:
+        connection = self._open(request.origin)
+        response: ChatAnswer | None = None
+        with trio.move_on_after(_TOTAL_TIMEOUT):
+            response = await trio.to_thread.run_sync(_send_request, connection, request, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing only knows the argument's old name
+        if response is None:
             with suppress(OSError, AttributeError):
-                line.sock.shutdown(socket.SHUT_RDWR)  # ends the thread
+                connection.sock.shutdown(socket.SHUT_RDWR)  # This ends the blocked thread.
             raise UnclearDelivery
-        return found
+        return response
 
     def _open(self, origin: str) -> http.client.HTTPConnection:
         parts = urlsplit(origin)
         host = parts.hostname or ""
         if origin not in self.listed:
-            return _PublicConnection(host, _HTTPS_PORT, timeout=_PART_SECONDS)
-        kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
-        return kind(host, parts.port, timeout=_PART_SECONDS)
+            return _PublicConnection(host, _HTTPS_PORT, timeout=_STEP_TIMEOUT)
+        connection_class = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
+        return connection_class(host, parts.port, timeout=_STEP_TIMEOUT)
 
 
-def _exchange(line: http.client.HTTPConnection, request: ChatRequest) -> ChatAnswer:
-    """Send a request to a chat server over `line`, wait for the response, and close the connection.
+def _send_request(connection: http.client.HTTPConnection, request: ChatRequest) -> ChatAnswer:
+    """Send a request to a chat server over `connection`, wait for the response, and close the connection.
 
     Redirections are not followed.
     """
     headers = {"Content-Type": "application/json", "Accept": "application/json", **request.headers}
-    with closing(line):
+    with closing(connection):
         try:
-            line.request(request.method, request.path, json.dumps(request.body).encode(), headers)
-        except http.client.HTTPException as fault:
-            raise OSError(str(fault)) from fault
+            connection.request(request.method, request.path, json.dumps(request.body).encode(), headers)
+        except http.client.HTTPException as error:
+            raise OSError(str(error)) from error
         try:
-            answer = line.getresponse()
-            body = answer.read(_MAX_ANSWER_BYTES)
-        except (OSError, http.client.HTTPException) as fault:
-            raise UnclearDelivery from fault
-        return ChatAnswer(answer.status, {name.lower(): value for name, value in answer.getheaders()}, body)
+            response = connection.getresponse()
+            body = response.read(_MAX_RESPONSE_BYTES)
+        except (OSError, http.client.HTTPException) as error:
+            raise UnclearDelivery from error
+        return ChatAnswer(response.status, {name.lower(): value for name, value in response.getheaders()}, body)

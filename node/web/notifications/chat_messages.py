@@ -41,17 +41,17 @@ from protocol.ids import Membership, format_operation_id
 log: Final = logging.getLogger("folkmoot.hall")
 _HOUR_MS: Final = 3_600_000
 _DAY_MS: Final = 24 * _HOUR_MS
-_EVENING: Final = 18
+_EVENING_HOUR: Final = 18
 """The hour of the daily message, in the hall's time zone."""
 _WAKING_HOURS: Final = range(8, 22)
-"""The hours in which a daily message can be sent that was not sent in the evening, since the computer was off."""
+"""The hours in which a daily message can be sent late, if the computer was off in the evening."""
 _SHORTEST_GAP_MS: Final = 16 * _HOUR_MS
 """The shortest time between two daily messages."""
 _URGENT_GAP_MS: Final = 3 * _HOUR_MS
 """The shortest time between two messages about votes that end soon. Those that begin meanwhile share the next one."""
 _NOTICE_MS: Final = 2 * _HOUR_MS
 """A vote that ends less than this after the next daily message is mentioned in the one before, as its last reminder."""
-_NEWS_MS: Final = 7 * _DAY_MS
+_MAX_NEWS_AGE_MS: Final = 7 * _DAY_MS
 """How long a decision is news. If the chat could not be reached for longer, older ones are left out."""
 _MAX_LINES: Final = 5
 _CHECK_SECONDS: Final = 600.0
@@ -104,10 +104,10 @@ async def introduce(hall: Hall, council: Council, room: ChatRoom) -> None:
 def _build_first_message(hall: Hall, council: Council, room: ChatRoom) -> ChatNews:
     """Build the first message to a newly connected chat: what will be posted there, and what is open now."""
     language, items = hall.load_language(room.language), _list_items(hall, council, room)
-    words = language.gettext(
+    text = language.gettext(
         "From now on, our hall posts here what there is to decide: once a day at most, except for votes that end soon."
     )
-    return _build_news(hall, council, room, items, [one for one in items if one.part != "decided"], words)
+    return _build_news(hall, council, room, items, [item for item in items if item.part != "decided"], text)
 
 
 def build_news(hall: Hall, council: Council, room: ChatRoom) -> ChatNews | None:
@@ -116,19 +116,19 @@ def build_news(hall: Hall, council: Council, room: ChatRoom) -> ChatNews | None:
     This is the daily summary if it is time for that, or else a notice of unannounced votes that end before the next
     summary. None if there is nothing new, or if it is too early for either message.
     """
-    now, told, items = hall.local.clock(), set(room.told), _list_items(hall, council, room)
+    now, announced, items = hall.local.clock(), set(room.told), _list_items(hall, council, room)
     language = hall.load_language(room.language)
     evening = _find_next_evening(now, language)
     if _is_daily_due(now, round(1000 * room.sent), language):
         new = [
-            one
-            for one in items
-            if one.key not in told or (0 < one.until <= evening + _NOTICE_MS and one.reminder not in told)
+            item
+            for item in items
+            if item.key not in announced or (0 < item.until <= evening + _NOTICE_MS and item.reminder not in announced)
         ]
         return _build_news(hall, council, room, items, new) if new else None
     if abs(now - round(1000 * room.urgent)) < _URGENT_GAP_MS:
         return None
-    new = [one for one in items if 0 < one.until <= evening and one.key not in told]
+    new = [item for item in items if 0 < item.until <= evening and item.key not in announced]
     return _build_news(hall, council, room, items, new, is_urgent=True) if new else None
 
 
@@ -159,10 +159,10 @@ def find_next_chat_time(hall: Hall) -> int | None:
                 times.append(round(1000 * (room.tried + room.pause)))
             elif room.member not in council.head.members or build_news(hall, council, room) is not None:
                 times.append(now)
-            elif any(one.until or one.key not in room.told for one in items):
+            elif any(item.until or item.key not in room.told for item in items):
                 evening = _find_next_evening(now, hall.load_language(room.language))
                 times.append(evening)
-                if any(0 < one.until <= evening and one.key not in room.told for one in items):
+                if any(0 < item.until <= evening and item.key not in room.told for item in items):
                     times.append(round(1000 * room.urgent) + _URGENT_GAP_MS)
     return min(times, default=None)
 
@@ -200,7 +200,7 @@ def _is_daily_due(now: int, sent: int, language: Language) -> bool:
 def _find_next_evening(now: int, language: Language) -> int:
     """Return when the next daily chat message is scheduled (ms): this evening or the next, in `language.zone`."""
     local = to_datetime(now).astimezone(language.zone)
-    evening = local.replace(hour=_EVENING, minute=0, second=0, microsecond=0)
+    evening = local.replace(hour=_EVENING_HOUR, minute=0, second=0, microsecond=0)
     return round(1000 * (evening if local < evening else evening + timedelta(days=1)).timestamp())
 
 
@@ -208,43 +208,47 @@ def _list_items(hall: Hall, council: Council, room: ChatRoom) -> list[_Item]:
     """List what a council's chat could be told: open votes, questions and proposals, and the last week's decisions."""
     language = hall.load_language(room.language)
     service, now = without_petnames(hall.service, language), hall.local.clock()
-    names, at = PeopleNames(service, council), _get_address(hall, council)
+    names, base_url = PeopleNames(service, council), _get_council_url(hall, council)
 
     def list_votes() -> Iterator[_Item]:
         for ballot in list_impersonal_ballots(council, names):
-            one = ballots.build_ballot_line(service, council, names, ballot)
-            if one.state == "open" and one.title is not None:
-                line = MessageLine(one.title, language.until_date(one.deadline, now), f"{at}/b/{one.ballot}")
-                yield _Item(f"vote {one.ballot[-12:]}", "votes", line, one.deadline)
+            summary = ballots.build_ballot_line(service, council, names, ballot)
+            if summary.state == "open" and summary.title is not None:
+                line = MessageLine(
+                    summary.title, language.until_date(summary.deadline, now), f"{base_url}/b/{summary.ballot}"
+                )
+                yield _Item(f"vote {summary.ballot[-12:]}", "votes", line, summary.deadline)
 
     def list_questions() -> Iterator[_Item]:
-        for one in list_pending_items(service, council, language.zone):
-            kinds = [load_item_kinds()[ask.kind] for ask in one.requests[:1]]
-            if kinds and kinds[0].is_question and one.title is not None and one.until is not None:
-                address = f"{at}/{kinds[0].page.format(id=one.id)}"
-                line = MessageLine(one.title, language.until_date(one.until, now), address)
-                yield _Item(f"question {one.id[-12:]}", "questions", line)
+        for item in list_pending_items(service, council, language.zone):
+            kinds = [load_item_kinds()[request.kind] for request in item.requests[:1]]
+            if kinds and kinds[0].is_question and item.title is not None and item.until is not None:
+                address = f"{base_url}/{kinds[0].page.format(id=item.id)}"
+                line = MessageLine(item.title, language.until_date(item.until, now), address)
+                yield _Item(f"question {item.id[-12:]}", "questions", line)
 
     def list_proposals() -> Iterator[_Item]:
-        for one in list_impersonal_proposals(council):
-            title, id = proposal_title(service, council, one), format_operation_id(one.id)
+        for proposal in list_impersonal_proposals(council):
+            title, id = proposal_title(service, council, proposal), format_operation_id(proposal.id)
             if title is not None:
-                yield _Item(f"proposal {id[-12:]}", "proposals", MessageLine(title, "", f"{at}/p/{id}"))
+                yield _Item(f"proposal {id[-12:]}", "proposals", MessageLine(title, "", f"{base_url}/p/{id}"))
 
     def list_decided() -> Iterator[_Item]:
-        for one in list_impersonal_decisions(service, council, now - _NEWS_MS):
-            words = status.describe_decision(one, Reader(now, None, language)).words.rstrip(".")
-            line = MessageLine(one.title or "", words, f"{at}/{'b' if one.sort == 'ballot' else 'p'}/{one.id}")
-            yield _Item(f"decided {one.id[-12:]}", "decided", line)
+        for decision in list_impersonal_decisions(service, council, now - _MAX_NEWS_AGE_MS):
+            outcome = status.describe_decision(decision, Reader(now, None, language)).words.rstrip(".")
+            line = MessageLine(
+                decision.title or "", outcome, f"{base_url}/{'b' if decision.sort == 'ballot' else 'p'}/{decision.id}"
+            )
+            yield _Item(f"decided {decision.id[-12:]}", "decided", line)
 
-    found = list[_Item]()
-    for list_some in (list_votes, list_questions, list_proposals, list_decided):
+    items = list[_Item]()
+    for list_items in (list_votes, list_questions, list_proposals, list_decided):
         with service.faults.isolate("features", "a part of a message to a chat"):
-            found += list_some()
-    return found
+            items += list_items()
+    return items
 
 
-def _get_address(hall: Hall, council: Council) -> str:
+def _get_council_url(hall: Hall, council: Council) -> str:
     return f"{hall.public_address.origin}/c/{format_operation_id(council.id)}"
 
 
@@ -254,39 +258,39 @@ def _build_news(
     room: ChatRoom,
     items: list[_Item],
     new: list[_Item],
-    *first: str,
+    *intro: str,
     is_urgent: bool = False,
 ) -> ChatNews:
     """Build a chat message with links to a council's votes, questions, proposals and decisions, grouped by kind.
 
     items: all items that could be announced.
     new: those that this message lists.
-    first: its opening paragraphs.
+    intro: its opening paragraphs.
     """
-    language, at = hall.load_language(room.language), _get_address(hall, council)
+    language, base_url = hall.load_language(room.language), _get_council_url(hall, council)
     headings = {
         "votes": language.gettext("Open votes"),
         "questions": language.gettext("Questions"),
         "proposals": language.gettext("New proposals"),
         "decided": language.gettext("Decided"),
     }
-    parts: list[str | tuple[str, tuple[MessageLine, ...]]] = [*first]
+    parts: list[str | tuple[str, tuple[MessageLine, ...]]] = [*intro]
     for part, heading in headings.items():
-        lines = [one.line for one in new if one.part == part]
+        lines = [item.line for item in new if item.part == part]
         if rest := len(lines[_MAX_LINES:]):
             more = language.gettext("%(number)s more", number=language.number(rest))
             lines = [
                 *lines[:_MAX_LINES],
-                MessageLine(more, "", f"{at}/{'decided' if part == 'decided' else 'proposals'}"),
+                MessageLine(more, "", f"{base_url}/{'decided' if part == 'decided' else 'proposals'}"),
             ]
         if lines:
             parts.append((heading, tuple(lines)))
     parts.append(language.gettext("Open a link to answer. Answers in this chat do not count."))
     evening = _find_next_evening(hall.local.clock(), language)
-    known = {*room.told, *(one.key for one in (new if is_urgent else items))}
-    known |= {one.reminder for one in new if 0 < one.until <= evening + _NOTICE_MS}
-    told = tuple(key for one in items for key in (one.key, one.reminder) if key in known)
-    return ChatNews(Message(" ".join(council.charter.name.split()), tuple(parts)), told, is_urgent)
+    keys = {*room.told, *(item.key for item in (new if is_urgent else items))}
+    keys |= {item.reminder for item in new if 0 < item.until <= evening + _NOTICE_MS}
+    announced = tuple(key for item in items for key in (item.key, item.reminder) if key in keys)
+    return ChatNews(Message(" ".join(council.charter.name.split()), tuple(parts)), announced, is_urgent)
 
 
 def _build_farewell(hall: Hall, council: Council, room: ChatRoom) -> Message:
@@ -297,12 +301,12 @@ def _build_farewell(hall: Hall, council: Council, room: ChatRoom) -> Message:
     language = hall.load_language(room.language)
     service = without_petnames(hall.service, language)
     name = PeopleNames(service, council).person(Membership(room.member)).name
-    words = language.gettext(
+    text = language.gettext(
         "%(name)s connected this chat, and is no longer a member. So our hall posts nothing more here until another member continues.",
         name=name,
     )
-    line = MessageLine(language.gettext("Continue"), "", f"{_get_address(hall, council)}/chat")
-    return Message(" ".join(council.charter.name.split()), (plain_line(words), ("", (line,))))
+    line = MessageLine(language.gettext("Continue"), "", f"{_get_council_url(hall, council)}/chat")
+    return Message(" ".join(council.charter.name.split()), (plain_line(text), ("", (line,))))
 
 
 async def deliver(hall: Hall, council: Council, room: ChatRoom, message: Message) -> ChatRoom:
@@ -316,12 +320,12 @@ async def deliver(hall: Hall, council: Council, room: ChatRoom, message: Message
         key = sha256(repr(message).encode()).hexdigest()[:32]
         address = await post_message(room.address, message, key, hall.chat_connector)
         return replace(room, address=address)
-    box, server = hall.storage.mailing_lists.find_mailbox(council.id), hall.mail_server
-    if server is None or box is None or not box.address or box.digits:
+    mailbox, server = hall.storage.mailing_lists.find_mailbox(council.id), hall.mail_server
+    if server is None or mailbox is None or not mailbox.address or mailbox.digits:
         raise Refused("mail-server", "The hall cannot send email.")
-    words = hall.load_language(room.language).gettext("What there is to decide")
-    subject = f"{plain_line(message.name)}: {words}"
-    await server.send(build_email(server.sender, box.address, subject, format_plain(message)))
+    title = hall.load_language(room.language).gettext("What there is to decide")
+    subject = f"{plain_line(message.name)}: {title}"
+    await server.send(build_email(server.sender, mailbox.address, subject, format_plain(message)))
     return room
 
 
@@ -343,20 +347,20 @@ async def post_news(hall: Hall, id: bytes, room: ChatRoom) -> None:
         return
     message = _build_farewell(hall, council, room) if news is None else news.message
     try:
-        after = await deliver(hall, council, room, message)
-    except ChatRefusal as refused:
-        rooms.record_failure(id, room, now, refused.message, refused.pause)
-    except Refused as refused:
-        rooms.record_failure(id, room, now, refused.message)
+        updated = await deliver(hall, council, room, message)
+    except ChatRefusal as refusal:
+        rooms.record_failure(id, room, now, refusal.message, refusal.pause)
+    except Refused as refusal:
+        rooms.record_failure(id, room, now, refusal.message)
     except UnclearDelivery:
         is_repeatable = room.address is not None and room.address.service == "matrix"
         rooms.record_failure(id, room, now, "no answer", 0.0 if is_repeatable else _UNCLEAR_PAUSE)
-    except OSError as fault:
-        rooms.record_failure(id, room, now, str(fault) or type(fault).__name__)
+    except OSError as error:
+        rooms.record_failure(id, room, now, str(error) or type(error).__name__)
     else:
         times = {} if news is None else {"urgent" if news.is_urgent else "sent": now}
-        told = room.told if news is None else news.told
-        fields = {"address": after.address, "told": told, "is_orphaned": is_orphaned, **times}
+        announced = room.told if news is None else news.told
+        fields = {"address": updated.address, "told": announced, "is_orphaned": is_orphaned, **times}
         rooms.update(id, room, failing=0.0, pause=0.0, error="", **fields)
         return
     log.info("Nothing could be posted to the chat of a council. The next attempt is later.")
@@ -369,10 +373,10 @@ async def keep_posting(hall: Hall) -> None:
     """
     rooms = hall.storage.chat_rooms
     while True:
-        rooms.changed, found = trio.Event(), rooms.list_all()
-        for id, room in found:
+        rooms.changed, connected = trio.Event(), rooms.list_all()
+        for id, room in connected:
             await trio.lowlevel.checkpoint()
             with hall.service.faults.isolate("features", "a message to a chat"):
                 await post_news(hall, id, room)
-        with trio.move_on_after(_CHECK_SECONDS if found else math.inf):
+        with trio.move_on_after(_CHECK_SECONDS if connected else math.inf):
             await rooms.changed.wait()

@@ -83,7 +83,9 @@ class ChatRooms:
 
     def record_attempt(self, council: bytes, now: float) -> None:
         """Record an attempt to connect a chat. Raise `Refused` if there were too many today."""
-        self._attempts[council] = recent = [one for one in self._attempts[council] if abs(now - one) < _DAY]
+        self._attempts[council] = recent = [
+            attempted_at for attempted_at in self._attempts[council] if abs(now - attempted_at) < _DAY
+        ]
         if len(recent) >= _MAX_ATTEMPTS:
             raise Refused("chat-often", "You have tried to connect a chat too often today. Try again tomorrow.")
         recent.append(now)
@@ -117,5 +119,5 @@ class ChatRooms:
         pause: for how many seconds the chat server asks to wait. If 0, the previous pause is doubled, to at least half
             an hour and at most a day.
         """
-        wait = pause or min(max(2 * room.pause, _FIRST_PAUSE), _DAY)
-        self.update(council, room, tried=now, pause=wait, failing=room.failing or now, error=error)
+        delay = pause or min(max(2 * room.pause, _FIRST_PAUSE), _DAY)
+        self.update(council, room, tried=now, pause=delay, failing=room.failing or now, error=error)

@@ -23,15 +23,15 @@ from node.web.notifications.chat_connection import ChatAnswer, ChatConnector, Ch
 from node.web.notifications.feeds import plain_line
 
 Service = Literal["matrix", "telegram", "webhook"]
-_TELEGRAM: Final = "https://api.telegram.org"
-_SLACK: Final = "https://hooks.slack.com"
-_MATRIX: Final = "/_matrix/client/v3"
+_TELEGRAM_ORIGIN: Final = "https://api.telegram.org"
+_SLACK_ORIGIN: Final = "https://hooks.slack.com"
+_MATRIX_API: Final = "/_matrix/client/v3"
 _MAX_TITLE: Final = 150
 _MAX_PAUSE: Final = 86_400
 _TELEGRAM_TOKEN: Final = re.compile(r"\d{1,20}:[\w-]{10,100}", re.ASCII)
 _MATRIX_ROOM: Final = re.compile(r"[#!][^\s/?#]{1,250}")
-_MARKDOWN_SIGNS: Final = re.compile(r"([\\`*_{}\[\]()#+!|~<>:-])")
-_SLACK_SIGNS: Final = re.compile(r"([*_~`])")
+_MARKDOWN_SPECIALS: Final = re.compile(r"([\\`*_{}\[\]()#+!|~<>:-])")
+_SLACK_SPECIALS: Final = re.compile(r"([*_~`])")
 
 
 class MessageLine(NamedTuple):
@@ -82,26 +82,29 @@ class ChatRefusal(Refused):
     pause: how long to wait before the next attempt, in seconds.
     """
 
-    def __init__(self, answer: ChatAnswer) -> None:
-        told = answer.read_json()
-        said = (
-            told.get("description") or told.get("error") or told.get("message") or answer.body.decode(errors="replace")
+    def __init__(self, response: ChatAnswer) -> None:
+        body = response.read_json()
+        reason = (
+            body.get("description")
+            or body.get("error")
+            or body.get("message")
+            or response.body.decode(errors="replace")
         )
-        super().__init__("chat-refused", f"{answer.status} {plain_line(str(said))[:200]}".strip())
-        self.status: Final = answer.status
-        self.pause: Final = min(_read_pause(answer, told), _MAX_PAUSE)
+        super().__init__("chat-refused", f"{response.status} {plain_line(str(reason))[:200]}".strip())
+        self.status: Final = response.status
+        self.pause: Final = min(_parse_retry_delay(response, body), _MAX_PAUSE)
 
 
-def _read_pause(answer: ChatAnswer, told: dict[str, Any]) -> float:
+def _parse_retry_delay(response: ChatAnswer, body: dict[str, Any]) -> float:
     """Return the seconds that a chat server asks to wait before a retry, or 0.
 
-    told: the JSON body of `answer`.
+    body: the JSON body of `response`.
     """
-    parameters = told.get("parameters")
+    parameters = body.get("parameters")
     seconds = parameters.get("retry_after") if isinstance(parameters, dict) else None
-    if seconds is None and isinstance(told.get("retry_after_ms"), int):
-        seconds = told["retry_after_ms"] / 1000
-    if seconds is None and re.fullmatch(r"\d{1,9}", header := answer.headers.get("retry-after", ""), re.ASCII):
+    if seconds is None and isinstance(body.get("retry_after_ms"), int):
+        seconds = body["retry_after_ms"] / 1000
+    if seconds is None and re.fullmatch(r"\d{1,9}", header := response.headers.get("retry-after", ""), re.ASCII):
         seconds = int(header)
     return float(seconds) if isinstance(seconds, int | float) and seconds > 0 else 0.0
 
@@ -131,15 +134,15 @@ async def find_telegram_group(token: str, connector: ChatConnector, server: str 
     """
     if not _TELEGRAM_TOKEN.fullmatch(token.strip()):
         raise Refused("chat-token", "This is not the token of a Telegram bot.")
-    found = ChatAddress("telegram", parse_origin(server.strip() or _TELEGRAM, connector.listed), "", token.strip())
-    answer = await connector.send(_build_telegram_request(found, "getUpdates", {"timeout": 0}))
-    if answer.status != 200:
-        raise Refused("chat-token", str(ChatRefusal(answer)))
-    updates = answer.read_json().get("result")
-    groups = [chat for one in updates for chat in _list_groups(one)] if isinstance(updates, list) else []
+    bot = ChatAddress("telegram", parse_origin(server.strip() or _TELEGRAM_ORIGIN, connector.listed), "", token.strip())
+    response = await connector.send(_build_telegram_request(bot, "getUpdates", {"timeout": 0}))
+    if response.status != 200:
+        raise Refused("chat-token", str(ChatRefusal(response)))
+    updates = response.read_json().get("result")
+    groups = [chat for update in updates for chat in _list_groups(update)] if isinstance(updates, list) else []
     if not groups:
         raise Refused("chat-telegram-group", "The bot is in no group yet.")
-    return msgspec.structs.replace(found, room=str(groups[-1]))
+    return msgspec.structs.replace(bot, room=str(groups[-1]))
 
 
 def _list_groups(update: Any) -> Iterator[int]:
@@ -159,13 +162,13 @@ async def find_matrix_room(server: str, room: str, token: str, connector: ChatCo
     origin = parse_origin(address, connector.listed)
     if not _MATRIX_ROOM.fullmatch(room.strip()) or not re.fullmatch(r"[\x21-\x7e]{1,1000}", token.strip()):
         raise Refused("chat-matrix-room", "This is not the address of a room on Matrix.")
-    found = ChatAddress("matrix", origin, room.strip(), token.strip())
-    path = f"{_MATRIX}/join/{quote(found.room, safe='')}"
-    answer = await connector.send(ChatRequest("POST", origin, path, {}, _build_matrix_headers(found)))
-    id = answer.read_json().get("room_id")
-    if answer.status != 200 or not isinstance(id, str):
-        raise ChatRefusal(answer)
-    return msgspec.structs.replace(found, room=id)
+    target = ChatAddress("matrix", origin, room.strip(), token.strip())
+    path = f"{_MATRIX_API}/join/{quote(target.room, safe='')}"
+    response = await connector.send(ChatRequest("POST", origin, path, {}, _build_matrix_headers(target)))
+    id = response.read_json().get("room_id")
+    if response.status != 200 or not isinstance(id, str):
+        raise ChatRefusal(response)
+    return msgspec.structs.replace(target, room=id)
 
 
 # --- sending ----------------------------------------------------------------------------------
@@ -178,14 +181,16 @@ async def post_message(room: ChatAddress, message: Message, key: str, connector:
 
     key: identifies the message, so that Matrix shows it only once if it is sent again.
     """
-    answer = await connector.send(build_request(room, message, key))
-    told = answer.read_json().get("parameters")
-    moved = told.get("migrate_to_chat_id") if isinstance(told, dict) and room.service == "telegram" else None
-    if isinstance(moved, int):  # groups get a new id when they grow
-        room = msgspec.structs.replace(room, room=str(moved))
-        answer = await connector.send(build_request(room, message, key))
-    if not 200 <= answer.status < 300:
-        raise ChatRefusal(answer)
+    response = await connector.send(build_request(room, message, key))
+    parameters = response.read_json().get("parameters")
+    new_id = (
+        parameters.get("migrate_to_chat_id") if isinstance(parameters, dict) and room.service == "telegram" else None
+    )
+    if isinstance(new_id, int):  # Telegram gives a group a new id when it grows.
+        room = msgspec.structs.replace(room, room=str(new_id))
+        response = await connector.send(build_request(room, message, key))
+    if not 200 <= response.status < 300:
+        raise ChatRefusal(response)
     return room
 
 
@@ -195,9 +200,9 @@ def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
     key: identifies the message, so that Matrix shows it only once if it is sent again.
     """
     if room.service == "matrix":
-        path = f"{_MATRIX}/rooms/{quote(room.room, safe='')}/send/m.room.message/{quote(key, safe='')}"
+        path = f"{_MATRIX_API}/rooms/{quote(room.room, safe='')}/send/m.room.message/{quote(key, safe='')}"
         body = {
-            "msgtype": "m.notice",  # which other bots do not answer
+            "msgtype": "m.notice",  # Other bots do not reply to notices.
             "body": format_plain(message),
             "format": "org.matrix.custom.html",
             "formatted_body": "<br>".join(_format_lines(message, _link_html, _bold_html, html.escape)),
@@ -206,17 +211,22 @@ def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
         return ChatRequest("PUT", room.origin, path, body, _build_matrix_headers(room))
     if room.service == "telegram":
         text = "\n".join(_format_lines(message, _link_html, _bold_html, html.escape))
-        what = {"chat_id": room.room, "text": text, "parse_mode": "HTML", "link_preview_options": {"is_disabled": True}}
-        return _build_telegram_request(room, "sendMessage", what)
-    if room.origin == _SLACK:
-        text = "\n".join(_format_lines(message, _link_slack, lambda words: f"*{words}*", _escape_slack))
+        payload = {
+            "chat_id": room.room,
+            "text": text,
+            "parse_mode": "HTML",
+            "link_preview_options": {"is_disabled": True},
+        }
+        return _build_telegram_request(room, "sendMessage", payload)
+    if room.origin == _SLACK_ORIGIN:
+        text = "\n".join(_format_lines(message, _link_slack, lambda content: f"*{content}*", _escape_slack))
         return ChatRequest("POST", room.origin, room.room, {"text": text, "unfurl_links": False})
-    text = "\n".join(_format_lines(message, _link_markdown, lambda words: f"**{words}**", _escape_markdown))
+    text = "\n".join(_format_lines(message, _link_markdown, lambda content: f"**{content}**", _escape_markdown))
     return ChatRequest("POST", room.origin, room.room, {"text": text})
 
 
-def _build_telegram_request(room: ChatAddress, method: str, what: dict[str, Any]) -> ChatRequest:
-    return ChatRequest("POST", room.origin, f"/bot{room.token}/{method}", what)
+def _build_telegram_request(room: ChatAddress, method: str, payload: dict[str, Any]) -> ChatRequest:
+    return ChatRequest("POST", room.origin, f"/bot{room.token}/{method}", payload)
 
 
 def _build_matrix_headers(room: ChatAddress) -> dict[str, str]:
@@ -225,11 +235,14 @@ def _build_matrix_headers(room: ChatAddress) -> dict[str, str]:
 
 def format_plain(message: Message) -> str:
     """Return a message as plain text, with each address on a line of its own."""
-    lines = [_clean(message.name)]
+    lines = [_clean_title(message.name)]
     for part in message.parts:
-        lines += ["", _disarm(part) if isinstance(part, str) else part[0]]
-        for one in () if isinstance(part, str) else part[1]:
-            lines += [f"- {_clean(one.title)}{f' ({_clean(one.words)})' if one.words else ''}", f"  {one.address}"]
+        lines += ["", _defang(part) if isinstance(part, str) else part[0]]
+        for line in () if isinstance(part, str) else part[1]:
+            lines += [
+                f"- {_clean_title(line.title)}{f' ({_clean_title(line.words)})' if line.words else ''}",
+                f"  {line.address}",
+            ]
     return "\n".join(lines)
 
 
@@ -242,25 +255,25 @@ def _format_lines(
     bold: returns the markup for a text in bold.
     escape: escapes a text, so that the chat does not read it as markup.
     """
-    yield bold(escape(_clean(message.name)))
+    yield bold(escape(_clean_title(message.name)))
     for part in message.parts:
         yield ""
         if isinstance(part, str):
-            yield escape(_disarm(part))
+            yield escape(_defang(part))
             continue
         yield escape(part[0])
-        for one in part[1]:
-            words = f" ({escape(_clean(one.words))})" if one.words else ""
-            yield f"• {link(escape(_clean(one.title)), one.address)}{words}"
+        for line in part[1]:
+            suffix = f" ({escape(_clean_title(line.words))})" if line.words else ""
+            yield f"• {link(escape(_clean_title(line.title)), line.address)}{suffix}"
 
 
-def _clean(text: str) -> str:
+def _clean_title(text: str) -> str:
     """Return what a member wrote on one line, at most `_MAX_TITLE` characters, without links and mentions."""
-    line = _disarm(text)
+    line = _defang(text)
     return line if len(line) <= _MAX_TITLE else f"{line[: _MAX_TITLE - 1]}…"
 
 
-def _disarm(text: str) -> str:
+def _defang(text: str) -> str:
     """Return a text on one line in which nothing looks like a link or a mention."""
     return re.sub("@(?!\u200b)", "@\u200b", plain_line(text))
 
@@ -278,7 +291,7 @@ def _link_markdown(text: str, address: str) -> str:
 
 
 def _escape_markdown(text: str) -> str:
-    return _MARKDOWN_SIGNS.sub(r"\\\1", text)
+    return _MARKDOWN_SPECIALS.sub(r"\\\1", text)
 
 
 def _link_slack(text: str, address: str) -> str:
@@ -287,4 +300,4 @@ def _link_slack(text: str, address: str) -> str:
 
 def _escape_slack(text: str) -> str:
     escaped = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("|", "¦")
-    return _SLACK_SIGNS.sub("\u200b\\1\u200b", escaped)
+    return _SLACK_SPECIALS.sub("\u200b\\1\u200b", escaped)

@@ -32,7 +32,7 @@ _MAX_ADDRESSES_A_DAY: Final = 3
 """The maximum number of addresses that a member can try in a day. Each of them gets an email."""
 _MAX_WRONG_DIGITS: Final = 5
 _ADDRESS: Final = re.compile(r"[\w.!#$%&'*+/=?^`{|}~-]+@[a-z0-9-]+(?:\.[a-z0-9-]+)*", re.IGNORECASE | re.ASCII)
-_TIMEOUT_SECONDS: Final = 30.0  # seconds
+_TIMEOUT_SECONDS: Final = 30.0
 _LOCAL_HOSTS: Final = ("localhost", "127.0.0.1", "::1")
 _PAUSE_SECONDS: Final = 3600.0
 _AUTH_METHODS: Final = ("PLAIN", "LOGIN", "CRAM-MD5")
@@ -75,14 +75,14 @@ class Mailboxes:
     """The email addresses of the members who use a web server, stored in a file and in no council's log."""
 
     def __init__(self, path: Path, now: Callable[[], float] = time.time) -> None:
-        self._shelf = JsonFile(path, Mailbox)
+        self._store = JsonFile(path, Mailbox)
         self._now = now
         self.changed = trio.Event()
         """Set when there is a new address to write to."""
 
     def find_mailbox(self, member: bytes) -> Mailbox | None:
         """Return a member's email address with its delivery state, or None. The address may not be verified yet."""
-        return self._shelf.get(member.hex())
+        return self._store.get(member.hex())
 
     def start_verification(self, member: bytes, council: bytes, address: str, language: str) -> Mailbox:
         """Store a member's email address as unverified, with a new six-digit code for the caller to send there.
@@ -91,14 +91,14 @@ class Mailboxes:
         """
         if len(address) > 254 or not _ADDRESS.fullmatch(address):
             raise Refused("mail-address", "That is not an email address.")
-        before, now = self.find_mailbox(member), self._now()
-        asked = tuple(one for one in (before.asked if before else ()) if abs(now - one) < _DAY)
-        if len(asked) >= _MAX_ADDRESSES_A_DAY:
+        previous, now = self.find_mailbox(member), self._now()
+        attempts = tuple(asked_at for asked_at in (previous.asked if previous else ()) if abs(now - asked_at) < _DAY)
+        if len(attempts) >= _MAX_ADDRESSES_A_DAY:
             raise Refused("mail-often", "Three addresses were tried today. Try again tomorrow.")
-        box = Mailbox(council, address, language, f"{secrets.randbelow(10**6):06}", asked=(*asked, now))
-        if before is not None and before.address in ("", address):
-            box = structs.replace(box, secret=before.secret)  # links in older emails still work
-        self._shelf.put(member.hex(), box)
+        box = Mailbox(council, address, language, f"{secrets.randbelow(10**6):06}", asked=(*attempts, now))
+        if previous is not None and previous.address in ("", address):
+            box = structs.replace(box, secret=previous.secret)  # Keep the unsubscribe links in older emails working.
+        self._store.put(member.hex(), box)
         return box
 
     def verify_digits(self, member: bytes, digits: str) -> None:
@@ -108,37 +108,46 @@ class Mailboxes:
         """
         box = self.find_mailbox(member)
         if box is not None and box.address and not box.digits:
-            return  # already verified: the answer was lost, and she pressed again
+            return  # The address is already verified, so this is a retry after a lost response.
         if box is None or not box.digits or box.wrong >= _MAX_WRONG_DIGITS:
             raise Refused("mail-digits", "Ask for a new email.")
         if not secrets.compare_digest(box.digits.encode(), digits.encode()):
-            self._shelf.put(member.hex(), structs.replace(box, wrong=box.wrong + 1))
+            self._store.put(member.hex(), structs.replace(box, wrong=box.wrong + 1))
             raise Refused("mail-digits", "This is not the code from the email.")
-        self._shelf.put(member.hex(), structs.replace(box, digits=""))
+        self._store.put(member.hex(), structs.replace(box, digits=""))
         self.changed.set()
 
     def remove_address(self, member: bytes) -> None:
         """Stop sending email to a member. How many addresses she tried today is still stored."""
         if (box := self.find_mailbox(member)) is not None:
-            self._shelf.put(member.hex(), Mailbox(box.council, "", box.language, asked=box.asked, secret=box.secret))
+            self._store.put(member.hex(), Mailbox(box.council, "", box.language, asked=box.asked, secret=box.secret))
 
     def find_by_secret(self, secret: str) -> tuple[bytes, Mailbox] | None:
         """Return the membership id and the mailbox for the secret token in an unsubscribe link, or None.
 
         The mailbox has no address after the member has unsubscribed.
         """
-        every = ((bytes.fromhex(name), box) for name, box in self._shelf.items())
-        return next((one for one in every if secrets.compare_digest(one[1].secret.encode(), secret.encode())), None)
+        mailboxes = ((bytes.fromhex(name), box) for name, box in self._store.items())
+        return next(
+            (entry for entry in mailboxes if secrets.compare_digest(entry[1].secret.encode(), secret.encode())), None
+        )
 
     def list_due(self) -> list[tuple[bytes, Mailbox]]:
         """List the members who can be sent an email now, as (membership id, mailbox).
 
         They got none for a day, and their address is verified and not disabled or paused after failed deliveries.
         """
-        now = self._now()  # a mail may have been sent while the clock was years ahead
-        every = [(bytes.fromhex(name), box) for name, box in self._shelf.items()]
-        used = [(one, box) for one, box in every if box.address and not box.digits and box.dead < _MAX_REFUSED_MAILS]
-        return [(one, box) for one, box in used if abs(now - box.sent) >= _DAY and abs(now - box.tried) >= box.pause]
+        # Use absolute differences, since an email may have been sent while the clock was years ahead.
+        now = self._now()
+        mailboxes = [(bytes.fromhex(name), box) for name, box in self._store.items()]
+        active = [
+            (member, box)
+            for member, box in mailboxes
+            if box.address and not box.digits and box.dead < _MAX_REFUSED_MAILS
+        ]
+        return [
+            (member, box) for member, box in active if abs(now - box.sent) >= _DAY and abs(now - box.tried) >= box.pause
+        ]
 
     def is_given_up(self, member: bytes) -> bool:
         """Return whether emails to a member have stopped, since the server kept reporting an unknown address."""
@@ -155,7 +164,7 @@ class Mailboxes:
         """
         if (box := self.find_mailbox(member)) is not None and box.address == address:
             pause = _DAY if for_good else _RETRY_SECONDS
-            self._shelf.put(member.hex(), structs.replace(box, tried=self._now(), pause=pause, dead=box.dead + dead))
+            self._store.put(member.hex(), structs.replace(box, tried=self._now(), pause=pause, dead=box.dead + dead))
 
     def record_sent(self, member: bytes, address: str, keys: tuple[str, ...]) -> None:
         """Record that an email was sent to a member, unless the member has changed their address since.
@@ -163,7 +172,7 @@ class Mailboxes:
         keys: the keys (`format_item_key`) of the pending items in the email.
         """
         if (box := self.find_mailbox(member)) is not None and box.address == address:
-            self._shelf.put(member.hex(), structs.replace(box, sent=self._now(), told=keys, pause=0, dead=0))
+            self._store.put(member.hex(), structs.replace(box, sent=self._now(), told=keys, pause=0, dead=0))
 
 
 class UndeliveredMail(Refused):
@@ -187,14 +196,14 @@ class MailServer:
     then for two, up to a day.
     """
 
-    def __init__(self, address: str, sender: str, steady: Callable[[], float] = time.monotonic) -> None:
+    def __init__(self, address: str, sender: str, clock: Callable[[], float] = time.monotonic) -> None:
         parts = urlsplit(address)
         self._parts = parts
         self._host = parts.hostname or ""
-        self._steady = steady
-        self._rests = 0.0
-        self._until = 0.0
-        self._turn = trio.Lock()
+        self._steady = clock
+        self._pause_seconds = 0.0
+        self._paused_until = 0.0
+        self._send_lock = trio.Lock()
         self.sender: Final = sender
         self.error = ""
         """Why the server accepts no email at all, in its own words. Empty while it does."""
@@ -202,7 +211,7 @@ class MailServer:
     @property
     def is_paused(self) -> bool:
         """True if sending is paused after an error."""
-        return self._rests > 0 and self._steady() < self._until
+        return self._pause_seconds > 0 and self._steady() < self._paused_until
 
     async def send(self, message: EmailMessage) -> None:
         """Send one email.
@@ -210,43 +219,44 @@ class MailServer:
         Raises `UndeliveredMail` if the server refuses it for this address, and another `Refused` if it accepts no email
         at all.
         """
-        async with self._turn:  # the second email then learns that the password was wrong
+        # Send one email at a time, so that a wrong password is only tried once.
+        async with self._send_lock:
             if self.is_paused:
                 raise Refused("mail-server", "The mail server does not accept this email.")
             try:
                 await trio.to_thread.run_sync(self._send, message)
-            except (smtplib.SMTPRecipientsRefused, smtplib.SMTPDataError) as fault:
-                code, why = _get_server_reply(fault)
-                log.warning("The mail server did not accept an email to one address: %s", fault)
-                # The code tells a mailbox that is refused from a hall that is blocked (RFC 3463, 3.8).
-                dead = isinstance(fault, smtplib.SMTPRecipientsRefused) and not why.startswith(b"5.7.")
-                raise UndeliveredMail(code >= 500, code >= 500 and dead) from fault
-            except (OSError, smtplib.SMTPException) as fault:
-                self._rests = min(max(_PAUSE_SECONDS, 2 * self._rests), _DAY)
-                self._until = self._steady() + self._rests
-                self.error = _describe_mail_fault(fault)
+            except (smtplib.SMTPRecipientsRefused, smtplib.SMTPDataError) as error:
+                code, reason = _get_server_reply(error)
+                log.warning("The mail server did not accept an email to one address: %s", error)
+                # Codes 5.7.x mean that the sender is blocked, not that the mailbox is unknown (RFC 3463, 3.8).
+                is_unknown = isinstance(error, smtplib.SMTPRecipientsRefused) and not reason.startswith(b"5.7.")
+                raise UndeliveredMail(code >= 500, code >= 500 and is_unknown) from error
+            except (OSError, smtplib.SMTPException) as error:
+                self._pause_seconds = min(max(_PAUSE_SECONDS, 2 * self._pause_seconds), _DAY)
+                self._paused_until = self._steady() + self._pause_seconds
+                self.error = _describe_smtp_error(error)
                 log.warning(
                     "The mail server does not accept email (%s). Check mail_server and mail_from in settings.toml, and restart the node. "
-                    "Otherwise, the next attempt is in %d hours.", fault, self._rests / 3600,
+                    "Otherwise, the next attempt is in %d hours.", error, self._pause_seconds / 3600,
                 )  # fmt: skip
-                raise Refused("mail-server", "The mail server does not accept this email.") from fault
-            self._rests, self.error = 0.0, ""
+                raise Refused("mail-server", "The mail server does not accept this email.") from error
+            self._pause_seconds, self.error = 0.0, ""
 
     def _send(self, message: EmailMessage) -> None:
-        parts, secured = self._parts, ssl.create_default_context()
+        parts, context = self._parts, ssl.create_default_context()
         if parts.scheme == "smtps":
             server: smtplib.SMTP = smtplib.SMTP_SSL(
-                self._host, parts.port or 465, timeout=_TIMEOUT_SECONDS, context=secured
+                self._host, parts.port or 465, timeout=_TIMEOUT_SECONDS, context=context
             )
         else:
             server = smtplib.SMTP(self._host, parts.port or 587, timeout=_TIMEOUT_SECONDS)
         try:
             if parts.scheme == "smtp" and self._host not in _LOCAL_HOSTS:
-                server.starttls(context=secured)
+                server.starttls(context=context)
             if parts.username:
                 server.ehlo_or_helo_if_needed()
                 offered = server.esmtp_features.get("auth", "").upper().split()
-                server.esmtp_features["auth"] = next((way for way in _AUTH_METHODS if way in offered), "")
+                server.esmtp_features["auth"] = next((method for method in _AUTH_METHODS if method in offered), "")
                 server.login(unquote(parts.username), unquote(parts.password or ""))
             server.send_message(message)
         finally:
@@ -256,19 +266,19 @@ class MailServer:
             server.close()
 
 
-def _describe_mail_fault(fault: OSError | smtplib.SMTPException) -> str:
-    if isinstance(fault, smtplib.SMTPResponseException):
-        said = fault.smtp_error
-        return f"{fault.smtp_code} {said.decode(errors='replace') if isinstance(said, bytes) else said}"
-    return str(fault) or type(fault).__name__
+def _describe_smtp_error(error: OSError | smtplib.SMTPException) -> str:
+    if isinstance(error, smtplib.SMTPResponseException):
+        reply = error.smtp_error
+        return f"{error.smtp_code} {reply.decode(errors='replace') if isinstance(reply, bytes) else reply}"
+    return str(error) or type(error).__name__
 
 
-def _get_server_reply(fault: smtplib.SMTPRecipientsRefused | smtplib.SMTPDataError) -> tuple[int, bytes]:
+def _get_server_reply(error: smtplib.SMTPRecipientsRefused | smtplib.SMTPDataError) -> tuple[int, bytes]:
     """Return the server's status code and message (RFC 5321, 4.2.1). Codes from 500 on are permanent."""
-    if isinstance(fault, smtplib.SMTPDataError):
-        return fault.smtp_code, fault.smtp_error if isinstance(fault.smtp_error, bytes) else fault.smtp_error.encode()
-    answers: list[tuple[int, bytes]] = list(fault.recipients.values())
-    return max(answers)
+    if isinstance(error, smtplib.SMTPDataError):
+        return error.smtp_code, error.smtp_error if isinstance(error.smtp_error, bytes) else error.smtp_error.encode()
+    replies: list[tuple[int, bytes]] = list(error.recipients.values())
+    return max(replies)
 
 
 class _HeaderPolicy(EmailPolicy):
@@ -278,18 +288,20 @@ class _HeaderPolicy(EmailPolicy):
     """
 
     def fold(self, name: str, value: Any) -> str:
-        return super().fold(name, value) if str(value).isascii() or name != "Subject" else self._words(name, value)
+        return (
+            super().fold(name, value) if str(value).isascii() or name != "Subject" else self._encode_header(name, value)
+        )
 
     def fold_binary(self, name: str, value: Any) -> bytes:
         return self.fold(name, value).encode("ascii", "surrogateescape")
 
-    def _words(self, name: str, value: Any) -> str:
+    def _encode_header(self, name: str, value: Any) -> str:
         return f"{name}: {Header(str(value), 'utf-8', header_name=name).encode(linesep=self.linesep)}{self.linesep}"
 
 
 def build_email(sender: str, to: str, subject: str, body: str) -> EmailMessage:
     """Return a plain text email. Members' words in `subject` and `body` have to be on one line each (`plain_line`)."""
-    message = EmailMessage(_HeaderPolicy(cte_type="7bit"))  # not every server accepts 8bit (RFC 6152)
+    message = EmailMessage(_HeaderPolicy(cte_type="7bit"))  # Not every server accepts 8bit (RFC 6152).
     message["From"], message["To"], message["Subject"] = sender, to, subject
     message["Date"], message["Message-ID"] = formatdate(), make_msgid(domain=sender.rpartition("@")[2].rstrip(">"))
     message["Auto-Submitted"] = "auto-generated"  # prevents automatic replies

@@ -23,7 +23,7 @@ from node.web.visits import Hall
 from protocol.ids import Membership, format_operation_id
 
 log: Final = logging.getLogger("folkmoot.hall")
-_CHECK_SECONDS: Final = 600.0  # seconds
+_CHECK_SECONDS: Final = 600.0
 _LAST_DAY_MS: Final = 86_400_000
 _MAX_TITLES: Final = 5
 
@@ -60,21 +60,23 @@ def build_digest(hall: Hall, sender: str, member: bytes, box: Mailbox) -> tuple[
         return None
     now, language = hall.local.clock(), hall.load_language(box.language)
     service = without_petnames(hall.service, language)
-    places = [(council, me), *list_delegate_seats(service, council, me)]
-    every = [one for place, voice in places for one in list_inbox_items(service, place, voice, zone=language.zone)]
-    waits = sorted(every, key=lambda one: (one.urgency, one.until or one.time, one.id))
-    names = tuple(format_item_key(one, now) for one in waits)
-    if not set(names) - set(box.told):
+    memberships = [(council, me), *list_delegate_seats(service, council, me)]
+    unsorted = [
+        item for source, voter in memberships for item in list_inbox_items(service, source, voter, zone=language.zone)
+    ]
+    items = sorted(unsorted, key=lambda item: (item.urgency, item.until or item.time, item.id))
+    keys = tuple(format_item_key(item, now) for item in items)
+    if not set(keys) - set(box.told):
         return None
     name, reader = plain_line(council.charter.name), Reader(now, format_operation_id(me), language)
     headline = status.format_inbox_headline(
-        plain_line(PeopleNames(service, council).person(me).name), len(waits), language
+        plain_line(PeopleNames(service, council).person(me).name), len(items), language
     )
     lines = service.faults.build_each(
-        "features", "a line in an email", waits[:_MAX_TITLES], lambda one: _format_item(one, reader)
+        "features", "a line in an email", items[:_MAX_TITLES], lambda item: _format_item(item, reader)
     )
     address = f"{hall.public_address.origin}/c/{format_operation_id(council.id)}"
-    end = f"{hall.public_address.origin}/mail/{box.secret}"
+    stop_url = f"{hall.public_address.origin}/mail/{box.secret}"
     body = "\n\n".join(
         [
             headline,
@@ -82,40 +84,39 @@ def build_digest(hall: Hall, sender: str, member: bytes, box: Mailbox) -> tuple[
             address,
             language.gettext(
                 "You get this email once a day at most, and only when something new is waiting. To stop it: %(address)s",
-                address=end,
+                address=stop_url,
             ),
         ]
     )
     message = build_email(sender, box.address, f"{name}: {headline}", body)
-    message["List-Unsubscribe"] = f"<{end}>"  # mail programs show it next to "This is spam" (RFC 2369)
-    return message, names
+    message["List-Unsubscribe"] = f"<{stop_url}>"  # Mail programs show this as a button (RFC 2369).
+    return message, keys
 
 
-def format_item_key(turn: TurnAnswer, now: int) -> str:
+def format_item_key(item: TurnAnswer, now: int) -> str:
     """Return the key under which the web server stores that it has notified a member of a vote, question or task.
 
     It changes on a vote's last day, so that the vote is mentioned once more.
     """
-    last_day = find_last_day(turn)
-    soon = last_day is not None and last_day < now
-    return f"{turn.kind} {turn.id[-12:]}{' soon' if soon else ''}"
+    last_day = find_last_day(item)
+    is_last_day = last_day is not None and last_day < now
+    return f"{item.kind} {item.id[-12:]}{' soon' if is_last_day else ''}"
 
 
-def find_last_day(turn: TurnAnswer) -> int | None:
+def find_last_day(item: TurnAnswer) -> int | None:
     """Return when the last day of a vote, question or task begins (ms), or None if it does not end by itself."""
-    return None if turn.until is None else turn.until - _LAST_DAY_MS
+    return None if item.until is None else item.until - _LAST_DAY_MS
 
 
-def _format_item(turn: TurnAnswer, reader: Reader) -> str:
-    """Return the title and deadline of a vote, question or task, or a sentence that says who asks for what if it has no
-    title.
+def _format_item(item: TurnAnswer, reader: Reader) -> str:
+    """Return the title and deadline of a pending item, or a sentence that describes it if it has no title.
 
     Longer texts are never included.
     """
-    if turn.title is None:
-        return plain_line(status.describe_pending_item(turn, reader).words)
-    until = "" if turn.until is None else f" ({reader.language.until_date(turn.until, reader.now)})"
-    return f"{plain_line(turn.title)}{until}"
+    if item.title is None:
+        return plain_line(status.describe_pending_item(item, reader).words)
+    until = "" if item.until is None else f" ({reader.language.until_date(item.until, reader.now)})"
+    return f"{plain_line(item.title)}{until}"
 
 
 async def keep_sending_digests(hall: Hall, server: MailServer) -> None:
@@ -123,19 +124,19 @@ async def keep_sending_digests(hall: Hall, server: MailServer) -> None:
     while True:
         hall.mailboxes.changed = trio.Event()
         for member, box in hall.mailboxes.list_due():
-            await trio.lowlevel.checkpoint()  # lets the node answer requests between two members
-            with hall.service.faults.isolate("features", "an email") as trial:
-                found = None if server.is_paused else build_digest(hall, server.sender, member, box)
-            if trial.fault is not None or found is None:  # the others still get theirs
+            await trio.lowlevel.checkpoint()  # Let the node serve requests between two members.
+            with hall.service.faults.isolate("features", "an email") as attempt:
+                digest = None if server.is_paused else build_digest(hall, server.sender, member, box)
+            if attempt.fault is not None or digest is None:  # The other members still get their emails.
                 continue
-            message, told = found
+            message, keys = digest
             try:
                 await server.send(message)
-            except UndeliveredMail as fault:
-                hall.mailboxes.record_failure(member, box.address, for_good=fault.for_good, dead=fault.dead)
+            except UndeliveredMail as error:
+                hall.mailboxes.record_failure(member, box.address, for_good=error.for_good, dead=error.dead)
                 continue
             except Refused:
-                break  # the server accepts no email at all; the log says why
-            hall.mailboxes.record_sent(member, box.address, told)
+                break  # The server accepts no email at all, and the reason was logged.
+            hall.mailboxes.record_sent(member, box.address, keys)
         with trio.move_on_after(_CHECK_SECONDS):
             await hall.mailboxes.changed.wait()

@@ -21,7 +21,7 @@ _EMPTY_CALENDAR: Final = [
     "END:VTIMEZONE",
 ]  # fmt: skip
 _CONTROL_CHARS: Final = re.compile("[\x00-\x1f\x7f-\x9f\u2028\u2029\ufffe\uffff\ud800-\udfff]+")
-_LINK_SIGNS: Final = re.compile(r"(?<=\w)([.:@])(?=[\w/])")
+_LINK_CHARS: Final = re.compile(r"(?<=\w)([.:@])(?=[\w/])")
 """Characters by which programs recognize an address, as in `evil.example`, `https://` and `ana@example`."""
 
 
@@ -41,11 +41,11 @@ class FeedEntry(NamedTuple):
 
 def plain_line(text: str) -> str:
     """Return a member's text on one line, with zero-width spaces that stop programs from turning it into links."""
-    return _LINK_SIGNS.sub("\\1\u200b", " ".join(_CONTROL_CHARS.sub(" ", text).split()))
+    return _LINK_CHARS.sub("\\1\u200b", " ".join(_CONTROL_CHARS.sub(" ", text).split()))
 
 
-def build_calendar(name: str, found: Iterable[CalendarEvent], address: str, now: int) -> bytes:
-    """Return the contents of an iCalendar file (RFC 5545) with the events in `found`.
+def build_calendar(name: str, events: Iterable[CalendarEvent], address: str, now: int) -> bytes:
+    """Return the contents of an iCalendar file (RFC 5545) with these events.
 
     name: the calendar's title.
     address: the URL of the council's pages, to which each event links.
@@ -53,26 +53,26 @@ def build_calendar(name: str, found: Iterable[CalendarEvent], address: str, now:
     """
     stamp = _format_calendar_time(now)
     lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Folkmoot//Hall//EN", f"X-WR-CALNAME:{_escape_text(name)}"]
-    for one in found:
-        lines += ["BEGIN:VEVENT", f"UID:{one.id.hex()}-{one.sort}@folkmoot", f"DTSTAMP:{stamp}"]
-        if one.day is not None:
-            day = date.fromisoformat(one.day)
+    for event in events:
+        lines += ["BEGIN:VEVENT", f"UID:{event.id.hex()}-{event.sort}@folkmoot", f"DTSTAMP:{stamp}"]
+        if event.day is not None:
+            day = date.fromisoformat(event.day)
             # Someone who has promised something for a day is not busy all day (RFC 5545, 3.8.2.7).
             lines += [f"DTSTART;VALUE=DATE:{day:%Y%m%d}", "TRANSP:TRANSPARENT"]
-            if day < date.max:  # without an end, it lasts one day as well
+            if day < date.max:  # An event without DTEND also lasts one day.
                 lines.append(f"DTEND;VALUE=DATE:{day + timedelta(days=1):%Y%m%d}")
         else:
-            lines += [f"DTSTART:{_format_calendar_time(one.at or now)}"]
-        note = [f"DESCRIPTION:{_escape_text(one.note)}"] if one.note else []
-        lines += [f"SUMMARY:{_escape_text(one.words)}", *note, f"URL:{address}", "END:VEVENT"]
+            lines += [f"DTSTART:{_format_calendar_time(event.at or now)}"]
+        note = [f"DESCRIPTION:{_escape_text(event.note)}"] if event.note else []
+        lines += [f"SUMMARY:{_escape_text(event.words)}", *note, f"URL:{address}", "END:VEVENT"]
     if lines[-1] != "END:VEVENT":
-        lines += _EMPTY_CALENDAR  # a calendar needs at least one component (RFC 5545, 3.6)
+        lines += _EMPTY_CALENDAR  # A calendar needs at least one component (RFC 5545, 3.6).
     lines.append("END:VCALENDAR")
     return b"".join(_fold_line(line) + b"\r\n" for line in lines)
 
 
-def _format_calendar_time(at: int) -> str:
-    return f"{to_datetime(at):%Y%m%dT%H%M%SZ}"
+def _format_calendar_time(time_ms: int) -> str:
+    return f"{to_datetime(time_ms):%Y%m%dT%H%M%SZ}"
 
 
 def _escape_text(text: str) -> str:
@@ -85,8 +85,8 @@ def _fold_line(line: str) -> bytes:
     Each continuation line begins with a space.
     """
     pieces = [b""]
-    for letter in line:
-        data = letter.encode()
+    for char in line:
+        data = char.encode()
         if len(pieces[-1]) + len(data) > _MAX_LINE_BYTES:
             pieces.append(b" ")
         pieces[-1] += data
@@ -105,24 +105,24 @@ def build_atom_feed(name: str, entries: Iterable[FeedEntry], address: str, id: s
     ElementTree.register_namespace("", _ATOM_NAMESPACE)
     feed = ElementTree.Element(f"{{{_ATOM_NAMESPACE}}}feed")
 
-    def add(parent: ElementTree.Element, tag: str, text: str = "", **more: str) -> ElementTree.Element:
-        one = ElementTree.SubElement(parent, f"{{{_ATOM_NAMESPACE}}}{tag}", more)
-        one.text = text or None
-        return one
+    def add(parent: ElementTree.Element, tag: str, text: str = "", **attributes: str) -> ElementTree.Element:
+        element = ElementTree.SubElement(parent, f"{{{_ATOM_NAMESPACE}}}{tag}", attributes)
+        element.text = text or None
+        return element
 
     add(feed, "id", id)
     add(feed, "title", plain_line(name))
-    add(feed, "updated", _format_atom_time(max((one.time for one in entries), default=now)))
+    add(feed, "updated", _format_atom_time(max((entry.time for entry in entries), default=now)))
     add(add(feed, "author"), "name", plain_line(name))
     add(feed, "link", href=address)
-    for one in entries:
-        entry = add(feed, "entry")
-        add(entry, "id", one.id)
-        add(entry, "title", plain_line(one.title))
-        add(entry, "updated", _format_atom_time(one.time))
-        add(entry, "link", href=one.address)
+    for entry in entries:
+        element = add(feed, "entry")
+        add(element, "id", entry.id)
+        add(element, "title", plain_line(entry.title))
+        add(element, "updated", _format_atom_time(entry.time))
+        add(element, "link", href=entry.address)
     return bytes(ElementTree.tostring(feed, encoding="utf-8", xml_declaration=True))
 
 
-def _format_atom_time(at: int) -> str:
-    return f"{to_datetime(at):%Y-%m-%dT%H:%M:%SZ}"
+def _format_atom_time(time_ms: int) -> str:
+    return f"{to_datetime(time_ms):%Y-%m-%dT%H:%M:%SZ}"

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 log: Final = logging.getLogger("folkmoot.hall")
 Connect = Callable[[str], http.client.HTTPConnection]
-_CHECK_SECONDS: Final = 300.0  # seconds
+_CHECK_SECONDS: Final = 300.0
 _UNDO_SECONDS: Final = 20.0
 """The time in seconds in which someone can undo a mistake before others are notified."""
 _TIMEOUT_SECONDS: Final = 30.0
@@ -54,9 +54,7 @@ _GONE_STATUSES: Final = (404, 410)
 _BUSY_STATUSES: Final = (406, 408, 429)
 """HTTP statuses with which a push service asks to wait, as it does with 500 and above. Microsoft's uses 406."""
 _MAX_TODAY_URGENCY: Final = 2
-"""The highest `TurnAnswer.urgency` of votes, questions and tasks of which a phone is notified at once. A lower number
-is more urgent.
-"""
+"""The highest `TurnAnswer.urgency` for which a phone is notified at once. A lower number is more urgent."""
 _OWN_URGENCY: Final = 5
 """The urgency of questions to the phone's owner alone, the same as that of requests to join."""
 
@@ -99,64 +97,67 @@ def build_push_message(
 ) -> PushMessage:
     """Build the push message about the pending items in all councils of a phone's owner.
 
-    Its `words` are empty if there is no new item.
+    Its `texts` are empty if there is no new item.
 
     announced: the keys of the items that the phone was notified of already.
     since: notices that only inform are left out if they are older than this (ms). After some years, they would
         outnumber everything else.
     """
-    now, service, number, owner = hall.local.clock(), without_petnames(hall.service, language), 0, ""
-    found: dict[str, _NewItem] = {}
+    now, service, count, owner = hall.local.clock(), without_petnames(hall.service, language), 0, ""
+    items: dict[str, _NewItem] = {}
     changes: list[int] = []
-    own = dict[str, _NewItem]()  # the same in each council of the phone's owner
+    own_items = dict[str, _NewItem]()  # These items are the same in all councils of the phone's owner.
     for council, me in hall.list_device_memberships(device):
         if council.head.members[me].absent:
             continue
         path, names = f"/c/{format_operation_id(council.id)}", PeopleNames(service, council)
         owner = owner or names.person(me).name
         person = council.head.members[me].person
-        choices = features.collect_from_features(service.faults, "queries", "list_own_requests", service, person)
-        own |= {f"own {id}": _NewItem(_OWN_URGENCY, path) for id in choices}
+        own_requests = features.collect_from_features(service.faults, "queries", "list_own_requests", service, person)
+        own_items |= {f"own {id}": _NewItem(_OWN_URGENCY, path) for id in own_requests}
         due = list_inbox_items(service, council, me, since, zone=language.zone)
-        number += len(due)
-        urgent = [one for one in list_pending_items(service, council, language.zone) if one.urgent_asker is not None]
-        due = [one for one in due if one.id not in {other.id for other in urgent}]  # these are announced by name
+        count += len(due)
+        urgent = [item for item in list_pending_items(service, council, language.zone) if item.urgent_asker is not None]
+        # Urgent items are announced separately, with the name of the person who asks.
+        due = [item for item in due if item.id not in {other.id for other in urgent}]
         changes.append(find_next_change(service, council, language.zone))
-        changes += [at for one in due if (at := find_last_day(one)) is not None and at > now]
-        found |= {format_item_key(one, now): _NewItem(one.urgency, path, one.until or 0) for one in due}
-        for one in urgent:
-            asked = one.urgent_asker != me and me not in one.answered
-            if asked and any(me in who for who in one.can.values()):
-                found[f"today {one.id[-12:]}"] = _NewItem(0, path, one.until or 0, names.person(one.urgent_asker).name)
-    found, number = {**found, **own}, number + len(own)
-    new = sorted(one for name, one in found.items() if name not in announced)
-    asks = [one for one in new if one.by]
-    words = [format_inbox_headline(plain_line(owner), number, language)] if len(new) > len(asks) else []
+        changes += [at for item in due if (at := find_last_day(item)) is not None and at > now]
+        items |= {format_item_key(item, now): _NewItem(item.urgency, path, item.until or 0) for item in due}
+        for item in urgent:
+            is_asked = item.urgent_asker != me and me not in item.answered
+            if is_asked and any(me in members for members in item.can.values()):
+                items[f"today {item.id[-12:]}"] = _NewItem(
+                    0, path, item.until or 0, names.person(item.urgent_asker).name
+                )
+    items, count = {**items, **own_items}, count + len(own_items)
+    new = sorted(item for name, item in items.items() if name not in announced)
+    questions = [item for item in new if item.by]
+    texts = [format_inbox_headline(plain_line(owner), count, language)] if len(new) > len(questions) else []
     if (removal := hall.find_removal_time()) is not None:
         days = [removal - days * _DAY * 1000 for days in _REMOVAL_NOTICE_DAYS]
         changes += [at for at in days if at > now]
         notice = f"removal {sum(at <= now for at in days)} {removal // (_DAY * 1000)}"
         if days[0] <= now:
-            found[notice] = _NewItem(0, "/", removal)
+            items[notice] = _NewItem(0, "/", removal)
         if days[0] <= now and notice not in announced:
-            new.insert(0, found[notice])
-            words.insert(0, _format_removal_notice(removal, now, language))
-    if len(asks) == 1:
-        (one_asks,) = asks
+            new.insert(0, items[notice])
+            texts.insert(0, _format_removal_notice(removal, now, language))
+    if len(questions) == 1:
+        (question,) = questions
         # A phone that is off all night shows the message tomorrow.
-        until = (language.until if one_asks.until <= next_day_start(now, language.zone) else language.until_date)(
-            one_asks.until, now
+        until = (language.until if question.until <= next_day_start(now, language.zone) else language.until_date)(
+            question.until, now
         )
-        words.append(
-            language.gettext("%(name)s has a question, open %(until)s.", name=plain_line(one_asks.by), until=until)
+        texts.append(
+            language.gettext("%(name)s has a question, open %(until)s.", name=plain_line(question.by), until=until)
         )
-    elif asks:
-        only = language.gettext("Quick questions")
-        words.append(f"{only}: {language.number(len(asks))}")
-    pressing = any(one.urgency <= _MAX_TODAY_URGENCY for one in new)
-    ends = None if any(not one.until for one in new) else max((one.until for one in new), default=None)
+    elif questions:
+        label = language.gettext("Quick questions")
+        texts.append(f"{label}: {language.number(len(questions))}")
+    is_urgent = any(item.urgency <= _MAX_TODAY_URGENCY for item in new)
+    expires = None if any(not item.until for item in new) else max((item.until for item in new), default=None)
     path = new[0].path if new else "/"
-    return PushMessage(tuple(words), path, tuple(found), pressing, ends, min(changes, default=None))
+    return PushMessage(tuple(texts), path, tuple(items), is_urgent, expires, min(changes, default=None))
 
 
 def _format_removal_notice(removal: int, now: int, language: Language) -> str:
@@ -169,12 +170,12 @@ def _format_removal_notice(removal: int, now: int, language: Language) -> str:
 def find_next_message_time(hall: Hall) -> int | None:
     """Return the earliest time (ms) at which a push message may become due without any new activity, or None."""
     times: list[int] = []
-    for device, bell in hall.push_subscriptions.list_all():
+    for device, subscription in hall.push_subscriptions.list_all():
         with hall.service.faults.isolate("features", "the time of a notification"):
-            language = hall.load_language(bell.language)
-            message = build_push_message(hall, device, bell.told, round(1000 * bell.since), language)
+            language = hall.load_language(subscription.language)
+            message = build_push_message(hall, device, subscription.told, round(1000 * subscription.since), language)
             if message.words:
-                times.append(round(1000 * hall.push_subscriptions.get_next_attempt(bell, today=message.today)))
+                times.append(round(1000 * hall.push_subscriptions.get_next_attempt(subscription, today=message.today)))
             if message.changes is not None:
                 times.append(message.changes)
     return min(times, default=None)
@@ -198,40 +199,44 @@ async def send_push_messages(hall: Hall, sender: "PushSender", connect: Connect)
     sender: signs the messages with the web server's key.
     connect: opens a connection to a push service.
     """
-    silent = set[str]()
-    for device, bell in hall.push_subscriptions.list_due():
+    unreachable = set[str]()
+    for device, subscription in hall.push_subscriptions.list_due():
         if not hall.list_device_memberships(device):
-            hall.push_subscriptions.unsubscribe(device)  # the phone is lost, or its owner has left
+            hall.push_subscriptions.unsubscribe(device)  # The phone is lost, or its owner has left.
             continue
-        service = urlsplit(bell.address).netloc
-        with hall.service.faults.isolate("features", "a notification") as trial:
-            found = build_push_message(
-                hall, device, bell.told, round(1000 * bell.since), hall.load_language(bell.language)
+        service = urlsplit(subscription.address).netloc
+        with hall.service.faults.isolate("features", "a notification") as attempt:
+            message = build_push_message(
+                hall,
+                device,
+                subscription.told,
+                round(1000 * subscription.since),
+                hall.load_language(subscription.language),
             )
-        if trial.fault is not None:
-            continue  # the others still get theirs
+        if attempt.fault is not None:
+            continue  # The other phones still get their messages.
         if (
-            service in silent
-            or not found.words
-            or not (found.today or hall.push_subscriptions.is_daily_message_due(bell))
+            service in unreachable
+            or not message.words
+            or not (message.today or hall.push_subscriptions.is_daily_message_due(subscription))
         ):
             continue
-        send = partial(_send_message, hall, sender, connect, bell, found)
+        send = partial(_send_message, hall, sender, connect, subscription, message)
         try:
             # A node that stops does not wait for push services.
-            status, pause = await trio.to_thread.run_sync(send, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing knows its older name
-        except (OSError, http.client.HTTPException) as fault:
-            log.info("%s could not be reached, so phones are notified later: %s", service, fault)
-            silent.add(service)  # other services may still answer
+            status, pause = await trio.to_thread.run_sync(send, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing only knows the argument's old name
+        except (OSError, http.client.HTTPException) as error:
+            log.info("%s could not be reached, so phones are notified later: %s", service, error)
+            unreachable.add(service)  # Other services may still be reachable.
             continue
         if status < 300:
-            hall.push_subscriptions.record_known_items(device, found.names, sent=True)
+            hall.push_subscriptions.record_known_items(device, message.names, sent=True)
         elif status in _GONE_STATUSES:
-            hall.push_subscriptions.unsubscribe(device)  # its browser subscribes again when a page is opened
+            hall.push_subscriptions.unsubscribe(device)  # The browser subscribes again when a page is opened.
         elif status >= 500 or status in _BUSY_STATUSES:
             hall.push_subscriptions.record_failure(device, pause)
         else:
-            # Such as 403 if this computer's clock is wrong, which is not the phone's fault.
+            # Keep the subscription, since the cause may be here: a wrong clock gives 403, for example.
             log.warning("%s refuses a notification (%d). The next attempt is tomorrow.", service, status)
             hall.push_subscriptions.record_failure(device, _DAY)
 
@@ -246,34 +251,36 @@ def _send_message(
     """
     from node.web.notifications.web_push import encrypt_message
 
-    to, now = urlsplit(subscription.address), hall.local.clock() / 1000
-    title, *more = message.words
-    said = {"title": title, "body": " ".join(more), "path": message.path, "icon": f"{get_static_path()}/icon.png"}
-    least, most = _TTL_RANGE
+    url, now = urlsplit(subscription.address), hall.local.clock() / 1000
+    title, *rest = message.words
+    payload = {"title": title, "body": " ".join(rest), "path": message.path, "icon": f"{get_static_path()}/icon.png"}
+    min_ttl, max_ttl = _TTL_RANGE
     headers = {
         "Authorization": sender.sign_header(subscription.address, get_push_contact(hall), now),
         "Content-Encoding": "aes128gcm",
-        "TTL": str(most if message.until is None else min(max(round(message.until / 1000 - now), least), most)),
+        "TTL": str(max_ttl if message.until is None else min(max(round(message.until / 1000 - now), min_ttl), max_ttl)),
         "Topic": "folkmoot",  # replaces an earlier message that is still waiting
         "Urgency": "high" if message.today else "normal",
     }
-    with closing(connect(to.netloc)) as line:
-        line.request(
+    with closing(connect(url.netloc)) as connection:
+        connection.request(
             "POST",
-            f"{to.path}{'?' if to.query else ''}{to.query}",
-            encrypt_message(msgspec.json.encode(said), subscription.point, subscription.secret, length=_MESSAGE_BYTES),
+            f"{url.path}{'?' if url.query else ''}{url.query}",
+            encrypt_message(
+                msgspec.json.encode(payload), subscription.point, subscription.secret, length=_MESSAGE_BYTES
+            ),
             headers,
         )
-        answer = line.getresponse()
-        return answer.status, _parse_retry_after(answer.getheader("retry-after", ""), now)
+        response = connection.getresponse()
+        return response.status, _parse_retry_after(response.getheader("retry-after", ""), now)
 
 
-def _parse_retry_after(after: str, now: float) -> float:
+def _parse_retry_after(header: str, now: float) -> float:
     """Return the seconds that a `Retry-After` header asks for, as a number or a date. 0 if it is neither."""
-    if after.isascii() and after.isdigit():
-        return min(float(after), _DAY)
+    if header.isascii() and header.isdigit():
+        return min(float(header), _DAY)
     try:
-        return min(max(parsedate_to_datetime(after).timestamp() - now, 0.0), _DAY)
+        return min(max(parsedate_to_datetime(header).timestamp() - now, 0.0), _DAY)
     except (ValueError, OverflowError):
         return 0.0
 
@@ -284,9 +291,9 @@ async def keep_sending_push_messages(hall: Hall, connect: Connect = _connect) ->
 
     sender = Sender(hall.local.keys.host_seed)
     while True:
-        changed, wanted = hall.service.changed, hall.push_subscriptions.changed
+        changed, subscribed = hall.service.changed, hall.push_subscriptions.changed
         if not hall.push_subscriptions.has_subscriptions:
-            await wanted.wait()
+            await subscribed.wait()
             continue
         await send_push_messages(hall, sender, connect)
         with trio.move_on_after(_CHECK_SECONDS):

@@ -53,9 +53,7 @@ class PushSubscription(msgspec.Struct, frozen=True):
     told: tuple[str, ...] = ()
     """The keys of the votes, questions and tasks of which the phone was notified, as long as they are open."""
     since: float = 0.0
-    """The time at which its owner last learned what she was asked about: when she subscribed, or when a message was
-    sent.
-    """
+    """When the owner last learned of their pending items: on subscribing, or through the latest message."""
     sent: float = 0.0
     tried: float = 0.0
     """The time at which the push service last refused a message."""
@@ -70,19 +68,19 @@ class PushSubscriptions:
     """
 
     def __init__(self, path: Path, now: Callable[[], float] = time.time) -> None:
-        self._shelf = JsonFile(path, PushSubscription)
+        self._store = JsonFile(path, PushSubscription)
         self._now = now
         self.changed = trio.Event()
         """Set when a phone subscribes, and then replaced by a new event."""
 
     def find_subscription(self, device: bytes) -> PushSubscription | None:
         """Return a phone's subscription, or None."""
-        return self._shelf.get(device.hex())
+        return self._store.get(device.hex())
 
     @property
     def has_subscriptions(self) -> bool:
         """True if any phone has subscribed."""
-        return bool(self._shelf.items())
+        return bool(self._store.items())
 
     def subscribe(self, device: bytes, address: str, point: str, secret: str, language: str) -> None:
         """Subscribe a phone to notifications. Raises `Refused` for an address or a key that is not from a browser.
@@ -97,28 +95,29 @@ class PushSubscriptions:
         key, shared = _decode_base64(point), _decode_base64(secret)
         if not is_public_key(key) or len(shared) != _SECRET_BYTES:
             raise Refused("bell", "This is not a browser's key.")
-        before = self.find_subscription(device)
-        told = before.told if before else ()
-        self._shelf.put(device.hex(), PushSubscription(address, key, shared, language, told, self._now()))
+        previous = self.find_subscription(device)
+        announced = previous.told if previous else ()
+        self._store.put(device.hex(), PushSubscription(address, key, shared, language, announced, self._now()))
         self.changed.set()
         self.changed = trio.Event()
 
     def unsubscribe(self, device: bytes) -> None:
         """Stop notifying a phone."""
-        self._shelf.drop(device.hex())
+        self._store.drop(device.hex())
 
     def list_all(self) -> list[tuple[bytes, PushSubscription]]:
         """List all subscribed phones, each with its key."""
-        return [(bytes.fromhex(name), bell) for name, bell in self._shelf.items()]
+        return [(bytes.fromhex(name), subscription) for name, subscription in self._store.items()]
 
     def list_due(self) -> list[tuple[bytes, PushSubscription]]:
         """List `(key, subscription)` for each phone whose waiting time after the last message or failure is over."""
-        now = self._now()  # something may have been sent while the clock was years ahead
+        # Use absolute differences, since a message may have been sent while the clock was years ahead.
+        now = self._now()
         return [
-            (one, bell)
-            for one, bell in self.list_all()
-            if abs(now - bell.sent) >= _MIN_INTERVAL_SECONDS
-            and abs(now - bell.tried) >= max(_MIN_INTERVAL_SECONDS, bell.pause)
+            (device, subscription)
+            for device, subscription in self.list_all()
+            if abs(now - subscription.sent) >= _MIN_INTERVAL_SECONDS
+            and abs(now - subscription.tried) >= max(_MIN_INTERVAL_SECONDS, subscription.pause)
         ]
 
     def get_next_attempt(self, subscription: PushSubscription, *, today: bool) -> float:
@@ -126,8 +125,8 @@ class PushSubscriptions:
 
         today: whether the message is too urgent to wait for the daily one.
         """
-        refused = subscription.tried + max(_MIN_INTERVAL_SECONDS, subscription.pause)
-        return max(subscription.sent + (_MIN_INTERVAL_SECONDS if today else _DAY), refused)
+        retry_at = subscription.tried + max(_MIN_INTERVAL_SECONDS, subscription.pause)
+        return max(subscription.sent + (_MIN_INTERVAL_SECONDS if today else _DAY), retry_at)
 
     def is_daily_message_due(self, subscription: PushSubscription) -> bool:
         """Return whether a day has passed since a phone got its last message."""
@@ -140,9 +139,9 @@ class PushSubscriptions:
         keys: the keys that identify these votes, questions and tasks. They replace the earlier list.
         sent: whether a push message has just been sent.
         """
-        if (bell := self.find_subscription(device)) is not None:
+        if (subscription := self.find_subscription(device)) is not None:
             times = {"since": self._now(), "sent": self._now()} if sent else {}
-            self._shelf.put(device.hex(), structs.replace(bell, told=keys, **times))
+            self._store.put(device.hex(), structs.replace(subscription, told=keys, **times))
 
     def record_failure(self, device: bytes, pause: float) -> None:
         """Record that a push service temporarily refused a notification for a phone, which delays the next attempt.
@@ -150,8 +149,8 @@ class PushSubscriptions:
         device: the phone's public key.
         pause: for how many seconds the service asks to wait.
         """
-        if (bell := self.find_subscription(device)) is not None:
-            self._shelf.put(device.hex(), structs.replace(bell, tried=self._now(), pause=pause))
+        if (subscription := self.find_subscription(device)) is not None:
+            self._store.put(device.hex(), structs.replace(subscription, tried=self._now(), pause=pause))
 
 
 def _decode_base64(text: str) -> bytes:

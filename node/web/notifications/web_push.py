@@ -42,13 +42,13 @@ def encrypt_message(
     key, salt: random unless a test sets them. Raises `ValueError` if `phone` is no valid key.
     """
     key, salt = key or ec.generate_private_key(_CURVE), salt or secrets.token_bytes(16)
-    own = _encode_public_key(key.public_key())
+    own_key = _encode_public_key(key.public_key())
     shared = key.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(_CURVE, phone))
-    seed = _derive_key(shared, secret, b"WebPush: info\0" + phone + own, 32)
+    seed = _derive_key(shared, secret, b"WebPush: info\0" + phone + own_key, 32)
     cipher = AESGCM(_derive_key(seed, salt, b"Content-Encoding: aes128gcm\0", 16))
     nonce = _derive_key(seed, salt, b"Content-Encoding: nonce\0", 12)
-    head = salt + _RECORD_BYTES.to_bytes(4, "big") + bytes([len(own)]) + own
-    return head + cipher.encrypt(nonce, (text + b"\2").ljust(length, b"\0"), None)
+    header = salt + _RECORD_BYTES.to_bytes(4, "big") + bytes([len(own_key)]) + own_key
+    return header + cipher.encrypt(nonce, (text + b"\2").ljust(length, b"\0"), None)
 
 
 def is_public_key(data: bytes) -> bool:
@@ -68,8 +68,8 @@ class PushSender:
     """
 
     def __init__(self, secret: bytes) -> None:
-        chance = int.from_bytes(blake2b(secret, person=b"web push").digest())
-        self._key: Final = ec.derive_private_key(chance % (_CURVE_ORDER - 1) + 1, _CURVE)
+        seed = int.from_bytes(blake2b(secret, person=b"web push").digest())
+        self._key: Final = ec.derive_private_key(seed % (_CURVE_ORDER - 1) + 1, _CURVE)
         self.public_key: Final = _encode_base64(_encode_public_key(self._key.public_key()))
         """The key that a browser is given when it subscribes, so that no one else can send to it."""
 
@@ -80,13 +80,13 @@ class PushSender:
         contact: an `https:` or `mailto:` address at which the service can reach the sender, or empty.
         now: seconds since 1970.
         """
-        to = urlsplit(address)
-        claims = {"aud": f"{to.scheme}://{to.netloc}", "exp": int(now) + _SIGNATURE_SECONDS}
+        url = urlsplit(address)
+        claims = {"aud": f"{url.scheme}://{url.netloc}", "exp": int(now) + _SIGNATURE_SECONDS}
         if contact:
             claims["sub"] = contact
         parts = [
-            _encode_base64(json.dumps(one, separators=(",", ":")).encode())
-            for one in ({"typ": "JWT", "alg": "ES256"}, claims)
+            _encode_base64(json.dumps(part, separators=(",", ":")).encode())
+            for part in ({"typ": "JWT", "alg": "ES256"}, claims)
         ]
         r, s = decode_dss_signature(self._key.sign(".".join(parts).encode(), ec.ECDSA(hashes.SHA256())))
         return f"vapid t={'.'.join([*parts, _encode_base64(r.to_bytes(32, 'big') + s.to_bytes(32, 'big'))])}, k={self.public_key}"

@@ -14,8 +14,10 @@ async def download_accounts(visit: VisitDependency, file: FromPath[str]) -> Resp
 
     file: `hours` or `money`, with the extension of the format, such as `hours.xlsx`.
     """
-    data, kind = await export_accounts(visit.service, visit.council, visit.names, file, get_reader(visit).language)
-    return Response(data, media_type=kind, headers={"content-disposition": f'attachment; filename="{file}"'})
+    data, media_type = await export_accounts(
+        visit.service, visit.council, visit.names, file, get_reader(visit).language
+    )
+    return Response(data, media_type=media_type, headers={"content-disposition": f'attachment; filename="{file}"'})
 
 
 ROUTES = [download_accounts]

@@ -21,7 +21,7 @@ from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.ids import format_operation_id
 
-_DAYS: Final = 5
+_OFFERED_DAYS: Final = 5
 """The number of days that can be chosen with one press, from tomorrow on."""
 _HALF_DAY_MS: Final = 43_200_000
 """Half a day in ms.
@@ -63,23 +63,28 @@ def show_absence_form(visit: VisitDependency) -> Response[str]:
     if visit.council.head.members[visit.me].seat is not None:
         raise AccessDenied
     reader = get_reader(visit)
-    here, returns = today(reader.now, reader.language.zone), find_return_time(visit.service, visit.council, visit.me)
+    current_day, returns_at = (
+        today(reader.now, reader.language.zone),
+        find_return_time(visit.service, visit.council, visit.me),
+    )
     represented = [parent for parent, _ in list_delegate_seats(visit.service, visit.council, visit.me)]
-    own = visit.council.rota.wishes().get(visit.me)
-    periods = [] if own is None else [(first.isoformat(), last.isoformat()) for first, last in own.away]
-    absent = visit.me in list_absent_members(visit.council)
-    groups = [one for one in list_group_visits(visit) if (one.me in list_absent_members(one.council)) is absent]
+    wishes = visit.council.rota.wishes().get(visit.me)
+    periods = [] if wishes is None else [(first.isoformat(), last.isoformat()) for first, last in wishes.away]
+    is_absent = visit.me in list_absent_members(visit.council)
+    groups = [
+        group for group in list_group_visits(visit) if (group.me in list_absent_members(group.council)) is is_absent
+    ]
     return render_page(
         visit,
         "away.html",
-        absent=absent,
-        groups=[format_operation_id(one.council.id) for one in groups],
-        back=None if returns is None else returns - _HALF_DAY_MS,
-        days=[_build_last_day(visit, here + timedelta(days=number + 1)) for number in range(_DAYS)],
+        absent=is_absent,
+        groups=[format_operation_id(group.council.id) for group in groups],
+        back=None if returns_at is None else returns_at - _HALF_DAY_MS,
+        days=[_build_last_day(visit, current_day + timedelta(days=offset + 1)) for offset in range(_OFFERED_DAYS)],
         consequences=list_absence_consequences(visit.council, visit.names, visit.me, represented),
-        shifts=_list_own_shifts(visit, here.isoformat()),
-        periods=json.dumps([one for one in periods if one[1] >= here.isoformat()]),
-        today=here.isoformat(),
+        shifts=_list_own_shifts(visit, current_day.isoformat()),
+        periods=json.dumps([period for period in periods if period[1] >= current_day.isoformat()]),
+        today=current_day.isoformat(),
     )
 
 
@@ -98,16 +103,16 @@ def _list_own_shifts(visit: Visit, first_day: str) -> list[_OwnShift]:
     shifts = [
         _OwnShift(
             f"{format_operation_id(answer.body['list'])},{answer.body['shift']}",  # type: ignore[arg-type]  # the id of a list
-            one.day or "",
-            one.words,
-            reader.language.format_weekday_date(one.day or first_day, reader.now),
+            duty.day or "",
+            duty.words,
+            reader.language.format_weekday_date(duty.day or first_day, reader.now),
         )
-        for one in list_responsibilities(visit.service, visit.council, reader.language.zone)
-        if one.who == visit.me
-        for answer in one.answers
+        for duty in list_responsibilities(visit.service, visit.council, reader.language.zone)
+        if duty.who == visit.me
+        for answer in duty.answers
         if answer.kind == "rota.swap"
     ]
-    return sorted(shifts, key=lambda one: one.day)
+    return sorted(shifts, key=lambda shift: shift.day)
 
 
 ROUTES = [show_absence_form]

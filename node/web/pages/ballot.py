@@ -48,90 +48,101 @@ from node.web.visits import Visit, VisitDependency
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 
-_BASE = "/c/{council:str}/b/{ballot:str}"
+_BALLOT_PATH = "/c/{council:str}/b/{ballot:str}"
 _VOTE_REQUESTS: Final = frozenset({"vote", "vote-again"})
 
 
-@get(_BASE, sync_to_thread=False)
+@get(_BALLOT_PATH, sync_to_thread=False)
 def show_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
     """Show a ballot: its form if the reader is asked to vote, otherwise her vote or the result."""
     return _render_ballot(visit, ballots.get_ballot(visit.council, parse_operation_id(ballot)), again=False)
 
 
-@get(f"{_BASE}/again", sync_to_thread=False)
+@get(f"{_BALLOT_PATH}/again", sync_to_thread=False)
 def show_vote_change(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
     """Show the form again to a member who wants to change her vote."""
     return _render_ballot(visit, ballots.get_ballot(visit.council, parse_operation_id(ballot)), again=True)
 
 
-@get(f"{_BASE}/for/{{voter:str}}", sync_to_thread=False)
+@get(f"{_BALLOT_PATH}/for/{{voter:str}}", sync_to_thread=False)
 def show_paper_vote(visit: VisitDependency, ballot: FromPath[str], voter: FromPath[str]) -> Response[str]:
     """Show the form for a member without a phone, whom the reader helps by typing in the vote from paper."""
-    found = ballots.get_ballot(visit.council, parse_operation_id(ballot))
-    return _render_ballot(visit, found, again=True, voter=get_voter(visit, voter))
+    ballot_state = ballots.get_ballot(visit.council, parse_operation_id(ballot))
+    return _render_ballot(visit, ballot_state, again=True, voter=get_voter(visit, voter))
 
 
-@get(f"{_BASE}/proof", sync_to_thread=False)
+@get(f"{_BALLOT_PATH}/proof", sync_to_thread=False)
 def download_certificate(visit: VisitDependency, ballot: FromPath[str]) -> Response[bytes]:
     """Download the result as signed by the tellers, with all votes, so that anyone can count them again."""
-    found = ballots.get_ballot(visit.council, parse_operation_id(ballot))
-    data = ballots.encode_certificate(visit.service, visit.council, found, casts=True)
-    named = f'attachment; filename="proof-{format_operation_id(found.id)[-8:]}.cbor"'
-    return Response(data, media_type="application/cbor", headers={"content-disposition": named})
+    ballot_state = ballots.get_ballot(visit.council, parse_operation_id(ballot))
+    data = ballots.encode_certificate(visit.service, visit.council, ballot_state, casts=True)
+    disposition = f'attachment; filename="proof-{format_operation_id(ballot_state.id)[-8:]}.cbor"'
+    return Response(data, media_type="application/cbor", headers={"content-disposition": disposition})
 
 
-def _render_ballot(visit: Visit, found: Ballot, *, again: bool, voter: Membership | None = None) -> Response[str]:
-    it = ballots.build_ballot_answer(visit.service, visit.council, found)
-    if it.brief is not None and it.brief.given:
-        it = replace(it, brief=apply_parent_result(visit, found, it.brief))
-    reader, asks = get_reader(visit), visit.me if voter is None else voter
-    mine = next((one for one in it.votes if one.voter.membership == format_operation_id(asks)), None)
-    chosen = None if mine is None or mine.cast is None else mine.cast.choice
-    question = build_ballot_form(get_ballot_question(found.body, found.charter), asks, found.id, chosen)
+def _render_ballot(visit: Visit, ballot: Ballot, *, again: bool, voter: Membership | None = None) -> Response[str]:
+    answer = ballots.build_ballot_answer(visit.service, visit.council, ballot)
+    if answer.brief is not None and answer.brief.given:
+        answer = replace(answer, brief=apply_parent_result(visit, ballot, answer.brief))
+    reader, member = get_reader(visit), visit.me if voter is None else voter
+    own_entry = next((entry for entry in answer.votes if entry.voter.membership == format_operation_id(member)), None)
+    chosen = None if own_entry is None or own_entry.cast is None else own_entry.cast.choice
+    form = build_ballot_form(get_ballot_question(ballot.body, ballot.charter), member, ballot.id, chosen)
     child = None
-    if mine is not None and mine.seat is not None and mine.voter.person is not None:
-        child = find_child_round(visit, found, parse_operation_id(mine.voter.person))
-    if child is not None and child.ours and not question.amounts:
-        question = question._replace(amounts=child.ours)
-    off, held = get_counting_status(visit.hall.local, visit.council, [teller.peer for teller in it.tellers], it.needed)
-    state = status.describe_ballot_status(it, reader, off=off, held=held)
-    shown = {
-        "it": it,
-        "material": {"version": it.ballot, "files": list_ballot_files(visit.service, visit.council, found.id)},
-        "mine": mine,
+    if own_entry is not None and own_entry.seat is not None and own_entry.voter.person is not None:
+        child = find_child_round(visit, ballot, parse_operation_id(own_entry.voter.person))
+    if child is not None and child.ours and not form.amounts:
+        form = form._replace(amounts=child.ours)
+    lacks_tellers, needs_administrator = get_counting_status(
+        visit.hall.local, visit.council, [teller.peer for teller in answer.tellers], answer.needed
+    )
+    state = status.describe_ballot_status(answer, reader, off=lacks_tellers, held=needs_administrator)
+    context = {
+        "it": answer,
+        "material": {"version": answer.ballot, "files": list_ballot_files(visit.service, visit.council, ballot.id)},
+        "mine": own_entry,
         "state": state,
-        "asked": question,
+        "asked": form,
         "child": child,
-        "scope": describe_scope(visit, get_ballot_matter(visit.council, found)),
+        "scope": describe_scope(visit, get_ballot_matter(visit.council, ballot)),
         "answers": ANSWER_LABELS,
-        "said": None if chosen is None else format_choice(it.question, chosen, reader.language),
+        "said": None if chosen is None else format_choice(answer.question, chosen, reader.language),
         "poster": _build_poster(visit),
-        **_build_secrecy_notes(it, reader.language, None if visit.hall.room is None else visit.hall.room.host),
-        "told": mine is not None and describe_settled_seat(mine, reader.language, unseen=it.hidden) is not None,
-        "spoken": () if mine is None else list_seat_notes(mine, reader.language),
-        "missing": _list_missing_voters(visit, it) if it.state == "open" and it.void is None else [],
+        **_build_secrecy_notes(answer, reader.language, None if visit.hall.room is None else visit.hall.room.host),
+        "told": own_entry is not None
+        and describe_settled_seat(own_entry, reader.language, unseen=answer.hidden) is not None,
+        "spoken": () if own_entry is None else list_seat_notes(own_entry, reader.language),
+        "missing": _list_missing_voters(visit, answer) if answer.state == "open" and answer.void is None else [],
         "heard": build_affected_section(
-            it.touched, it.ballot if it.asks_touch and it.state == "open" and voter is None else None, reader
+            answer.touched,
+            answer.ballot if answer.asks_touch and answer.state == "open" and voter is None else None,
+            reader,
         ),
     }
-    if it.brief is not None and it.result is not None:
-        shown["state"] = remove_final_note(state, reader.language)
-        return render_page(visit, "ballot_result.html", "decided", **shown, **_build_result(visit, found, it))
-    if question.shape != "none" and _is_asked(visit, it.ballot, asks, again=again):
-        kept = [
-            status.describe_ballot_status(it, type(reader)(at, reader.me, reader.language), kept=True)
-            for at in (0, it.deadline)
+    if answer.brief is not None and answer.result is not None:
+        context["state"] = remove_final_note(state, reader.language)
+        return render_page(visit, "ballot_result.html", "decided", **context, **_build_result(visit, ballot, answer))
+    if form.shape != "none" and _is_asked(visit, answer.ballot, member, again=again):
+        saved_statuses = [
+            status.describe_ballot_status(answer, type(reader)(time_ms, reader.me, reader.language), kept=True)
+            for time_ms in (0, answer.deadline)
         ]
         helped = None if voter is None else visit.names.person(voter)
-        return render_page(visit, "ballot.html", "proposals", **shown, helped=helped, kept=kept)
-    waits = list_votes_to_cast(visit.service, visit.council, visit.me)
-    since = next(
-        (status.describe_pending_item(one, reader) for one in waits if one.id == it.ballot and one.kind == "touched"),
+        return render_page(visit, "ballot.html", "proposals", **context, helped=helped, kept=saved_statuses)
+    pending = list_votes_to_cast(visit.service, visit.council, visit.me)
+    affected_notice = next(
+        (
+            status.describe_pending_item(item, reader)
+            for item in pending
+            if item.id == answer.ballot and item.kind == "touched"
+        ),
         None,
     )
-    after = find_next_item(visit, it.ballot)
-    more: dict[str, Any] = {"votes": _list_votes(it, reader.language), "anew": can_repeat_ballot(visit, found)}
-    return render_page(visit, "ballot_answered.html", "proposals", **shown, after=after, since=since, **more)
+    next_item = find_next_item(visit, answer.ballot)
+    extra: dict[str, Any] = {"votes": _list_votes(answer, reader.language), "anew": can_repeat_ballot(visit, ballot)}
+    return render_page(
+        visit, "ballot_answered.html", "proposals", **context, after=next_item, since=affected_notice, **extra
+    )
 
 
 def _build_secrecy_notes(ballot: BallotAnswer, language: Language, host: HostNotice | None) -> dict[str, list[str]]:
@@ -143,12 +154,12 @@ def _build_secrecy_notes(ballot: BallotAnswer, language: Language, host: HostNot
     """
     if not ballot.secret:
         return {"secrecy": [], "further": []}
-    shown = summarize_secrecy(ballot.openers, ballot.needed, language, ballot.question)
-    rest = list_secrecy_notes(ballot.openers, ballot.needed, ballot.people, language, ballot.question)[1:]
+    summary = summarize_secrecy(ballot.openers, ballot.needed, language, ballot.question)
+    details = list_secrecy_notes(ballot.openers, ballot.needed, ballot.people, language, ballot.question)[1:]
     return {
-        "secrecy": shown,
+        "secrecy": summary,
         "further": [
-            *(one for one in rest if one not in shown),
+            *(note for note in details if note not in summary),
             describe_web_voting_risk(language, None if host is None else host.name),
         ],
     }
@@ -160,15 +171,15 @@ def _list_missing_voters(visit: Visit, ballot: BallotAnswer) -> list[str]:
     Those who are away are marked, since no one waits for them. Former members are left out, since they can no longer
     vote.
     """
-    language, here = get_reader(visit).language, visit.council.head.members
+    language, members = get_reader(visit).language, visit.council.head.members
     names: list[str] = []
-    for one in list_missing_voters(ballot):
-        id = Membership(parse_operation_id(one.voter.membership or ""))
+    for entry in list_missing_voters(ballot):
+        id = Membership(parse_operation_id(entry.voter.membership or ""))
         if id == visit.me:
             names.insert(0, language.gettext("you"))
-        elif id in here:
-            away = here[id].absent
-            names.append(language.gettext("%(name)s (away)", name=one.voter.name) if away else one.voter.name)
+        elif id in members:
+            is_away = members[id].absent
+            names.append(language.gettext("%(name)s (away)", name=entry.voter.name) if is_away else entry.voter.name)
     return names
 
 
@@ -177,41 +188,40 @@ def _is_asked(visit: Visit, ballot: str, member: Membership, *, again: bool) -> 
 
     again: whether to show it even without such a request, for example to a member who has already voted.
     """
-    mine = visit.get_actions(ballot, member)
-    return "ballot.cast" in mine.allowed and (again or not _VOTE_REQUESTS.isdisjoint(mine.request_kinds))
+    actions = visit.get_actions(ballot, member)
+    return "ballot.cast" in actions.allowed and (again or not _VOTE_REQUESTS.isdisjoint(actions.request_kinds))
 
 
-def _build_result(visit: Visit, found: Ballot, it: BallotAnswer) -> dict[str, Any]:
-    assert it.result is not None
+def _build_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[str, Any]:
+    assert answer.result is not None
     language = get_reader(visit).language
-    came = it.result.adopted or it.result.elected
+    is_decided = answer.result.adopted or answer.result.elected
     return {
-        "heading": describe_count_chart(it.question, it.result.result, language),
-        "counted": visit.council.time_of(parse_operation_id(it.result.certificate)),
-        "rows": _build_result_rows(found, it, language),
-        **explain_result(visit, found, it),
-        "votes": _list_votes(it, language),
-        "opened": []
-        if it.question.round
-        else _count_opened_votes(it, language),  # the amounts in a vote could reveal whose it is
-        "tell": find_parent_ballot_path(visit, found) if it.question.round else None,
-        "follow": suggest_proposal_texts(it.brief, list_pledges(visit, found), language)
-        if it.brief is not None and it.brief.given
+        "heading": describe_count_chart(answer.question, answer.result.result, language),
+        "counted": visit.council.time_of(parse_operation_id(answer.result.certificate)),
+        "rows": _build_result_rows(ballot, answer, language),
+        **explain_result(visit, ballot, answer),
+        "votes": _list_votes(answer, language),
+        # The amounts in a pledge could reveal who made it.
+        "opened": [] if answer.question.round else _count_opened_votes(answer, language),
+        "tell": find_parent_ballot_path(visit, ballot) if answer.question.round else None,
+        "follow": suggest_proposal_texts(answer.brief, list_pledges(visit, ballot), language)
+        if answer.brief is not None and answer.brief.given
         else [],
-        "standing": [] if it.brief is None else list_effective_pledges(it.brief),
-        "little": it.brief is not None and is_nearly_enough(list_effective_pledges(it.brief)),
-        "touched": describe_affected_votes(it, get_reader(visit)),
-        "papers": _group_paper_votes(it),
+        "standing": [] if answer.brief is None else list_effective_pledges(answer.brief),
+        "little": answer.brief is not None and is_nearly_enough(list_effective_pledges(answer.brief)),
+        "touched": describe_affected_votes(answer, get_reader(visit)),
+        "papers": _group_paper_votes(answer),
         "how": [
-            *describe_count(it.question, it.result.result, language),
-            *describe_class_results(it.result.classes, language),
+            *describe_count(answer.question, answer.result.result, language),
+            *describe_class_results(answer.result.classes, language),
         ],
-        "doing": build_assignment_section(visit, it.ballot, it.ballot, it.deed)
-        if came and it.asks_touch and not (it.brief and it.brief.persons)
+        "doing": build_assignment_section(visit, answer.ballot, answer.ballot, answer.deed)
+        if is_decided and answer.asks_touch and not (answer.brief and answer.brief.persons)
         else None,
-        "kind": build_decision_kind(visit, found.id),
+        "kind": build_decision_kind(visit, ballot.id),
         "anew": f"{visit.path}/new?what=vote",
-        "repeat": find_ballot_repetition(visit, found, it),
+        "repeat": find_ballot_repetition(visit, ballot, answer),
     }
 
 
@@ -221,11 +231,11 @@ def _build_result_rows(ballot: Ballot, answer: BallotAnswer, language: Language)
     In a pledge round, the three levels of pledges get the same labels as on the rest of the page.
     """
     assert answer.result is not None
-    drawn = build_bar_rows(get_ballot_question(ballot.body, ballot.charter), answer.result.result, language.number)
+    rows = build_bar_rows(get_ballot_question(ballot.body, ballot.charter), answer.result.result, language.number)
     return (
-        [row._replace(name=language.gettext(AMOUNT_LABELS[row.name])) for row in drawn]
+        [row._replace(name=language.gettext(AMOUNT_LABELS[row.name])) for row in rows]
         if answer.question.round
-        else drawn
+        else rows
     )
 
 
@@ -236,26 +246,29 @@ def _list_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, str
     before their end.
     """
     return [
-        (one.voter.name, format_choice(ballot.question, one.cast.choice, language), one.cast.paper)
-        for one in ballot.votes
-        if one.cast is not None and one.cast.choice is not None and one.cast.counted is not False and not one.cast.lost
+        (vote.voter.name, format_choice(ballot.question, vote.cast.choice, language), vote.cast.paper)
+        for vote in ballot.votes
+        if vote.cast is not None
+        and vote.cast.choice is not None
+        and vote.cast.counted is not False
+        and not vote.cast.lost
     ]
 
 
-def _group_paper_votes(it: BallotAnswer) -> list[tuple[str, list[str]]]:
+def _group_paper_votes(ballot: BallotAnswer) -> list[tuple[str, list[str]]]:
     """Return the members who helped others to vote on paper, each with the names of these voters."""
-    found: dict[str, list[str]] = {}
-    for one in it.votes:
-        if one.cast is not None and one.cast.paper is not None:
-            found.setdefault(one.cast.paper.name, []).append(one.voter.name)
-    return sorted(found.items())
+    by_helper: dict[str, list[str]] = {}
+    for vote in ballot.votes:
+        if vote.cast is not None and vote.cast.paper is not None:
+            by_helper.setdefault(vote.cast.paper.name, []).append(vote.voter.name)
+    return sorted(by_helper.items())
 
 
-def _count_opened_votes(it: BallotAnswer, language: Language) -> list[tuple[str, int]]:
+def _count_opened_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, int]]:
     """Count how often each choice was made among the decrypted votes of a secret ballot, the most frequent first."""
-    assert it.result is not None
-    said = Counter(format_choice(it.question, one, language) for one in it.result.votes or ())
-    return sorted(said.items(), key=lambda one: (-one[1], one[0]))
+    assert ballot.result is not None
+    counts = Counter(format_choice(ballot.question, choice, language) for choice in ballot.result.votes or ())
+    return sorted(counts.items(), key=lambda entry: (-entry[1], entry[0]))
 
 
 def _build_poster(visit: Visit) -> dict[str, Any] | None:
@@ -263,13 +276,12 @@ def _build_poster(visit: Visit) -> dict[str, Any] | None:
 
     None if the pages can only be opened on this computer.
     """
-    place = visit.hall.public_address
-    if not place.secure:
+    address = visit.hall.public_address
+    if not address.secure:
         return None
-    # The first page shows the ballot at the top, and its short address makes a QR code that can be read from further
-    # away.
-    code = segno.make_qr(place.origin, error="m").svg_inline(border=0, omitsize=True)
-    return {"address": place.host, "code": Markup(code)}  # the SVG consists only of squares
+    # Link to the home page, which shows the ballot first. Its shorter URL gives a QR code that scans from further away.
+    code = segno.make_qr(address.origin, error="m").svg_inline(border=0, omitsize=True)
+    return {"address": address.host, "code": Markup(code)}  # The SVG consists only of squares.
 
 
 ROUTES = [show_vote_change, show_paper_vote, download_certificate, show_ballot]

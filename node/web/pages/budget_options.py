@@ -48,19 +48,19 @@ def parse_budget(typed: TypedBudget, language: Language) -> ParsedBudget | str:
     """
     names, costs = [], []
     for line in typed.options:
-        found = split_cost(line)
-        cost = found if isinstance(found, UnclearCost) else parse_whole_cost(found[1])
+        parts = split_cost(line)
+        cost = parts if isinstance(parts, UnclearCost) else parse_whole_cost(parts[1])
         if isinstance(cost, UnclearCost):
             return _describe_fault(cost, language)
-        names.append(found[0])
+        names.append(parts[0])
         costs.append(cost)
     if not typed.budget.strip():
         return language.gettext("Say how much there is to spend.")
     budget = parse_whole_cost(typed.budget)
     if isinstance(budget, UnclearCost):
         return _describe_fault(budget, language)
-    dear = next((name for name, cost in zip(names, costs, strict=True) if cost > budget), None)
-    return ParsedBudget(names, costs, budget, dear)
+    too_costly = next((name for name, cost in zip(names, costs, strict=True) if cost > budget), None)
+    return ParsedBudget(names, costs, budget, too_costly)
 
 
 def _describe_fault(fault: UnclearCost, language: Language) -> str:
@@ -70,10 +70,10 @@ def _describe_fault(fault: UnclearCost, language: Language) -> str:
 @post("/c/{council:str}/priced", status_code=200, sync_to_thread=False)
 def read_budget(visit: VisitDependency, data: JSONBody[TypedBudget]) -> Response[Any]:
     """Parse the options and the total that were typed for a budget vote. Respond with 400 if an amount is unclear."""
-    found = parse_budget(data, get_reader(visit).language)
-    if isinstance(found, str):
-        return Response({"rule": "amount", "message": found}, status_code=400)
-    return Response(found)
+    parsed = parse_budget(data, get_reader(visit).language)
+    if isinstance(parsed, str):
+        return Response({"rule": "amount", "message": parsed}, status_code=400)
+    return Response(parsed)
 
 
 ROUTES = [read_budget]

@@ -45,8 +45,12 @@ def show_rules(
     The query parameters are proposed new values from the form, such as the threshold for `admission`. If there are any,
     the page also previews what they would change.
     """
-    old, people, language = visit.council.coming().charter, len(visit.council.head.members), get_reader(visit).language
-    data = deepcopy(old.data())
+    current, member_count, language = (
+        visit.council.coming().charter,
+        len(visit.council.head.members),
+        get_reader(visit).language,
+    )
+    data = deepcopy(current.data())
     for matter, chosen in zip(_MATTERS, (adoption, admission, removal, charter), strict=True):
         data["thresholds"][matter] = _parse_share(chosen) or data["thresholds"][matter]
     data["ballots"]["quorum"] = _parse_share(quorum) or data["ballots"]["quorum"]
@@ -54,18 +58,18 @@ def show_rules(
         data["ballots"]["supporters"] = supporters
     for name, days in (("discussion", discussion), ("notice", notice)):
         # A duration in hours is kept unless someone changes it.
-        if days is not None and days != old.data()["durations"][name] // _DAY_SECONDS:
+        if days is not None and days != current.data()["durations"][name] // _DAY_SECONDS:
             data["durations"][name] = days * _DAY_SECONDS
     if visibility in READERS:
         data["visibility"] = visibility
-    told = describe_rule_changes(old.data(), data, people, language)
+    changes = describe_rule_changes(current.data(), data, member_count, language)
     parse_charter(data)
-    count = preview_assent_count(visit.council, CharterChange(data, old.digest()))
+    count = preview_assent_count(visit.council, CharterChange(data, current.digest()))
     choices = {
         matter: [
-            (f"{sort}-{a}-{b}", format_share((sort, a, b), people, language), [sort, a, b] == data["thresholds"].get(matter, data["ballots"]["quorum"]))
-            for sort, a, b in _list_shares(data["thresholds"].get(matter, data["ballots"]["quorum"]))
-            if matter not in MAJORITY_MATTERS or Threshold(sort, a, b).majority  # type: ignore[arg-type]  # of SHARES
+            (f"{kind}-{a}-{b}", format_share((kind, a, b), member_count, language), [kind, a, b] == data["thresholds"].get(matter, data["ballots"]["quorum"]))
+            for kind, a, b in _list_shares(data["thresholds"].get(matter, data["ballots"]["quorum"]))
+            if matter not in MAJORITY_MATTERS or Threshold(kind, a, b).majority  # type: ignore[arg-type]  # from SHARES
         ]
         for matter in (*_MATTERS, "quorum")
     }  # fmt: skip
@@ -76,25 +80,25 @@ def show_rules(
         choices=choices,
         rules=data,
         readers=[
-            (name, language.gettext(words), name == data["visibility"])
-            for name, words in READERS.items()
-            if name != "seats" or name == old.data()["visibility"]
+            (name, language.gettext(label), name == data["visibility"])
+            for name, label in READERS.items()
+            if name != "seats" or name == current.data()["visibility"]
         ],
         days={name: data["durations"][name] // _DAY_SECONDS for name in ("discussion", "notice")},
-        told=told,
+        told=changes,
         asked=bool(visit.browser.url.query),
         charter=msgspec.json.encode(data).decode(),
-        replaces=old.digest().hex(),
+        replaces=current.digest().hex(),
         needed=count.needed,
         of=count.of,
-        present=_build_present_rules(visit),
+        present=_build_current_rules(visit),
         better=find_rules_upgrade(visit),
-        prompt=old.prompt,
+        prompt=current.prompt,
         forming=visit.council.head.forming,
     )
 
 
-def _build_present_rules(visit: Visit) -> dict[str, Any]:
+def _build_current_rules(visit: Visit) -> dict[str, Any]:
     """Return the template variables that describe the council's current charter.
 
     Besides its `purpose`, these are numbers of members: `voters`, `quorum`, `supporters`, and in `needed` how many have
@@ -133,19 +137,19 @@ def _list_shares(current: list[Any]) -> list[tuple[str, int, int]]:
 
     Each is a tuple of its type, such as `more_than`, its numerator and its denominator.
     """
-    held = (current[0], current[1], current[2])
-    return [*SHARES, *([] if held in SHARES else [held])]
+    share = (current[0], current[1], current[2])
+    return [*SHARES, *([] if share in SHARES else [share])]
 
 
-def _parse_share(chosen: str) -> list[Any] | None:
+def _parse_share(text: str) -> list[Any] | None:
     """Parse a threshold as the form sends it, such as `more_than-1-2` for more than half. None if it is empty."""
-    if not chosen:
+    if not text:
         return None
-    sort, _, rest = chosen.partition("-")
-    a, _, b = rest.partition("-")
-    if not (a.isascii() and b.isascii() and a.isdigit() and b.isdigit()):
+    kind, _, rest = text.partition("-")
+    numerator, _, denominator = rest.partition("-")
+    if not (numerator.isascii() and denominator.isascii() and numerator.isdigit() and denominator.isdigit()):
         raise Malformed("charter", "That is not a share.")
-    return [sort, int(a), int(b)]
+    return [kind, int(numerator), int(denominator)]
 
 
 @get("/c/{council:str}/tasks", sync_to_thread=False)
@@ -157,7 +161,7 @@ def show_tasks(
     task: the preselected office, by its name in the log.
     who: the ids of the members who are preselected for it.
     """
-    held, language = (
+    offices, language = (
         councils.list_offices(visit.service, visit.council, visit.council.coming()),
         get_reader(visit).language,
     )
@@ -166,11 +170,15 @@ def show_tasks(
         visit,
         "offices.html",
         "us",
-        held=held,
-        known={name: called(name, language) for name in dict.fromkeys([*(one.office for one in held), *TASKS])},
+        held=offices,
+        known={
+            name: called(name, language) for name in dict.fromkeys([*(office.office for office in offices), *TASKS])
+        },
         earlier=EARLIER_TASK_NAMES,
-        # The office may be vacant: the common fund's page links to it all the same.
-        chosen=next((one for one in held if one.office == task), OfficeAnswer(task, []) if task in TASKS else None),
+        # The common fund's page links to the office even if it is vacant.
+        chosen=next(
+            (office for office in offices if office.office == task), OfficeAnswer(task, []) if task in TASKS else None
+        ),
         members=_list_people(visit),
         ticked=who or [],
         needed=count.needed,
@@ -180,8 +188,8 @@ def show_tasks(
 
 def _list_people(visit: Visit) -> list[Any]:
     return sorted(
-        (one for one in councils.list_members(visit.service, visit.council) if not one.sits),
-        key=lambda one: one.name.casefold(),
+        (member for member in councils.list_members(visit.service, visit.council) if not member.sits),
+        key=lambda member: member.name.casefold(),
     )
 
 

@@ -68,23 +68,25 @@ def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
     )
     if entry is not None:
         return entry
-    found = _get_comment(visit, id)
+    comment = _get_comment(visit, id)
     remarks = visit.council.talk.remarks
-    first = attachment_text(visit.service, visit.council, id, remarks[id].text) if id in remarks else None
-    plain = found.text if (no := parse_objection(found.text)) is None else no
+    original_text = attachment_text(visit.service, visit.council, id, remarks[id].text) if id in remarks else None
+    plain = comment.text if (objection := parse_objection(comment.text)) is None else objection
     return render_page(
         visit,
         "comment.html",
         "proposals",
-        it=found,
-        edit=plain if is_editable(first) else None,
-        edits=" ".join(format_operation_id(one.id) for one in list_edits(visit.council, id)) if id in remarks else "",
+        it=comment,
+        edit=plain if is_editable(original_text) else None,
+        edits=" ".join(format_operation_id(edit.id) for edit in list_edits(visit.council, id)) if id in remarks else "",
         before=list_earlier_texts(visit.service, visit.council, id) if id in remarks else [],
         folding=build_hiding_answer(visit.service, visit.council, visit.names, id),
-        asked=any(one.body.on == id and visit.me not in said for one, said in list_appeals(visit.council)),
+        asked=any(
+            appeal.body.on == id and visit.me not in responders for appeal, responders in list_appeals(visit.council)
+        ),
         unread=visit.hall.list_muted_suffixes(visit.browser),
         address=_get_comment_path(visit, id),
-        anew=None if found.text is None else _build_rewrite_form(visit, id, found.text),
+        anew=None if comment.text is None else _build_rewrite_form(visit, id, comment.text),
     )
 
 
@@ -97,33 +99,35 @@ def mute_member(visit: VisitDependency, data: JSONBody[MuteRequest]) -> Response
     member = Membership(parse_operation_id(data.member))
     if member not in visit.council.head.members or member == visit.me:
         raise AccessDenied
-    end = data.member[-MEMBER_SUFFIX_LENGTH:]
-    ends = [one for one in visit.hall.list_muted_suffixes(visit.browser) if one != end]
-    answer = Response(Accepted())
-    answer.cookies.append(visit.hall.build_muted_cookie([*ends, end] if data.muted else ends))
-    return answer
+    suffix = data.member[-MEMBER_SUFFIX_LENGTH:]
+    suffixes = [other for other in visit.hall.list_muted_suffixes(visit.browser) if other != suffix]
+    response = Response(Accepted())
+    response.cookies.append(visit.hall.build_muted_cookie([*suffixes, suffix] if data.muted else suffixes))
+    return response
 
 
-def _build_rewrite_form(visit: Visit, id: bytes, written: str) -> _RewriteForm | None:
+def _build_rewrite_form(visit: Visit, id: bytes, text: str) -> _RewriteForm | None:
     """Return the data for the button "Delete and rewrite", which erases a comment and puts its text into a new form.
 
     None if `id` is not a comment. Other texts have forms of their own.
 
-    written: the comment's text.
+    text: the comment's text.
     """
     remarks = visit.council.talk.remarks
     if id not in remarks:
         return None
-    at, first, no = visit.get_page_path(get_comment_subject(visit.council, id)), id, parse_objection(written)
-    while remarks[first].on in remarks:
-        first = remarks[first].on
-    is_text = "/p/" in at
-    if no is not None and first == id:
-        return _RewriteForm(no, f"{at}#answer", *(("answer", "why", "say not") if is_text else ("refuse", "against")))
-    on = remarks[first].on if remarks[first].on in visit.council.beside.said else first
-    if is_text and on != id:
-        return _RewriteForm(written, f"{at}#{format_operation_id(on)}", "comment", format_operation_id(on))
-    return _RewriteForm(written, f"{at}#word", "comment", "word")
+    path, root, objection = visit.get_page_path(get_comment_subject(visit.council, id)), id, parse_objection(text)
+    while remarks[root].on in remarks:
+        root = remarks[root].on
+    is_proposal = "/p/" in path
+    if objection is not None and root == id:
+        return _RewriteForm(
+            objection, f"{path}#answer", *(("answer", "why", "say not") if is_proposal else ("refuse", "against"))
+        )
+    target = remarks[root].on if remarks[root].on in visit.council.beside.said else root
+    if is_proposal and target != id:
+        return _RewriteForm(text, f"{path}#{format_operation_id(target)}", "comment", format_operation_id(target))
+    return _RewriteForm(text, f"{path}#word", "comment", "word")
 
 
 def _get_comment(visit: Visit, id: bytes) -> _Comment:
@@ -132,24 +136,24 @@ def _get_comment(visit: Visit, id: bytes) -> _Comment:
     if (
         envelope is None
         or not (fields := list_text_fields(envelope.operation.kind))
-        or not any(id in said for said in (council.talk.remarks, council.beside.said, council.meetings.said))
+        or not any(id in by_id for by_id in (council.talk.remarks, council.beside.said, council.meetings.said))
     ):
         raise AccessDenied
     body = envelope.operation.body
-    written = [body[name] for name in fields if body.get(name) is not None]
-    read = (
+    text_indexes = [body[name] for name in fields if body.get(name) is not None]
+    texts = (
         [comment_text(visit.service, council, id)]
         if id in council.talk.remarks
-        else [attachment_text(visit.service, council, id, index) for index in written]
+        else [attachment_text(visit.service, council, id, index) for index in text_indexes]
     )
-    left = [index for index in (*written, *body.get("files", ())) if index not in council.erased(id)]
+    erasable = [index for index in (*text_indexes, *body.get("files", ())) if index not in council.erased(id)]
     return _Comment(
         format_operation_id(id),
         envelope.operation.kind,
         visit.names.person(council.membership_of(id)),
         signed_at(visit.service, council, id),
-        "\n\n".join(one for one in read if one is not None) or None,
-        " ".join(map(str, dict.fromkeys(left))),
+        "\n\n".join(text for text in texts if text is not None) or None,
+        " ".join(map(str, dict.fromkeys(erasable))),
     )
 
 

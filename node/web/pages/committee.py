@@ -14,17 +14,19 @@ from node.web.visits import AccessDenied, VisitDependency
 @get("/c/{council:str}/committee", sync_to_thread=False)
 def show_committee(visit: VisitDependency, name: FromQuery[str]) -> Response[str]:
     """Show what a committee may decide, its members, its ballots and its decisions."""
-    it = next((one for one in list_committees(visit.service, visit.council) if one.committee == name), None)
-    if it is None:
+    committee = next(
+        (committee for committee in list_committees(visit.service, visit.council) if committee.committee == name), None
+    )
+    if committee is None:
         raise AccessDenied
     reader = get_reader(visit)
-    off, held = get_counting_status(visit.hall.local, visit.council)
+    lacks_tellers, needs_administrator = get_counting_status(visit.hall.local, visit.council)
     votes = [
-        (one, status.describe_ballot_status(one, reader, off=off, held=held).words)
-        for one in ballots.list_ballots(visit.service, visit.council)
-        if one.committee == name and one.state in ("waiting", "open", "closed")
+        (ballot, status.describe_ballot_status(ballot, reader, off=lacks_tellers, held=needs_administrator).words)
+        for ballot in ballots.list_ballots(visit.service, visit.council)
+        if ballot.committee == name and ballot.state in ("waiting", "open", "closed")
     ]
-    return render_page(visit, "committee.html", "us", it=it, votes=votes)
+    return render_page(visit, "committee.html", "us", it=committee, votes=votes)
 
 
 ROUTES = [show_committee]

@@ -90,9 +90,11 @@ def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuer
     if q or after:
         return _render_list(visit, q, after)
     faults = visit.service.faults
-    rules = faults.build_each("features", "a rule", list_rules(visit.council), lambda one: _build_decision(visit, one))
+    rules = faults.build_each(
+        "features", "a rule", list_rules(visit.council), lambda decision: _build_decision(visit, decision)
+    )
     tasks = faults.build_each(
-        "features", "something to do", list_open_tasks(visit.council), lambda one: _build_task(visit, one)
+        "features", "something to do", list_open_tasks(visit.council), lambda decision: _build_task(visit, decision)
     )
     minutes = features.collect_from_features(faults, "pages", "list_past_events", visit, most=1)
     since = get_reader(visit).now - _RESULTS_MS
@@ -101,21 +103,21 @@ def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuer
         visit,
         "decided.html",
         "decided",
-        rules=_fold(sorted(rules, key=lambda one: one.time, reverse=True), _MAX_RULES),
-        tasks=_fold(sorted(tasks, key=_get_task_rank), _MAX_TASKS),
+        rules=_split_rows(sorted(rules, key=lambda rule: rule.time, reverse=True), _MAX_RULES),
+        tasks=_split_rows(sorted(tasks, key=_get_task_rank), _MAX_TASKS),
         roles=_list_roles(visit),
-        minutes=max(minutes, key=lambda one: one.time, default=None),
-        results=sorted(results, key=lambda one: one.time, reverse=True)[:_MAX_RESULTS],
+        minutes=max(minutes, key=lambda event: event.time, default=None),
+        results=sorted(results, key=lambda result: result.time, reverse=True)[:_MAX_RESULTS],
         has_more=bool(minutes or list_decisions(visit.service, visit.council, most=1, above=True)),
     )
 
 
-def _fold(rows: Sequence[Any], most: int) -> tuple[Sequence[Any], Sequence[Any]]:
+def _split_rows(rows: Sequence[Any], limit: int) -> tuple[Sequence[Any], Sequence[Any]]:
     """Split a list into the rows that the page shows at once and those that appear after a press.
 
-    most: how many are shown at once. If there is only one more, it is shown too.
+    limit: how many are shown at once. If there is only one more, it is shown too.
     """
-    return (rows, ()) if len(rows) <= most + 1 else (rows[:most], rows[most:])
+    return (rows, ()) if len(rows) <= limit + 1 else (rows[:limit], rows[limit:])
 
 
 def _build_decision(visit: Visit, decision: bytes) -> _Decision:
@@ -129,20 +131,23 @@ def _build_decision(visit: Visit, decision: bytes) -> _Decision:
         proposal = council.talk.proposals[council.talk.proposal_of[decision]]
         text = council.head.in_force(proposal.id)
         assert text is not None
-        title, words = proposal_title(service, council, proposal, proposal.versions[decision]), ""
+        title, outcome = proposal_title(service, council, proposal, proposal.versions[decision]), ""
         time = signed_at(service, council, council.branch.links[text.epoch].operation)
         address = f"p/{format_operation_id(proposal.id)}"
     else:
-        came = build_result_line(council, visit.names, ballot)
-        assert came is not None
+        result = build_result_line(council, visit.names, ballot)
+        assert result is not None
         assert ballot.final is not None
         title, address = find_ballot_title(service, council, ballot), f"b/{format_operation_id(ballot.id)}"
-        words, time = status.describe_result(came, reader.language).words if came.elected else "", ballot.final.time
+        outcome, time = (
+            status.describe_result(result, reader.language).words if result.elected else "",
+            ballot.final.time,
+        )
     return _Decision(
         format_operation_id(decision),
         time,
         title or reader.language.gettext("A proposal"),
-        words,
+        outcome,
         f"{visit.path}/{address}",
     )
 
@@ -154,15 +159,15 @@ def _build_task(visit: Visit, decision: bytes) -> _Task:
     """
     reader = get_reader(visit)
     language = reader.language
-    deed = build_assignment_answer(visit.service, visit.council, visit.names, decision)
-    people = [] if deed is None else deed.people
-    is_mine = any(one.membership == reader.me for one in people)
-    names = [language.gettext("You") if one.membership == reader.me else one.name for one in people]
-    words = language.format_list(names) or language.gettext("No one yet")
-    if deed is not None and deed.by is not None:
-        day = language.format_calendar_day(deed.by, reader.now)
-        words = language.gettext("%(people)s, by %(day)s", people=words, day=day)
-    return _Task(_build_decision(visit, decision), deed, words, is_mine)
+    assignment = build_assignment_answer(visit.service, visit.council, visit.names, decision)
+    people = [] if assignment is None else assignment.people
+    is_mine = any(person.membership == reader.me for person in people)
+    names = [language.gettext("You") if person.membership == reader.me else person.name for person in people]
+    text = language.format_list(names) or language.gettext("No one yet")
+    if assignment is not None and assignment.by is not None:
+        day = language.format_calendar_day(assignment.by, reader.now)
+        text = language.gettext("%(people)s, by %(day)s", people=text, day=day)
+    return _Task(_build_decision(visit, decision), assignment, text, is_mine)
 
 
 def _get_task_rank(task: _Task) -> tuple[bool, str, int]:
@@ -180,22 +185,22 @@ def _list_roles(visit: Visit) -> list[tuple[str, str, str]]:
     A role is a text such as "Treasurer" or "Represents us in Valley Council".
     """
     language = get_reader(visit).language
-    above = list_mandates(visit.service, visit.council) if visit.council.head.parents else []
-    found = [
+    mandates = list_mandates(visit.service, visit.council) if visit.council.head.parents else []
+    roles = [
         (
-            one.delegates[0].name,
-            language.gettext("Represents us in %(council)s", council=one.parent_name),
-            f"{visit.path}/above/{one.parent}",
+            mandate.delegates[0].name,
+            language.gettext("Represents us in %(council)s", council=mandate.parent_name),
+            f"{visit.path}/above/{mandate.parent}",
         )
-        for one in above
-        if one.state == "running" and one.delegates and not one.void
+        for mandate in mandates
+        if mandate.state == "running" and mandate.delegates and not mandate.void
     ]
     for office in councils.list_offices(visit.service, visit.council):
-        if names := [one.name for one in office.members]:
+        if names := [member.name for member in office.members]:
             address = f"us/{office.members[0].membership}" if len(names) == 1 else "us"
             task = capitalize(format_task(office.office, language), language)
-            found.append((language.format_list(names), task, f"{visit.path}/{address}"))
-    return found
+            roles.append((language.format_list(names), task, f"{visit.path}/{address}"))
+    return roles
 
 
 @get("/c/{council:str}/decided/all", sync_to_thread=False)
@@ -209,37 +214,37 @@ def show_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: Fr
 
 
 def _render_list(visit: Visit, q: str, after: int) -> Response[str]:
-    reader, first = get_reader(visit), max(after, 0)
-    most = None if q else first + _PAGE_ROWS + 1
-    found = visit.service.faults.build_each(
+    reader, start = get_reader(visit), max(after, 0)
+    limit = None if q else start + _PAGE_ROWS + 1
+    decisions = visit.service.faults.build_each(
         "features",
         "a line under Decided",
-        list_decisions(visit.service, visit.council, most=most, above=True),
-        lambda one: (
-            one.time,
-            one.title or f"{status.format_decision_title(one)}.",
-            status.describe_decision(one, reader).words,
-            f"{visit.path}/{'asked' if one.above or one.by else _PAGE_PREFIXES[one.sort]}/{one.id}",
-            None if one.deed is None else describe_assignment(one.deed, reader),
+        list_decisions(visit.service, visit.council, most=limit, above=True),
+        lambda decision: (
+            decision.time,
+            decision.title or f"{status.format_decision_title(decision)}.",
+            status.describe_decision(decision, reader).words,
+            f"{visit.path}/{'asked' if decision.above or decision.by else _PAGE_PREFIXES[decision.sort]}/{decision.id}",
+            None if decision.deed is None else describe_assignment(decision.deed, reader),
         ),
     )
-    past = features.collect_from_features(visit.service.faults, "pages", "list_past_events", visit, most=most)
+    past = features.collect_from_features(visit.service.faults, "pages", "list_past_events", visit, most=limit)
     rows = [
-        _Row(title, words, address, deed, reader.language.format_month_of_time(time))
-        for time, title, words, address, deed in sorted(
-            [*found, *((*one, None) for one in past)], key=lambda one: -one[0]
+        _Row(title, summary, address, deed, reader.language.format_month_of_time(time))
+        for time, title, summary, address, deed in sorted(
+            [*decisions, *((*event, None) for event in past)], key=lambda entry: -entry[0]
         )
     ]
-    if wanted := normalize_for_search(q).split():
-        rows = [row for row in rows if all(word in normalize_for_search(f"{row.title} {row.month}") for word in wanted)]
+    if terms := normalize_for_search(q).split():
+        rows = [row for row in rows if all(word in normalize_for_search(f"{row.title} {row.month}") for word in terms)]
     return render_page(
         visit,
         "decisions_by_date.html",
         "decided",
-        rows=rows[first : first + _PAGE_ROWS],
+        rows=rows[start : start + _PAGE_ROWS],
         q=q,
         month=reader.language.format_month_of_time(reader.now),
-        next=first + _PAGE_ROWS if len(rows) > first + _PAGE_ROWS else None,
+        next=start + _PAGE_ROWS if len(rows) > start + _PAGE_ROWS else None,
     )
 
 

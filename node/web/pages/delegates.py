@@ -26,9 +26,9 @@ def show_questions(visit: VisitDependency, skip: FromQuery[int] = 0) -> Response
     skip: how many of the earlier questions to skip, for paging.
     """
     skip = max(skip, 0)
-    ended = [one for one in visit.council.box.ballots.values() if asks_member_councils(one)]
-    ended = [one for one in ended if not one.refused() and not is_running(visit, one)]
-    ended.sort(key=lambda one: (-one.current.deadline, one.id))
+    ended = [ballot for ballot in visit.council.box.ballots.values() if asks_member_councils(ballot)]
+    ended = [ballot for ballot in ended if not ballot.refused() and not is_running(visit, ballot)]
+    ended.sort(key=lambda ballot: (-ballot.current.deadline, ballot.id))
     return render_page(
         visit,
         "delegates.html",
@@ -38,7 +38,7 @@ def show_questions(visit: VisitDependency, skip: FromQuery[int] = 0) -> Response
             "features",
             "an earlier question to the communes",
             ended[skip : skip + _PAGE_LENGTH],
-            lambda one: describe_question(visit, one, most=0),
+            lambda ballot: describe_question(visit, ballot, most=0),
         ),
         older=skip + _PAGE_LENGTH if len(ended) > skip + _PAGE_LENGTH else None,
     )
@@ -47,10 +47,10 @@ def show_questions(visit: VisitDependency, skip: FromQuery[int] = 0) -> Response
 @get("/c/{council:str}/delegates/{ballot:str}", sync_to_thread=False)
 def show_delegate_votes(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
     """Show for one ballot how each member council told its delegate to vote, and how the delegate voted."""
-    found = get_ballot(visit.council, parse_operation_id(ballot))
-    if not asks_member_councils(found):
+    ballot_state = get_ballot(visit.council, parse_operation_id(ballot))
+    if not asks_member_councils(ballot_state):
         raise AccessDenied
-    return render_page(visit, "delegate_votes.html", "now", it=describe_question(visit, found))
+    return render_page(visit, "delegate_votes.html", "now", it=describe_question(visit, ballot_state))
 
 
 ROUTES = [show_questions, show_delegate_votes]

@@ -32,19 +32,19 @@ def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response
     subject: the id of the text's version, or the digest of a new charter.
     """
     id = bytes.fromhex(subject) if len(subject) == _DIGEST_CHARS else parse_operation_id(subject)
-    ruled = visit.council.charter.endorsement
-    if ruled is None or id not in visit.council.head.waiting():
+    settings = visit.council.charter.endorsement
+    if settings is None or id not in visit.council.head.waiting():
         raise AccessDenied
-    it = get_endorsement(visit.service, visit.council, id)
+    endorsement = get_endorsement(visit.service, visit.council, id)
     return render_page(
         visit,
         "endorsement.html",
         "us",
-        it=it,
-        question=json.dumps(to_builtins(build_endorsement_question(ruled))),
-        days=(days := max(_DEFAULT_DAYS, -(-it.notice // 86_400))),
+        it=endorsement,
+        question=json.dumps(to_builtins(build_endorsement_question(settings))),
+        days=(days := max(_DEFAULT_DAYS, -(-endorsement.notice // 86_400))),
         span=days * 86_400_000 + 300_000,
-        asks=it.state not in ("asked", "endorsed"),
+        asks=endorsement.state not in ("asked", "endorsed"),
     )
 
 

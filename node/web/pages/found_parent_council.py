@@ -19,7 +19,7 @@ from protocol.log.operation import MAX_ENVELOPE, decode_envelope
 
 _NOTICE_SECONDS: Final = 7 * 86_400
 _MAX_COUNCILS: Final = 16
-"""The number of councils on a node from which on members can found no more, since each needs disk space.
+"""Members cannot found a council on a node that already has this many, since each needs disk space.
 
 Groups among members do not count.
 """
@@ -60,20 +60,20 @@ async def submit_founding(visit: VisitDependency, body: RawBody) -> FoundedCounc
 
     It has to be signed by the member who sends it, so that no one can store someone else's council on this disk.
     """
-    said, service = decode_envelope(body).operation, visit.hall.local.service
-    mine = said.author == visit.device and said.body.get("person") == visit.person
-    if said.kind != "council.found" or said.body.get("node") != service.node or not mine:
+    operation, service = decode_envelope(body).operation, visit.hall.local.service
+    is_own = operation.author == visit.device and operation.body.get("person") == visit.person
+    if operation.kind != "council.found" or operation.body.get("node") != service.node or not is_own:
         raise AccessDenied
     if (
-        sum(not one.charter.chooses for one in service.councils.values()) >= _MAX_COUNCILS
-        and said.id not in service.councils
+        sum(not council.charter.chooses for council in service.councils.values()) >= _MAX_COUNCILS
+        and operation.id not in service.councils
     ):
         raise Refused("councils", "This hall cannot have more councils.")
-    came = await service.submit([body])
-    visit.hall.local.arrival_counts.note_submitted(came)
-    if isinstance(came[0], Rejected):
-        raise Refused(came[0].refusal.rule, came[0].refusal.message)
-    return FoundedCouncil(format_operation_id(said.id))
+    results = await service.submit([body])
+    visit.hall.local.arrival_counts.note_submitted(results)
+    if isinstance(results[0], Rejected):
+        raise Refused(results[0].refusal.rule, results[0].refusal.message)
+    return FoundedCouncil(format_operation_id(operation.id))
 
 
 ROUTES = [draft_founding, submit_founding]

@@ -50,28 +50,28 @@ class ListDigits(msgspec.Struct, frozen=True):
 def show_chat(visit: VisitDependency) -> Response[str]:
     """Show which chat is connected, or the forms for connecting one."""
     storage, reader = visit.hall.storage, get_reader(visit)
-    room, box = storage.chat_rooms.find(visit.council.id), storage.mailing_lists.find_mailbox(visit.council.id)
+    room, mailbox = storage.chat_rooms.find(visit.council.id), storage.mailing_lists.find_mailbox(visit.council.id)
     return render_page(
         visit,
         "group_chat.html",
         "us",
         room=room,
-        place=None if room is None else _describe_place(visit, room),
+        place=None if room is None else _describe_destination(visit, room),
         connected_by=None if room is None else visit.names.person(room.member),
         is_unreachable=room is not None and room.is_unreachable(reader.now / 1000),
         has_own_servers=bool(visit.hall.chat_connector.listed),
         has_mail=visit.hall.mail_server is not None,
-        unverified=box.address if box is not None and box.digits else None,
+        unverified=mailbox.address if mailbox is not None and mailbox.digits else None,
         spoken=[(code, get_language_name(code), code == reader.language.code) for code in list_languages()],
     )
 
 
-def _describe_place(visit: Visit, room: ChatRoom) -> str:
+def _describe_destination(visit: Visit, room: ChatRoom) -> str:
     """Return the name of the chat's server, or the address of the mailing list."""
     if room.address is not None:
         return room.address.host
-    box = visit.hall.storage.mailing_lists.find_mailbox(visit.council.id)
-    return "" if box is None else box.address
+    mailbox = visit.hall.storage.mailing_lists.find_mailbox(visit.council.id)
+    return "" if mailbox is None else mailbox.address
 
 
 @post("/c/{council:str}/chat", status_code=200)
@@ -84,28 +84,28 @@ async def connect_chat(visit: VisitDependency, data: JSONBody[ChatForm]) -> Acce
     language = data.language if data.language in list_languages() else get_reader(visit).language.code
     storage.chat_rooms.record_attempt(visit.council.id, visit.hall.local.clock() / 1000)
     if data.service == "mail":
-        await _ask_mailing_list(visit, data.address.strip(), language)
+        await _send_verification_code(visit, data.address.strip(), language)
         return Accepted()
     try:
         if data.service == "matrix":
-            found = await find_matrix_room(data.address, data.room, data.token, connector)
+            address = await find_matrix_room(data.address, data.room, data.token, connector)
         elif data.service == "telegram":
-            found = await find_telegram_group(data.token, connector, data.address)
+            address = await find_telegram_group(data.token, connector, data.address)
         else:
-            found = await find_webhook(data.address, connector)
-    except (OSError, UnclearDelivery) as fault:
-        raise _UNREACHABLE from fault
-    await _begin(visit, found, language)
+            address = await find_webhook(data.address, connector)
+    except (OSError, UnclearDelivery) as error:
+        raise _UNREACHABLE from error
+    await _start_posting(visit, address, language)
     return Accepted()
 
 
-async def _ask_mailing_list(visit: Visit, address: str, language: str) -> None:
+async def _send_verification_code(visit: Visit, address: str, language: str) -> None:
     """Send a code to a mailing list. Its readers can then confirm that the council may write there."""
     server, council = visit.hall.mail_server, visit.council
     if server is None:
         raise AccessDenied
-    box = visit.hall.storage.mailing_lists.start_verification(council.id, council.id, address, language)
-    await server.send(build_verification_email(visit.hall, server.sender, box, council.charter.name))
+    mailbox = visit.hall.storage.mailing_lists.start_verification(council.id, council.id, address, language)
+    await server.send(build_verification_email(visit.hall, server.sender, mailbox, council.charter.name))
 
 
 @post("/c/{council:str}/chat/digits", status_code=200)
@@ -113,13 +113,13 @@ async def verify_mailing_list(visit: VisitDependency, data: JSONBody[ListDigits]
     """Check the code that was emailed to a mailing list, then start posting the council's votes and decisions there."""
     lists, id = visit.hall.storage.mailing_lists, visit.council.id
     lists.verify_digits(id, data.digits.strip())
-    box = lists.find_mailbox(id)
-    assert box is not None
-    await _begin(visit, None, box.language)
+    mailbox = lists.find_mailbox(id)
+    assert mailbox is not None
+    await _start_posting(visit, None, mailbox.language)
     return Accepted()
 
 
-async def _begin(visit: Visit, address: ChatAddress | None, language: str) -> None:
+async def _start_posting(visit: Visit, address: ChatAddress | None, language: str) -> None:
     """Post the first message to a chat and, if it is accepted, connect it.
 
     address: None for the mailing list.
@@ -127,8 +127,8 @@ async def _begin(visit: Visit, address: ChatAddress | None, language: str) -> No
     room = ChatRoom(address, language, visit.me, visit.hall.local.clock() / 1000)
     try:
         await introduce(visit.hall, visit.council, room)
-    except (OSError, UnclearDelivery) as fault:
-        raise _UNREACHABLE from fault
+    except (OSError, UnclearDelivery) as error:
+        raise _UNREACHABLE from error
 
 
 @post("/c/{council:str}/chat/end", status_code=200, sync_to_thread=False)

@@ -38,57 +38,57 @@ from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id, parse_operation_id
 
-_ADDRESS: Final = re.compile(r"/c/(\w+)(?:/(\w+)(?:/(\w+))?(/proof)?)?", re.ASCII)
+_PATH_PATTERN: Final = re.compile(r"/c/(\w+)(?:/(\w+)(?:/(\w+))?(/proof)?)?", re.ASCII)
 _MAX_OPEN: Final = 20
 _MAX_DECISIONS: Final = 7
-_LATEST: Final = 50
-"""How many of the latest decisions the first page looks at. Those about members are not shown."""
+_MAX_SCANNED_DECISIONS: Final = 50
+"""How many of the latest decisions the home page considers. Those about members are not shown."""
 _MAX_MINUTES: Final = 3
 _PAGE_ROWS: Final = 50
 """The number of decisions on one page of the list by date."""
 
 
-def find_guest_page(hall: Hall, browser: BrowserRequest) -> Response[Any] | None:
+def find_guest_page(hall: Hall, request: BrowserRequest) -> Response[Any] | None:
     """Return the public version of the requested page, for a visitor who is not a member.
 
     None if the council is not public, or the page is only for members. At `/`, the council is shown if it is the only
     one on this node, not counting subgroups.
     """
-    if browser.url.path == "/":
-        every = [one for one in hall.service.councils.values() if not one.charter.chooses]
-        is_alone = len(every) == 1 and _is_public(every[0]) and not _needs_admin_options(hall, browser)
-        return _show_council(Guest(hall, browser, every[0])) if is_alone else None
-    found = _ADDRESS.fullmatch(browser.url.path)
-    if found is None:
+    if request.url.path == "/":
+        councils = [council for council in hall.service.councils.values() if not council.charter.chooses]
+        is_shown = len(councils) == 1 and _is_public(councils[0]) and not _needs_admin_options(hall, request)
+        return _show_council(Guest(hall, request, councils[0])) if is_shown else None
+    match = _PATH_PATTERN.fullmatch(request.url.path)
+    if match is None:
         return None
     try:
-        council = hall.service.councils.get(parse_operation_id(found[1]))
-        id = parse_operation_id(found[3]) if found[3] and found[2] != "decided" else None
+        council = hall.service.councils.get(parse_operation_id(match[1]))
+        id = parse_operation_id(match[3]) if match[3] and match[2] != "decided" else None
     except Malformed:
         return None
     if council is None or not _is_public(council):
         return None
-    guest = Guest(hall, browser, council)
+    guest = Guest(hall, request, council)
     if id is None:
-        show = _PAGES.get("/".join(filter(None, found.groups()[1:])))
+        show = _PAGES.get("/".join(filter(None, match.groups()[1:])))
         return None if show is None else show(guest)
-    if found[4]:
-        return _download_proof(guest, id) if found[2] == "b" else None
-    if found[2] in _ITEM_PAGES:
-        return _ITEM_PAGES[found[2]](guest, id)
+    if match[4]:
+        return _download_proof(guest, id) if match[2] == "b" else None
+    if match[2] in _ITEM_PAGES:
+        return _ITEM_PAGES[match[2]](guest, id)
     page: Response[Any] | None = features.find_in_features(
-        guest.service.faults, "pages", "show_guest_page", guest, found[2], id
+        guest.service.faults, "pages", "show_guest_page", guest, match[2], id
     )
     return page
 
 
-def _needs_admin_options(hall: Hall, browser: BrowserRequest) -> bool:
+def _needs_admin_options(hall: Hall, request: BrowserRequest) -> bool:
     """Return whether `/` has to show the administrator's options instead of the public page for guests.
 
     That is the case for an administrator after a restore from backup, or while the founder can still discard the
     council and start over.
     """
-    return can_start_over(hall, browser) or bool(list_restored_councils(hall, browser))
+    return can_start_over(hall, request) or bool(list_restored_councils(hall, request))
 
 
 def _is_public(council: Council) -> bool:
@@ -98,17 +98,17 @@ def _is_public(council: Council) -> bool:
 def _show_council(guest: Guest) -> Response[Any]:
     """Show guests a council's open votes and proposals, and its latest decisions and minutes."""
     faults = guest.service.faults
-    decisions = list(list_impersonal_decisions(guest.service, guest.council, most=_LATEST))
+    decisions = list(list_impersonal_decisions(guest.service, guest.council, most=_MAX_SCANNED_DECISIONS))
     return guest.render(
         "guest_council.html",
         votes=faults.build_each(
             "features",
             "an open vote",
             list_impersonal_ballots(guest.council, guest.names),
-            lambda one: _build_vote_line(guest, one),
+            lambda ballot: _build_vote_line(guest, ballot),
         ),
         proposals=list(_list_proposals(guest)),
-        decisions=[build_decision_line(guest, one) for one in decisions[:_MAX_DECISIONS]],
+        decisions=[build_decision_line(guest, decision) for decision in decisions[:_MAX_DECISIONS]],
         has_more=len(decisions) > _MAX_DECISIONS,
         minutes=_list_minutes(guest, _MAX_MINUTES),
     )
@@ -116,91 +116,98 @@ def _show_council(guest: Guest) -> Response[Any]:
 
 def _build_vote_line(guest: Guest, ballot: Ballot) -> GuestLine:
     line = ballots.build_ballot_line(guest.service, guest.council, guest.names, ballot)
-    words = status.describe_ballot_status(line, guest.reader).words
+    state = status.describe_ballot_status(line, guest.reader).words
     title = line.title or guest.reader.language.gettext("A vote")
-    return GuestLine(title, words, f"{guest.path}/b/{line.ballot}")
+    return GuestLine(title, state, f"{guest.path}/b/{line.ballot}")
 
 
 def _list_proposals(guest: Guest) -> Iterator[GuestLine]:
-    for one in list_impersonal_proposals(guest.council)[:_MAX_OPEN]:
-        it = proposals.build_proposal_answer(guest.service, guest.council, one, newest=0)
-        if it.title is not None:
-            yield GuestLine(it.title, _describe_proposal(it, guest), f"{guest.path}/p/{it.proposal}")
+    for proposal in list_impersonal_proposals(guest.council)[:_MAX_OPEN]:
+        answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, newest=0)
+        if answer.title is not None:
+            yield GuestLine(answer.title, _describe_proposal(answer, guest), f"{guest.path}/p/{answer.proposal}")
 
 
-def _describe_proposal(it: ProposalAnswer, guest: Guest) -> str:
+def _describe_proposal(proposal: ProposalAnswer, guest: Guest) -> str:
     """Describe the state of a proposal without any names."""
-    assert it.standing is not None
-    if it.state == "adopted" or it.standing.until is not None:
-        return remove_final_note(status.describe_proposal_status(it, guest.reader), guest.reader.language).words
-    agree, people = len(it.standing.agree), it.standing.people
+    assert proposal.standing is not None
+    if proposal.state == "adopted" or proposal.standing.until is not None:
+        return remove_final_note(status.describe_proposal_status(proposal, guest.reader), guest.reader.language).words
+    agree, people = len(proposal.standing.agree), proposal.standing.people
     return guest.reader.language.gettext("%(yes)s of %(people)s agree.", yes=agree, people=people)
 
 
-def _list_minutes(guest: Guest, most: int | None = None) -> list[GuestLine]:
+def _list_minutes(guest: Guest, limit: int | None = None) -> list[GuestLine]:
     """List the minutes of past meetings, the latest first."""
-    return features.collect_from_features(guest.service.faults, "pages", "list_guest_minutes", guest, most=most)
+    return features.collect_from_features(guest.service.faults, "pages", "list_guest_minutes", guest, most=limit)
 
 
 def _show_decisions(guest: Guest) -> Response[Any]:
     """Show all decisions and minutes by date."""
     after = guest.browser.query_params.get("after", "")
-    first = int(after) if re.fullmatch(r"\d{1,9}", after, re.ASCII) else 0
-    found = list(list_impersonal_decisions(guest.service, guest.council))
+    start = int(after) if re.fullmatch(r"\d{1,9}", after, re.ASCII) else 0
+    decisions = list(list_impersonal_decisions(guest.service, guest.council))
     return guest.render(
         "guest_decisions.html",
         rows=[
-            (guest.reader.language.format_month_of_time(one.time), build_decision_line(guest, one))
-            for one in found[first : first + _PAGE_ROWS]
+            (guest.reader.language.format_month_of_time(decision.time), build_decision_line(guest, decision))
+            for decision in decisions[start : start + _PAGE_ROWS]
         ],
-        next=first + _PAGE_ROWS if len(found) > first + _PAGE_ROWS else None,
-        minutes=[] if first else _list_minutes(guest),
+        next=start + _PAGE_ROWS if len(decisions) > start + _PAGE_ROWS else None,
+        minutes=[] if start else _list_minutes(guest),
     )
 
 
 def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
     """Show guests the adopted or else the latest version of a proposal. None if they may not see the proposal."""
-    found = guest.council.talk.proposals.get(id)
-    if found is None or not is_impersonal_proposal(guest.council, found):
+    proposal = guest.council.talk.proposals.get(id)
+    if proposal is None or not is_impersonal_proposal(guest.council, proposal):
         return None
-    it = proposals.build_proposal_answer(guest.service, guest.council, found, newest=0)
-    if it.state == "withdrawn" or it.title is None:
+    answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, newest=0)
+    if answer.state == "withdrawn" or answer.title is None:
         return None
-    latest = [one for one in it.versions if one.latest]
-    holds = None if it.adopted is None else next((one for one in latest if one.version == it.adopted.version), None)
+    latest = [version for version in answer.versions if version.latest]
+    adopted = (
+        None
+        if answer.adopted is None
+        else next((version for version in latest if version.version == answer.adopted.version), None)
+    )
     return guest.render(
-        "guest_proposal.html", it=it, state=_describe_proposal(it, guest), texts=latest if holds is None else [holds]
+        "guest_proposal.html",
+        it=answer,
+        state=_describe_proposal(answer, guest),
+        texts=latest if adopted is None else [adopted],
     )
 
 
 def _find_ballot(guest: Guest, id: bytes) -> Ballot | None:
-    found = guest.council.box.ballots.get(id)
-    return found if found is not None and is_impersonal_ballot(guest.names, found) else None
+    ballot = guest.council.box.ballots.get(id)
+    return ballot if ballot is not None and is_impersonal_ballot(guest.names, ballot) else None
 
 
 def _show_ballot(guest: Guest, id: bytes) -> Response[Any] | None:
     """Show the question of a vote and, after the count, its result with the proof."""
-    found, language = _find_ballot(guest, id), guest.reader.language
-    if found is None:
+    ballot, language = _find_ballot(guest, id), guest.reader.language
+    if ballot is None:
         return None
-    it = ballots.build_ballot_answer(guest.service, guest.council, found)
-    if it.title is None:
+    answer = ballots.build_ballot_answer(guest.service, guest.council, ballot)
+    if answer.title is None:
         return None
-    result, certified = it.result, find_certificate(found)
+    result, certified = answer.result, find_certificate(ballot)
     figures = None if result is None else result.result
     return guest.render(
         "guest_ballot.html",
-        it=it,
-        state=_build_vote_line(guest, found).words,
+        it=answer,
+        state=_build_vote_line(guest, ballot).words,
         labels=ANSWER_LABELS,
-        heading=None if result is None else describe_count_chart(it.question, figures, language),
+        heading=None if result is None else describe_count_chart(answer.question, figures, language),
         rows=[]
         if result is None
-        else build_bar_rows(get_ballot_question(found.body, found.charter), figures, language.number),
-        reasons=[] if result is None else describe_threshold(it.question, figures, language),
+        else build_bar_rows(get_ballot_question(ballot.body, ballot.charter), figures, language.number),
+        reasons=[] if result is None else describe_threshold(answer.question, figures, language),
         how=[]
         if result is None
-        else [*describe_count(it.question, figures, language), *describe_class_results(result.classes, language)],
+        else [*describe_count(answer.question, figures, language), *describe_class_results(result.classes, language)],
         record=None if certified is None else sha256(certified.record).hexdigest(),
     )
 
@@ -210,12 +217,12 @@ def _download_proof(guest: Guest, id: bytes) -> Response[Any] | None:
 
     The file omits the individual votes: members see how others voted, and guests do not.
     """
-    found = _find_ballot(guest, id)
-    if found is None or find_certificate(found) is None:
+    ballot = _find_ballot(guest, id)
+    if ballot is None or find_certificate(ballot) is None:
         return None
-    data = ballots.encode_certificate(guest.service, guest.council, found, casts=False)
-    named = f'attachment; filename="proof-{format_operation_id(id)[-8:]}.cbor"'
-    return Response(data, media_type="application/cbor", headers={"content-disposition": named})
+    data = ballots.encode_certificate(guest.service, guest.council, ballot, casts=False)
+    disposition = f'attachment; filename="proof-{format_operation_id(id)[-8:]}.cbor"'
+    return Response(data, media_type="application/cbor", headers={"content-disposition": disposition})
 
 
 _PAGES: Final[dict[str, Callable[[Guest], Response[Any]]]] = {

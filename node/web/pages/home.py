@@ -1,4 +1,4 @@
-"""The first page: which day it is, who does what, what is waiting for a member, and what is new."""
+"""The home page: which day it is, who does what, what is waiting for a member, and what is new."""
 
 from typing import Any, Final
 
@@ -55,23 +55,28 @@ class PutAwayRequest(Struct, frozen=True):
 
 @get("/c/{council:str}", sync_to_thread=False)
 def show_home(visit: VisitDependency) -> Response[str]:
-    """Show the first page, "Now": what the reader is asked about, who does what, and what is new."""
+    """Show the home page, "Now": what the reader is asked about, who does what, and what is new."""
     council, reader = visit.council, get_reader(visit)
-    before, cookie = visit.hall.get_last_visit(visit.browser)
+    last_visit, cookie = visit.hall.get_last_visit(visit.browser)
     # New phones and keys have their own forms on this page.
-    waits = [
-        (place, one) for place, one in list_waiting(visit) if place is not visit or one.kind not in _IDENTITY_KINDS
+    pending = [
+        (item_visit, item)
+        for item_visit, item in list_waiting(visit)
+        if item_visit is not visit or item.kind not in _IDENTITY_KINDS
     ]
     evening = build_first_evening(visit)
-    if evening is not None:  # that part of the page has one button for all newcomers
-        voting = evening.rules.ballot if evening.rules is not None and evening.rules.is_new else None
-        waits = [
-            (place, one) for place, one in waits if place is not visit or (one.kind != "join" and one.id != voting)
+    if evening is not None:
+        # The section for new councils has one button for all applicants, so they need no cards.
+        rules_ballot = evening.rules.ballot if evening.rules is not None and evening.rules.is_new else None
+        pending = [
+            (item_visit, item)
+            for item_visit, item in pending
+            if item_visit is not visit or (item.kind != "join" and item.id != rules_ballot)
         ]
-    checks, cards = build_identity_checks(visit), [*build_own_cards(visit), *build_cards(visit, waits)]
+    checks, cards = build_identity_checks(visit), [*build_own_cards(visit), *build_cards(visit, pending)]
     shown, folded = split_cards(cards, len(checks["phones"]) + len(checks["renewals"]) + bool(checks["fallen"]))
     news, days = list_home_news(visit), list_days(visit, short=True)
-    answer = render_page(
+    response = render_page(
         visit,
         "home.html",
         "now",
@@ -89,14 +94,14 @@ def show_home(visit: VisitDependency) -> Response[str]:
         has_rules=last is not None and bool(list_rules(council)),
         cards=shown,
         folded=folded,
-        answered=_list_answered_questions(visit, {one.item for one in cards}),
+        answered=_list_answered_questions(visit, {card.item for card in cards}),
         days=days,
         news=news if len(news) <= _MAX_NEWS + 1 else news[:_MAX_NEWS],
         older=[] if len(news) <= _MAX_NEWS + 1 else news[_MAX_NEWS:],
-        export=find_export_command(visit) if before is None else None,
+        export=find_export_command(visit) if last_visit is None else None,
     )
-    answer.cookies.append(cookie)
-    return answer
+    response.cookies.append(cookie)
+    return response
 
 
 def _list_answered_questions(visit: Visit, shown: set[str]) -> list[AnsweredQuestion]:
@@ -104,19 +109,19 @@ def _list_answered_questions(visit: Visit, shown: set[str]) -> list[AnsweredQues
 
     shown: the ids of questions that have a card on the page already.
     """
-    found: list[AnsweredQuestion] = features.collect_from_features(
+    questions: list[AnsweredQuestion] = features.collect_from_features(
         visit.service.faults, "pages", "list_answered_questions", visit
     )
-    left = [one for one in found if one.address.rpartition("/")[2] not in shown]
-    return sorted(left, key=lambda one: (not one.has_news, one.until))[:_MAX_QUESTIONS]
+    remaining = [question for question in questions if question.address.rpartition("/")[2] not in shown]
+    return sorted(remaining, key=lambda question: (not question.has_news, question.until))[:_MAX_QUESTIONS]
 
 
 @post("/c/{council:str}/put-away", status_code=200, sync_to_thread=False)
 def put_away(visit: VisitDependency, data: JSONBody[PutAwayRequest]) -> Response[Accepted]:
     """Stop showing a question or task about which the reader can do nothing. Only the browser stores this."""
-    answer = Response(Accepted())
-    answer.cookies.append(visit.hall.build_opened_cookie(visit.browser, data.item))
-    return answer
+    response = Response(Accepted())
+    response.cookies.append(visit.hall.build_opened_cookie(visit.browser, data.item))
+    return response
 
 
 def _find_notice(visit: Visit, reader: Reader) -> StatusText | None:
@@ -127,21 +132,21 @@ def _find_notice(visit: Visit, reader: Reader) -> StatusText | None:
     few members to decide. The council's full state is only read if something is wrong.
     """
     council, service = visit.council, visit.service
-    trouble = (
+    has_trouble = (
         service.count_new_rivals(council.id)
         or service.find_baseless_epoch(council.id) is not None
         or has_abandoned_teller(council)
     )
-    told = None
-    if trouble or council.head.forming:
-        told = status.describe_council_status(
+    state = None
+    if has_trouble or council.head.forming:
+        state = status.describe_council_status(
             councils.build_council_for_node(visit.hall.local, council), reader.language
         )
-    if told is not None and told.name == "divided":
-        return told
-    silent = describe_silence(visit, reader.language)
-    still = _find_counting_notice(visit, reader) or (None if silent is None else StatusText("silent", silent))
-    return still or told
+    if state is not None and state.name == "divided":
+        return state
+    silence = describe_silence(visit, reader.language)
+    stalled = _find_counting_notice(visit, reader) or (None if silence is None else StatusText("silent", silence))
+    return stalled or state
 
 
 def _describe_missing_backup(visit: Visit, reader: Reader) -> str | None:
@@ -152,13 +157,13 @@ def _describe_missing_backup(visit: Visit, reader: Reader) -> str | None:
     hall = visit.hall
     if hall.address.secure or visit.council.head.listed() - {visit.service.node}:
         return None
-    at = find_last_copy_time(hall.local.config)
-    if at is None:
+    copied_at = find_last_copy_time(hall.local.config)
+    if copied_at is None:
         return reader.language.gettext("What you write here is stored only on this computer.")
-    if reader.now - at < _RECENT_BACKUP_MS:
+    if reader.now - copied_at < _RECENT_BACKUP_MS:
         return None
     return reader.language.gettext(
-        "The last backup of what you write here is from %(date)s.", date=reader.language.date(at, reader.now)
+        "The last backup of what you write here is from %(date)s.", date=reader.language.date(copied_at, reader.now)
     )
 
 
@@ -170,10 +175,10 @@ def _find_counting_notice(visit: Visit, reader: Reader) -> StatusText | None:
     """
     if not get_counting_status(visit.hall.local, visit.council).needs_administrator:
         return None
-    words = reader.language.gettext(
+    text = reader.language.gettext(
         "The hall’s computer is waiting for its administrator. Until then, nothing is counted here."
     )
-    return StatusText("held", words)
+    return StatusText("held", text)
 
 
 def build_identity_checks(visit: Visit) -> dict[str, Any]:
@@ -184,15 +189,15 @@ def build_identity_checks(visit: Visit) -> dict[str, Any]:
     """
     council, names = visit.council, visit.names
     return {
-        "phones": [(one, names.person(one.membership)) for one in visit.hall.list_new_phones(council)],
+        "phones": [(phone, names.person(phone.membership)) for phone in visit.hall.list_new_phones(council)],
         "renewals": [
-            (one, names.person(one.membership), preview_assent_count(council, one).needed)
-            for one in visit.hall.key_renewals.list_waiting(council)
-            if visit.get_actions(format_operation_id(one.device)).allowed
+            (renewal, names.person(renewal.membership), preview_assent_count(council, renewal).needed)
+            for renewal in visit.hall.key_renewals.list_waiting(council)
+            if visit.get_actions(format_operation_id(renewal.device)).allowed
         ],
         "fallen": [
-            {"id": format_operation_id(one.motion), "title": one.title, "words": one.words}
-            for one in list_lost_assents(visit.service, council, visit.me)
+            {"id": format_operation_id(assent.motion), "title": assent.title, "words": assent.words}
+            for assent in list_lost_assents(visit.service, council, visit.me)
         ],
     }
 
@@ -201,18 +206,20 @@ def list_welcome_decisions(visit: Visit) -> list[tuple[str, str, str]] | None:
     """List the latest decisions as (title, description, path), for a member who has just joined. Otherwise None."""
     council, reader = visit.council, get_reader(visit)
     since = council.head.members[visit.me].since  # the number of an epoch; 0 for the founder
-    came = signed_at(visit.service, council, council.branch.links[since].operation)
-    if not since or came <= max(visit.hall.get_last_home_view(visit.browser), reader.now - WEEK_MS):
+    joined_at = signed_at(visit.service, council, council.branch.links[since].operation)
+    if not since or joined_at <= max(visit.hall.get_last_home_view(visit.browser), reader.now - WEEK_MS):
         return None
-    found = [one for one in list_decisions(visit.service, council, most=2 * _RECENT_DECISIONS) if one.title]
+    decisions = [
+        decision for decision in list_decisions(visit.service, council, most=2 * _RECENT_DECISIONS) if decision.title
+    ]
     return visit.service.faults.build_each(
         "features",
         "a recent decision",
-        found[:_RECENT_DECISIONS],
-        lambda one: (
-            one.title or "",
-            status.describe_decision(one, reader).words,
-            f"{visit.path}/{_PAGE_PREFIXES[one.sort]}/{one.id}",
+        decisions[:_RECENT_DECISIONS],
+        lambda decision: (
+            decision.title or "",
+            status.describe_decision(decision, reader).words,
+            f"{visit.path}/{_PAGE_PREFIXES[decision.sort]}/{decision.id}",
         ),
     )
 

@@ -1,4 +1,4 @@
-"""The news on the first page: each line stays until its reader has opened it, for a week at most."""
+"""The news on the home page: each line stays until its reader has opened it, for a week at most."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -24,7 +24,7 @@ _PAGE_PREFIXES: Final = {"ballot": "b", "proposal": "p", "motion": "m"}
 _ASKED_ELSEWHERE: Final = "unopened"
 """The kind of news about secret votes whose ballots the tellers never opened for counting.
 
-The first page shows a card for them instead.
+The home page shows a card for them instead.
 """
 
 
@@ -35,63 +35,64 @@ def list_home_news(visit: Visit) -> list[PastEvent]:
     """
     reader, service = get_reader(visit), visit.service
     since, opened = reader.now - WEEK_MS, visit.hall.get_opened_pages(visit.browser)
-    happened = [one for one in list_news(service, visit.council, visit.me, since) if one.kind != _ASKED_ELSEWHERE]
-    found = [
-        *service.faults.build_each("features", "news", happened, lambda one: _build_line(visit, one, reader)),
+    news = [item for item in list_news(service, visit.council, visit.me, since) if item.kind != _ASKED_ELSEWHERE]
+    events = [
+        *service.faults.build_each("features", "news", news, lambda item: _build_line(visit, item, reader)),
         *_list_notices(visit, since, reader),
         *features.collect_from_features(service.faults, "pages", "list_latest_events", visit, since),
         *features.collect_from_features(service.faults, "pages", "list_question_results", visit, since),
         *_list_backup_news(visit, reader),
     ]
-    new = [one for one in found if one.time > opened.get(get_page_key(one.address), 0)]
-    return sorted(new, key=lambda one: one.time, reverse=True)
+    unread = [event for event in events if event.time > opened.get(get_page_key(event.address), 0)]
+    return sorted(unread, key=lambda event: event.time, reverse=True)
 
 
-def _build_line(visit: Visit, one: NewsAnswer, reader: Reader) -> PastEvent:
-    words, said = _describe(one, reader)
-    return PastEvent(one.time, words, said or "", _get_path(visit, one))
+def _build_line(visit: Visit, item: NewsAnswer, reader: Reader) -> PastEvent:
+    headline, details = _describe_item(item, reader)
+    return PastEvent(item.time, headline, details or "", _get_path(visit, item))
 
 
-def _describe(one: NewsAnswer, reader: Reader) -> tuple[str, str | None]:
+def _describe_item(item: NewsAnswer, reader: Reader) -> tuple[str, str | None]:
     """Return the headline of a news item, and a line with its details or a quote. The line is None if there is none."""
-    if one.decided is not None:
-        return one.decided.title or f"{status.format_decision_title(one.decided)}.", status.describe_decision(
-            one.decided, reader
+    if item.decided is not None:
+        return item.decided.title or f"{status.format_decision_title(item.decided)}.", status.describe_decision(
+            item.decided, reader
         ).words
-    if one.kind == "minutes":
-        return status.describe_news(one, reader), one.text
-    no = parse_objection(one.text)
-    said = " ".join(
-        (one.text or "").split() if no is None else (no or reader.language.gettext("Not as it stands")).split()
+    if item.kind == "minutes":
+        return status.describe_news(item, reader), item.text
+    objection = parse_objection(item.text)
+    text = " ".join(
+        (item.text or "").split()
+        if objection is None
+        else (objection or reader.language.gettext("Not as it stands")).split()
     )
-    begins = f"{said[:_MAX_QUOTE_LENGTH]}{'…' if len(said) > _MAX_QUOTE_LENGTH else ''}"
-    return status.describe_news(one, reader), reader.language.gettext("“%(title)s”", title=begins) if said else None
+    excerpt = f"{text[:_MAX_QUOTE_LENGTH]}{'…' if len(text) > _MAX_QUOTE_LENGTH else ''}"
+    return status.describe_news(item, reader), reader.language.gettext("“%(title)s”", title=excerpt) if text else None
 
 
-def _get_path(visit: Visit, one: NewsAnswer) -> str:
+def _get_path(visit: Visit, item: NewsAnswer) -> str:
     """Return the path of the page with more about a news item."""
-    if one.decided is not None:
-        sort = "asked" if one.decided.above or one.decided.by else _PAGE_PREFIXES[one.decided.sort]
-        return f"{visit.path}/{sort}/{one.decided.id}"
-    if one.on is None:
+    if item.decided is not None:
+        prefix = "asked" if item.decided.above or item.decided.by else _PAGE_PREFIXES[item.decided.sort]
+        return f"{visit.path}/{prefix}/{item.decided.id}"
+    if item.on is None:
         return f"{visit.path}/us"
-    if one.kind == "folded":
-        return f"{visit.path}/w/{one.on}"
-    return visit.get_page_path(parse_operation_id(one.on))
+    if item.kind == "folded":
+        return f"{visit.path}/w/{item.on}"
+    return visit.get_page_path(parse_operation_id(item.on))
 
 
 def _list_notices(visit: Visit, since: int, reader: Reader) -> Iterator[PastEvent]:
-    """Yield the notices that only inform the reader and ask for nothing, such as a meeting that was called or an
-    expense.
+    """Yield the notices that only inform the reader, such as of a new meeting or an expense.
 
     since: older ones are left out (ms).
     """
     service, zone = visit.service, reader.language.zone
-    for one in list_inbox_items(service, visit.council, visit.me, since, zone=zone):
-        if one.section == "news" and one.time > since:
-            words = describe_pending(visit, one, reader).words
-            title, more = (words, "") if one.title is None else (one.title, words)
-            yield PastEvent(one.time, title, more, get_answer_path(visit, one))
+    for item in list_inbox_items(service, visit.council, visit.me, since, zone=zone):
+        if item.section == "news" and item.time > since:
+            text = describe_pending(visit, item, reader).words
+            title, details = (text, "") if item.title is None else (item.title, text)
+            yield PastEvent(item.time, title, details, get_answer_path(visit, item))
 
 
 def _list_backup_news(visit: Visit, reader: Reader) -> Iterator[PastEvent]:
@@ -99,14 +100,14 @@ def _list_backup_news(visit: Visit, reader: Reader) -> Iterator[PastEvent]:
 
     The item stays at the top as long as members have to repeat something that was lost, such as removing a member.
     """
-    made, restored = find_backup_time(visit.hall), find_restore_time(visit.hall)
-    if made is None or restored is None:
+    backup_time, restore_time = find_backup_time(visit.hall), find_restore_time(visit.hall)
+    if backup_time is None or restore_time is None:
         return
     language = reader.language
-    words = language.gettext(
+    text = language.gettext(
         "This hall was restored from a backup made on %(date)s at %(hour)s.",
-        date=language.date(made, reader.now),
-        hour=language.hour(made),
+        date=language.date(backup_time, reader.now),
+        hour=language.hour(backup_time),
     )
     is_open = list_reminders(visit) or list_unopenable_ballots(visit)
-    yield PastEvent(reader.now + 1 if is_open else restored, words, "", f"{visit.path}/restored")
+    yield PastEvent(reader.now + 1 if is_open else restore_time, text, "", f"{visit.path}/restored")

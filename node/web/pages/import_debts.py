@@ -91,20 +91,20 @@ async def preview_import(visit: VisitDependency, sort: FromPath[Sort], body: Raw
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            data, unit, others, who = _parse_request(body)
-            known = {one.name: one.membership for one in visit.people if one.membership is not None}
-            brought = await trio.to_thread.run_sync(
+            data, unit, others, chosen = _parse_request(body)
+            known = {person.name: person.membership for person in visit.people if person.membership is not None}
+            imported = await trio.to_thread.run_sync(
                 read_expense_file, data, MINUTES if sort == "hours" else unit, others, known, list_all_headings()
             )
-        except Malformed as fault:
-            return Response({"rule": fault.rule, "message": describe_file_error(fault, language)}, status_code=400)
-    names = sorted({name for some in brought.balances.values() for name in some}, key=str.casefold)
-    found = {name: who.get(name, find_member_by_name(name, known)) for name in names}
-    asked = [name for name, one in found.items() if one is None]
+        except Malformed as error:
+            return Response({"rule": error.rule, "message": describe_file_error(error, language)}, status_code=400)
+    names = sorted({name for balances in imported.balances.values() for name in balances}, key=str.casefold)
+    members = {name: chosen.get(name, find_member_by_name(name, known)) for name in names}
+    unmatched = [name for name, member in members.items() if member is None]
     return Response(
-        ImportPreview(asked)
-        if asked
-        else _build_preview(visit, brought, {name: one for name, one in found.items() if one})
+        ImportPreview(unmatched)
+        if unmatched
+        else _build_preview(visit, imported, {name: member for name, member in members.items() if member})
     )
 
 
@@ -115,27 +115,27 @@ def _parse_request(body: bytes) -> tuple[bytes, str, list[str], dict[str, str]]:
         raise Malformed("book.before", "The body must be [bytes, currency, names, people].") from None
 
 
-def _build_preview(visit: Visit, brought: ImportedBalances, who: Mapping[str, str]) -> ImportPreview:
-    reads = get_reader(visit)
-    language, there = reads.language, build_imported_marks(visit.council)
-    found = list_opening_debts(brought, who, {bytes.fromhex(mark) for mark in there.marks})
-    debts = list(filter(None, map(_build_debt, found)))
-    last = None if there.before is None else language.format_calendar_day(there.before, reads.now)
-    told = [
-        words.describe_participants(brought.everybody, language),
-        words.describe_repeated_import(last, language) if debts else words.describe_no_debts(language),
+def _build_preview(visit: Visit, imported: ImportedBalances, members: Mapping[str, str]) -> ImportPreview:
+    reader = get_reader(visit)
+    language, earlier = reader.language, build_imported_marks(visit.council)
+    opening_debts = list_opening_debts(imported, members, {bytes.fromhex(mark) for mark in earlier.marks})
+    debts = list(filter(None, map(_build_debt, opening_debts)))
+    last_import = None if earlier.before is None else language.format_calendar_day(earlier.before, reader.now)
+    notes = [
+        words.describe_participants(imported.everybody, language),
+        words.describe_repeated_import(last_import, language) if debts else words.describe_no_debts(language),
     ]
-    day = today(reads.now, language.zone).isoformat()
+    day = today(reader.now, language.zone).isoformat()
     return ImportPreview(
-        [], [words.describe_debt(one, language) for one in found], debts, list(filter(None, told)), day
+        [], [words.describe_debt(debt, language) for debt in opening_debts], debts, list(filter(None, notes)), day
     )
 
 
-def _build_debt(one: OpeningDebt) -> ImportedDebt | None:
+def _build_debt(debt: OpeningDebt) -> ImportedDebt | None:
     return (
         None
-        if one.who is None or one.whom is None
-        else ImportedDebt(one.who, one.whom, one.amount, one.unit, one.mark.hex())
+        if debt.who is None or debt.whom is None
+        else ImportedDebt(debt.who, debt.whom, debt.amount, debt.unit, debt.mark.hex())
     )
 
 

@@ -27,7 +27,7 @@ from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 
-_SHOWN: Final = 10
+_MAX_SHOWN: Final = 10
 _DAY: Final = 86_400
 _MAX_LIST_BYTES: Final = 4_000_000
 _MAX_NAMES_BYTES: Final = 1 << 16
@@ -63,18 +63,21 @@ class _PrintedInvitation(NamedTuple):
 @get("/c/{council:str}/letters", sync_to_thread=False)
 def show_invitations(visit: VisitDependency) -> Response[str]:
     """Show the form for a new invitation, and the earlier ones below it."""
-    lies = {
-        one.invitation or one.membership: (digits, one)
-        for digits, one in visit.hall.invitation_codes.list_valid(visit.council.id)
+    codes = {
+        code.invitation or code.membership: (digits, code)
+        for digits, code in visit.hall.invitation_codes.list_valid(visit.council.id)
     }
-    written = list_sent_invitations(visit.service, visit.council, visit.hall.local.clock())
-    rows = [(one, format_operation_id(one.invitation), *_find_own_code(visit, one, lies)) for one in written]
-    missing = list_missing_people(visit, written)
+    sent = list_sent_invitations(visit.service, visit.council, visit.hall.local.clock())
+    rows = [
+        (invitation, format_operation_id(invitation.invitation), *_find_own_code(visit, invitation, codes))
+        for invitation in sent
+    ]
+    missing = list_missing_people(visit, sent)
     places = _count_places(visit)
-    again = [
-        _build_sheet(visit, digits, one)
-        for digits, one in lies.values()
-        if one.membership in visit.council.head.members
+    renewals = [
+        _build_sheet(visit, digits, code)
+        for digits, code in codes.values()
+        if code.membership in visit.council.head.members
     ]
     return render_page(
         visit,
@@ -82,12 +85,12 @@ def show_invitations(visit: VisitDependency) -> Response[str]:
         "us",
         sheets=[],
         rows=rows,
-        again=again,
-        shown=_SHOWN,
+        again=renewals,
+        shown=_MAX_SHOWN,
         mine=len(list_own_codes(visit)),
         missing=missing,
-        expired=[one.name for one in missing if not one.is_valid],
-        expected=min(places, _count_expected_members(visit, written)),
+        expired=[person.name for person in missing if not person.is_valid],
+        expected=min(places, _count_expected_members(visit, sent)),
         most=min(MAX_MEMBERS, places),
         outside=visit.hall.public_address.secure,
     )
@@ -108,7 +111,7 @@ def _count_expected_members(visit: Visit, invitations: list[SentInvitation]) -> 
     if not council.head.forming:
         return 1
     invited = len(council.head.members) + sum(
-        one.uses - len(one.joined) for one in invitations if one.state != "withdrawn"
+        invitation.uses - len(invitation.joined) for invitation in invitations if invitation.state != "withdrawn"
     )
     return max(1, max(get_expected_members(visit.service, council.id), council.charter.size.min) - invited)
 
@@ -122,11 +125,11 @@ def _find_own_code(
 
     codes: the id of each invitation -> its digits and its stored code.
     """
-    digits, letter = codes.get(invitation.invitation, (None, None))
-    if letter is None:
+    digits, code = codes.get(invitation.invitation, (None, None))
+    if code is None:
         invited = load_invited_people(visit).get(format_operation_id(invitation.invitation))
         return "" if invited is None else invited.name, None
-    return letter.whom, digits if invitation.state == "open" and invitation.by.membership == format_operation_id(
+    return code.whom, digits if invitation.state == "open" and invitation.by.membership == format_operation_id(
         visit.me
     ) else None
 
@@ -160,9 +163,9 @@ async def read_name_file(visit: VisitDependency, body: RawBody) -> Response[Name
     with visit.hall.upload_slots.reserve(visit.me):
         try:
             return Response(NameList("\n".join(await trio.to_thread.run_sync(read_names, body))))
-        except Malformed as fault:
-            message = describe_file_error(fault, get_reader(visit).language, _FILE_ERRORS)
-            return Response({"rule": fault.rule, "message": message}, status_code=400)
+        except Malformed as error:
+            message = describe_file_error(error, get_reader(visit).language, _FILE_ERRORS)
+            return Response({"rule": error.rule, "message": message}, status_code=400)
 
 
 @post("/c/{council:str}/letters/list", status_code=200, request_max_body_size=_MAX_NAMES_BYTES, sync_to_thread=False)
@@ -173,8 +176,8 @@ def plan_invitations(visit: VisitDependency, data: JSONBody[NameList]) -> People
     """
     try:
         names = read_names(data.text.encode())
-    except Malformed as fault:
-        raise Refused("invite-none", "There are no names on the list.") from fault
+    except Malformed as error:
+        raise Refused("invite-none", "There are no names on the list.") from error
     sent = list_sent_invitations(visit.service, visit.council, visit.hall.local.clock())
     known = list_known_people(visit, sent)
     wanted = [name for name in names if normalized_name(name) not in known]
@@ -194,40 +197,40 @@ def show_own_invitations(visit: VisitDependency) -> Response[str]:
 @get("/c/{council:str}/letters/{digits:str}", sync_to_thread=False)
 def show_invitation(visit: VisitDependency, digits: FromPath[str]) -> Response[str] | Redirect:
     """Show one invitation for printing. Redirect to the home page once its code is no longer valid."""
-    found = visit.hall.find_invitation(parse_digits(digits))
-    if found is None:
+    code = visit.hall.find_invitation(parse_digits(digits))
+    if code is None:
         return Redirect(visit.path)
-    if found.council != visit.council.id:
+    if code.council != visit.council.id:
         raise AccessDenied
-    return _render_sheets(visit, [(digits, found)])
+    return _render_sheets(visit, [(digits, code)])
 
 
-def _render_sheets(visit: Visit, found: list[tuple[str, InvitationCode]]) -> Response[str]:
-    if not found:
+def _render_sheets(visit: Visit, codes: list[tuple[str, InvitationCode]]) -> Response[str]:
+    if not codes:
         raise AccessDenied
-    sheets = [_build_sheet(visit, digits, one) for digits, one in found]
-    invitation = format_invitation(visit, found[0][1]) if len(found) == 1 else None
+    sheets = [_build_sheet(visit, digits, code) for digits, code in codes]
+    invitation = format_invitation(visit, codes[0][1]) if len(codes) == 1 else None
     return render_page(
         visit, "invitations.html", "us", sheets=sheets, invitation=invitation, outside=visit.hall.public_address.secure
     )
 
 
-def _build_sheet(visit: Visit, digits: str, letter: InvitationCode) -> _PrintedInvitation:
-    said = visit.service.find_envelope(visit.council.id, letter.invitation) if letter.invitation else None
-    by = letter.by or (None if said is None else visit.council.membership_of(letter.invitation))
-    who = visit.names.person(by) if by else None
-    invitation = visit.council.pending().invitations.get(letter.invitation)
+def _build_sheet(visit: Visit, digits: str, code: InvitationCode) -> _PrintedInvitation:
+    envelope = visit.service.find_envelope(visit.council.id, code.invitation) if code.invitation else None
+    author_id = code.by or (None if envelope is None else visit.council.membership_of(code.invitation))
+    author = visit.names.person(author_id) if author_id else None
+    invitation = visit.council.pending().invitations.get(code.invitation)
     address = format_invitation_address(visit, digits)
     return _PrintedInvitation(
-        letter,
+        code,
         digits,
-        None if who is None else who.own_name or who.name,
-        visit.names.person(letter.membership).name if letter.membership else None,
-        round((letter.until - _DAY) * 1000),  # valid until the evening of that day
+        None if author is None else author.own_name or author.name,
+        visit.names.person(code.membership).name if code.membership else None,
+        round((code.until - _DAY) * 1000),  # valid until the evening of that day
         render_qr_code(address, "q"),
         1 if invitation is None else invitation.uses,
         address,
-        round(letter.until * 1000) if is_for_chat(visit, letter) and not letter.membership else None,
+        round(code.until * 1000) if is_for_chat(visit, code) and not code.membership else None,
     )
 
 

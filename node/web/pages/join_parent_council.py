@@ -60,43 +60,45 @@ def _build_delegate_consent(visit: Visit, parent: bytes, others: Sequence[Delega
 
 @get("/c/{council:str}/together", sync_to_thread=False)
 def show_parent_invitation(visit: VisitDependency, text: FromQuery[str] = "") -> Response[str]:
-    """Show the form for an invitation to a parent council, and what joining it would mean. From there, a member can ask
-    the others whether to join.
+    """Show the form for an invitation to a parent council, and what joining it would mean.
+
+    From there, a member can ask the others whether to join.
 
     text: the invitation, as the member pasted it; empty at first.
     """
-    way, words, wrong = None, "", False
+    address, message, is_invalid = None, "", False
     if text.strip():
         try:
-            way, words = parse_seat_invitation(text)
+            address, message = parse_seat_invitation(text)
         except Malformed:
-            wrong = True
-    if way is not None and (way.council in visit.council.head.parents or list_join_motions(visit.council, way.council)):
-        return _render_question(visit, format_operation_id(way.council))
-    name = "" if way is None else " ".join(way.name.split())
+            is_invalid = True
+    if address is not None and (
+        address.council in visit.council.head.parents or list_join_motions(visit.council, address.council)
+    ):
+        return _render_question(visit, format_operation_id(address.council))
+    name = "" if address is None else " ".join(address.name.split())
     return render_page(
         visit,
         "join_parent_council.html",
         "us",
         text=text,
-        wrong=wrong,
-        ourselves=way is not None and way.council == visit.council.id,
-        way=way,
+        wrong=is_invalid,
+        ourselves=address is not None and address.council == visit.council.id,
+        way=address,
         name=name,
-        words=words,
+        words=message,
         means=describe_joining(name, get_reader(visit).language),
-        speaking=None if way is None else _build_delegate_consent(visit, way.council, []),
-        said=None if way is None else _format_reason(way, words),
+        speaking=None if address is None else _build_delegate_consent(visit, address.council, []),
+        said=None if address is None else _format_reason(address, message),
     )
 
 
-def _format_reason(way: CouncilAddress, words: str) -> str:
+def _format_reason(address: CouncilAddress, message: str) -> str:
     """Return the reason to store with a motion to join a parent council.
 
-    It consists of the text of the invitation (`words`) and the parent council's address (`way`), from which our nodes
-    can fetch its log.
+    It consists of the invitation's message and the parent council's address, from which our nodes can fetch its log.
     """
-    return f"{words}\n\n{way.text()}".strip()
+    return f"{message}\n\n{address.text()}".strip()
 
 
 @get("/c/{council:str}/together/{parent:str}", sync_to_thread=False)
@@ -116,37 +118,43 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
     Someone who opens an invitation that other members have already proposed to accept gets the same page.
     """
     id, council = parse_operation_id(parent), visit.council
-    wishes, speaks = list_join_motions(visit.council, id), _list_mandate_motions(visit, id)
-    belongs = id in council.head.parents
-    if not belongs and not wishes:
+    join_motions, mandate_motions = list_join_motions(visit.council, id), _list_mandate_motions(visit, id)
+    has_joined = id in council.head.parents
+    if not has_joined and not join_motions:
         raise AccessDenied
-    best = max(speaks, key=lambda one: (len(one.effect.delegates), len(council.count(one).yes), one.time), default=None)
-    asks = [one for one in (None if belongs or not wishes else wishes[0], best) if one is not None]
+    best = max(
+        mandate_motions,
+        key=lambda motion: (len(motion.effect.delegates), len(council.count(motion).yes), motion.time),
+        default=None,
+    )
+    asked = [
+        motion for motion in (None if has_joined or not join_motions else join_motions[0], best) if motion is not None
+    ]
     names = visit.names
     delegates = [] if best is None else list(best.effect.delegates)
-    now = next((one for one in list_mandates(visit.service, council) if one.parent == parent), None)
-    counts = [council.count(one) for one in asks if find_prior_join_motion(council, one) is None]
-    least = min(counts, key=lambda count: len(count.yes), default=None)
+    mandate = next((entry for entry in list_mandates(visit.service, council) if entry.parent == parent), None)
+    counts = [council.count(motion) for motion in asked if find_prior_join_motion(council, motion) is None]
+    weakest = min(counts, key=lambda count: len(count.yes), default=None)
     return render_page(
         visit,
         "join_parent_ballot.html",
         "us",
         parent=parent,
         name=names.council(id),
-        asks=[format_operation_id(one.id) for one in asks],
-        join=None if belongs or not wishes else format_operation_id(wishes[0].id),
-        belongs=belongs,
-        speaks=[names.key_holder(one.person) for one in delegates],
-        mandate=now if _is_running(now) else None,
-        words=_find_invitation_text(visit, wishes),
+        asks=[format_operation_id(motion.id) for motion in asked],
+        join=None if has_joined or not join_motions else format_operation_id(join_motions[0].id),
+        belongs=has_joined,
+        speaks=[names.key_holder(delegate.person) for delegate in delegates],
+        mandate=mandate if _is_running(mandate) else None,
+        words=_find_invitation_text(visit, join_motions),
         means=describe_joining(names.council(id), get_reader(visit).language),
-        yes=0 if least is None else len(least.yes),
-        needed=0 if least is None else least.needed,
+        yes=0 if weakest is None else len(weakest.yes),
+        needed=0 if weakest is None else weakest.needed,
         mine=all(visit.me in count.yes for count in counts),
-        refused=bool(asks) and visit.me in list_objections(visit.service, council, [one.id for one in asks]),
-        stands=next((one for one in list_parents(visit.service, council, names) if one.council == parent), None),
+        refused=bool(asked) and visit.me in list_objections(visit.service, council, [motion.id for motion in asked]),
+        stands=next((entry for entry in list_parents(visit.service, council, names) if entry.council == parent), None),
         first=_build_delegate_consent(visit, id, delegates or list_substitutes(council, id)),
-        offered=any(one.person == visit.person for one in delegates),
+        offered=any(delegate.person == visit.person for delegate in delegates),
     )
 
 
@@ -156,28 +164,28 @@ def _is_running(mandate: MandateAnswer | None) -> bool:
 
 def _list_mandate_motions(visit: Visit, parent: bytes) -> list[Motion]:
     """List the open motions about who represents us in a parent council."""
-    found, runs = visit.council.pending().motions.values(), visit.council.head.mandates.get(parent)
+    motions, mandate = visit.council.pending().motions.values(), visit.council.head.mandates.get(parent)
     now = visit.service.clock()
-    asked = [
-        one
-        for one in found
-        if isinstance(one.effect, Mandated)
-        and one.effect.parent == parent
-        and find_superseded_reason(visit.council, one, now) is None
+    candidates = [
+        motion
+        for motion in motions
+        if isinstance(motion.effect, Mandated)
+        and motion.effect.parent == parent
+        and find_superseded_reason(visit.council, motion, now) is None
     ]
     # Candidates who were proposed before the last decision are no longer asked about.
-    return [one for one in asked if runs is None or one.effect.since > runs.since]
+    return [motion for motion in candidates if mandate is None or motion.effect.since > mandate.since]
 
 
-def _find_invitation_text(visit: Visit, wishes: Sequence[Motion]) -> str | None:
+def _find_invitation_text(visit: Visit, join_motions: Sequence[Motion]) -> str | None:
     """Return the parent council's invitation text, which is stored as the reason of a motion to join it, or None.
 
-    wishes: this council's motions to join that parent council.
+    join_motions: this council's motions to join that parent council.
     """
-    for one in wishes:
-        body = visit.council.motions[one.id].body
+    for motion in join_motions:
+        body = visit.council.motions[motion.id].body
         if isinstance(body, Move) and body.reason is not None:
-            return written(visit.service, visit.council, one.id, body.reason)
+            return written(visit.service, visit.council, motion.id, body.reason)
     return None
 
 

@@ -12,14 +12,14 @@ from node.web.visits import AccessDenied, BrowserRequest, HallDependency
 @get("/along", sync_to_thread=False)
 def show_key_transfer(hall: HallDependency, request: BrowserRequest) -> Response[str]:
     """Show the page that passes a browser's signing key from the council's former web address to its current one."""
-    former, now = hall.sign_in_links.former_url, hall.public_address.origin
+    former, current = hall.sign_in_links.former_url, hall.public_address.origin
     if not former or not hall.address.secure:
         raise AccessDenied
-    gives = hall.address != hall.public_address
-    answer = render_public_page(hall, request, "key_transfer.html", gives=now if gives else "")
-    # The two windows have to be able to communicate, which all other pages forbid.
-    answer.headers["cross-origin-opener-policy"] = "unsafe-none"
-    return answer
+    is_former = hall.address != hall.public_address
+    response = render_public_page(hall, request, "key_transfer.html", gives=current if is_former else "")
+    # The two windows have to communicate, which the policy of all other pages forbids.
+    response.headers["cross-origin-opener-policy"] = "unsafe-none"
+    return response
 
 
 ROUTES = [show_key_transfer]

@@ -26,10 +26,13 @@ def show_leaving(visit: VisitDependency) -> Response[str]:
         None,
         between=list_unsettled_items(service, council, visit.names, visit.me, get_reader(visit).language.zone),
         voices=list_forfeited_votes(service, council, visit.me),
-        out=[one.words for one in list_leaving_consequences(council, visit.names, visit.me, voluntary=True)],
+        out=[
+            consequence.words
+            for consequence in list_leaving_consequences(council, visit.names, visit.me, voluntary=True)
+        ],
         counts=bool(list_owned_tellers(council.head, visit.me)),
         export=find_export_command(visit),
-        groups=[" ".join(one.council.charter.name.split()) for one in list_group_visits(visit)],
+        groups=[" ".join(group.council.charter.name.split()) for group in list_group_visits(visit)],
         others=len(visit.hall.list_device_memberships(visit.device)) > 1,
     )
 

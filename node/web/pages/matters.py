@@ -100,53 +100,62 @@ class _ReceivedRow(NamedTuple):
 def show_matters(visit: VisitDependency) -> Response[str]:
     """Show the subjects that this council has delegated to parent councils or taken back, and those delegated to it."""
     council = visit.council
-    above = [_build_parent_section(visit, parent) for parent in council.head.parents]
+    sections = [_build_parent_section(visit, parent) for parent in council.head.parents]
     matters = {*group_seats_by_matter(council), *group_texts_by_matter(council)}
-    below = [
+    received = [
         _ReceivedRow(
-            one, _get_key(one), list_bound_councils(council, visit.names, one), describe_texts(visit, council, one)
+            matter,
+            _hash_matter(matter),
+            list_bound_councils(council, visit.names, matter),
+            describe_texts(visit, council, matter),
         )
-        for one in sorted(matters, key=lambda one: (one.casefold(), one))
+        for matter in sorted(matters, key=lambda matter: (matter.casefold(), matter))
     ]
     return render_page(
         visit,
         "matters.html",
         "us",
-        above=sorted(above, key=lambda one: (one.name.casefold(), one.parent)),
-        below=below if is_common_council(council) else None,
+        above=sorted(sections, key=lambda section: (section.name.casefold(), section.parent)),
+        below=received if is_common_council(council) else None,
         seats=len(council.head.seats),
         most=MAX_NAMES,
     )
 
 
-def _get_key(matter: str) -> str:
-    """Return a short hash of a matter's name in hex, for HTML ids. It stays the same when other matters come and go."""
+def _hash_matter(matter: str) -> str:
+    """Return a short hash of a matter's name in hex, for HTML ids. It does not depend on the other matters."""
     return sha256(matter.encode()).hexdigest()[:_KEY_LENGTH]
 
 
 def _build_parent_section(visit: Visit, parent: bytes) -> _ParentSection:
-    council, there = visit.council, visit.service.councils.get(parent)
+    council, parent_council = visit.council, visit.service.councils.get(parent)
     motions = list_matter_motions(council, parent)
-    asked = {one.effect.matter for one in motions if not one.effect.handed}
-    latest = {one.matter: one for one in list_matter_periods(council) if one.parent == parent}
+    to_take_back = {motion.effect.matter for motion in motions if not motion.effect.handed}
+    latest = {period.matter: period for period in list_matter_periods(council) if period.parent == parent}
 
-    def build_row(one: MatterPeriod) -> _HandedRow:
-        known = is_known_to_parent(visit.service, council, parent, one.matter)
-        is_undelivered = one is latest[one.matter] and known is (one.until is not None)
-        texts = describe_texts(visit, there, one.matter) if one.until is None else ""
+    def build_row(period: MatterPeriod) -> _HandedRow:
+        is_known = is_known_to_parent(visit.service, council, parent, period.matter)
+        is_undelivered = period is latest[period.matter] and is_known is (period.until is not None)
+        texts = describe_texts(visit, parent_council, period.matter) if period.until is None else ""
         return _HandedRow(
-            one.matter, _get_key(one.matter), one.since, one.until, is_undelivered, one.matter in asked, texts
+            period.matter,
+            _hash_matter(period.matter),
+            period.since,
+            period.until,
+            is_undelivered,
+            period.matter in to_take_back,
+            texts,
         )
 
-    rows = [build_row(one) for one in list_matter_periods(council) if one.parent == parent]
-    others = {} if there is None else group_seats_by_matter(there)
+    rows = [build_row(period) for period in list_matter_periods(council) if period.parent == parent]
+    others = {} if parent_council is None else group_seats_by_matter(parent_council)
     return _ParentSection(
         parent=format_operation_id(parent),
         name=visit.names.council(parent),
         quiet=describe_parent_silence(visit, parent, get_reader(visit).language),
-        handed=sorted((one for one in rows if one.until is None), key=lambda one: one.matter.casefold()),
-        returned=sorted((one for one in rows if one.until is not None), key=lambda one: -(one.until or 0)),
-        requests=[_build_request_row(visit, one) for one in motions],
+        handed=sorted((row for row in rows if row.until is None), key=lambda row: row.matter.casefold()),
+        returned=sorted((row for row in rows if row.until is not None), key=lambda row: -(row.until or 0)),
+        requests=[_build_request_row(visit, motion) for motion in motions],
         others=sorted(
             (
                 matter
@@ -160,13 +169,13 @@ def _build_parent_section(visit: Visit, parent: bytes) -> _ParentSection:
 
 def _build_request_row(visit: Visit, motion: Motion) -> _RequestRow:
     language, count = get_reader(visit).language, visit.council.count(motion)
-    words = (
+    progress = (
         language.gettext("Enough of us agree. It takes effect once the counting computer has recorded it.")
         if count.met
         else language.gettext("Agreed so far: %(yes)s of %(needed)s needed.", yes=len(count.yes), needed=count.needed)
     )
     title = format_motion_question(visit.council, visit.names, motion.effect, language) or ""
-    return _RequestRow(title, words, f"{visit.path}/m/{format_operation_id(motion.id)}")
+    return _RequestRow(title, progress, f"{visit.path}/m/{format_operation_id(motion.id)}")
 
 
 @post("/c/{council:str}/matters/{parent:str}", status_code=200, sync_to_thread=False)

@@ -44,8 +44,8 @@ class _Row(NamedTuple):
 def show_member(visit: VisitDependency, member: FromPath[str]) -> Response[str]:
     """Show the page about one member."""
     membership = Membership(parse_operation_id(member))
-    found = visit.council.head.members.get(membership)
-    if found is None or found.seat is not None:
+    record = visit.council.head.members.get(membership)
+    if record is None or record.seat is not None:
         raise AccessDenied
     reader, effect = get_reader(visit), Remove(membership)
     count = preview_assent_count(visit.council, effect)
@@ -54,17 +54,17 @@ def show_member(visit: VisitDependency, member: FromPath[str]) -> Response[str]:
         "member.html",
         "us",
         who=visit.names.person(membership),
-        absent=found.absent,
-        since=signed_at(visit.service, visit.council, visit.council.branch.links[found.since].operation),
+        absent=record.absent,
+        since=signed_at(visit.service, visit.council, visit.council.branch.links[record.since].operation),
         reach=find_contact_details(visit.service, visit.council, membership),
         rows=[
-            _build_row(visit, one)
-            for one in list_contributions(visit.service, visit.council, membership, _MAX_CONTRIBUTIONS)
+            _build_row(visit, contribution)
+            for contribution in list_contributions(visit.service, visit.council, membership, _MAX_CONTRIBUTIONS)
         ],
         tasks=[
-            format_task(one.office, reader.language)
-            for one in councils.list_offices(visit.service, visit.council)
-            if any(holder.membership == member for holder in one.members)
+            format_task(office.office, reader.language)
+            for office in councils.list_offices(visit.service, visit.council)
+            if any(holder.membership == member for holder in office.members)
         ],
         needed=count.needed,
         of=count.of,
@@ -77,13 +77,17 @@ def show_member(visit: VisitDependency, member: FromPath[str]) -> Response[str]:
     )
 
 
-def _build_row(visit: Visit, one: Contribution) -> _Row:
-    text = one.text
+def _build_row(visit: Visit, contribution: Contribution) -> _Row:
+    text = contribution.text
     if text is not None and len(text) > _MAX_QUOTE_LENGTH:
         text = f"{text[:_MAX_QUOTE_LENGTH]}…"
     # A long discussion shows only the latest comments, so each comment also has a page of its own.
-    address = f"{visit.path}/w/{format_operation_id(one.id)}" if one.kind == "said" else visit.get_page_path(one.id)
-    return _Row(one.kind, one.title, text, one.time, address)
+    address = (
+        f"{visit.path}/w/{format_operation_id(contribution.id)}"
+        if contribution.kind == "said"
+        else visit.get_page_path(contribution.id)
+    )
+    return _Row(contribution.kind, contribution.title, text, contribution.time, address)
 
 
 ROUTES = [show_member]

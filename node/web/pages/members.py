@@ -25,25 +25,27 @@ _MAX_SHOWN: Final = 24
 @get("/c/{council:str}/us", sync_to_thread=False)
 def show_members(visit: VisitDependency) -> Response[str]:
     """Show the page "Us": the members, what they share, and who wants to join."""
-    council, people = visit.council, len(visit.council.head.members)
+    council, member_count = visit.council, len(visit.council.head.members)
     shared = features.collect_from_features(visit.service.faults, "pages", "list_shared_items", visit)
-    guests = list_applicants(visit)
+    applicants = list_applicants(visit)
     return render_page(
         visit,
         "members.html",
         "us",
-        members=sorted(councils.list_members(visit.service, council), key=lambda one: one.name.casefold()),
+        members=sorted(councils.list_members(visit.service, council), key=lambda member: member.name.casefold()),
         most=_MAX_SHOWN,
-        shared=sorted(shared, key=lambda one: (one.place, one.name.casefold())),
+        shared=sorted(shared, key=lambda item: (item.place, item.name.casefold())),
         needed=council.charter.thresholds["adoption"].needed(councils.count_voters(council)),
         sections=features.collect_from_features(visit.service.faults, "pages", "list_member_sections", visit),
         forming=council.head.forming,
         smallest=council.charter.size.min,
-        guests=guests,
+        guests=applicants,
         **build_parents_and_committees(visit),
         chat=_describe_chat(visit),
         # The agreement of a single member admits all applicants at once.
-        group=[one.request.request for one in guests] if people == 1 and len(guests) > 1 else [],
+        group=[applicant.request.request for applicant in applicants]
+        if member_count == 1 and len(applicants) > 1
+        else [],
     )
 
 
@@ -67,16 +69,24 @@ def build_parents_and_committees(visit: Visit) -> dict[str, Any]:
     """
     head, reader = visit.council.head, get_reader(visit)
     me = format_did_key(visit.person)
-    above = list_mandates(visit.service, visit.council) if head.parents else []
-    sits = (
-        {one.council for one in list_parents(visit.service, visit.council, visit.names) if one.seat} if above else set()
+    mandates = list_mandates(visit.service, visit.council) if head.parents else []
+    seated = (
+        {parent.council for parent in list_parents(visit.service, visit.council, visit.names) if parent.seat}
+        if mandates
+        else set()
     )
     return {
-        "above": [(one, describe_delegate(one, me, reader), one.parent in sits) for one in above],
-        "left_behind": {one.parent: list_leaving_warnings(visit, parse_operation_id(one.parent)) for one in above},
-        "speaks": {format_operation_id(one.council.id) for one in speaks_in(visit)} if above else set(),
+        "above": [(mandate, describe_delegate(mandate, me, reader), mandate.parent in seated) for mandate in mandates],
+        "left_behind": {
+            mandate.parent: list_leaving_warnings(visit, parse_operation_id(mandate.parent)) for mandate in mandates
+        },
+        "speaks": {format_operation_id(parent_visit.council.id) for parent_visit in speaks_in(visit)}
+        if mandates
+        else set(),
         "communes": is_common_council(visit.council),
-        "committees": [one for one in list_committees(visit.service, visit.council) if not one.dissolved],
+        "committees": [
+            committee for committee in list_committees(visit.service, visit.council) if not committee.dissolved
+        ],
         "reviewed": bool(list_reviews(visit.service, visit.council)),
     }
 

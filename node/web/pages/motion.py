@@ -45,70 +45,70 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
     motion: the id of either. A request has a page even before anyone has proposed to admit the applicant.
     """
     request = _find_request(visit, parse_operation_id(motion))
-    moved = _find_motion(visit, parse_operation_id(request.motions[0] if request and request.motions else motion))
-    if request is None and moved is None:
+    answer = _find_motion(visit, parse_operation_id(request.motions[0] if request and request.motions else motion))
+    if request is None and answer is None:
         raise AccessDenied
-    open_still = moved is None or moved.state == "open"
-    moved = _apply_nearest_count(visit, request, moved)
-    about = [
-        parse_operation_id(one) for one in ([request.request] if request else []) + ([moved.motion] if moved else [])
+    is_open = answer is None or answer.state == "open"
+    answer = _apply_nearest_count(visit, request, answer)
+    subject_ids = [
+        parse_operation_id(id) for id in ([request.request] if request else []) + ([answer.motion] if answer else [])
     ]
-    against = list_objections(visit.service, visit.council, about)
-    agree = (
-        build_assent_plan(visit.service, visit.council, parse_operation_id(motion), visit.me) if open_still else None
-    )
-    effect = None if moved is None else _get_effect(visit, parse_operation_id(moved.motion))
-    decided = (
+    objections = list_objections(visit.service, visit.council, subject_ids)
+    plan = build_assent_plan(visit.service, visit.council, parse_operation_id(motion), visit.me) if is_open else None
+    effect = None if answer is None else _get_effect(visit, parse_operation_id(answer.motion))
+    decided_at = (
         None
-        if moved is None or moved.epoch is None
-        else signed_at(visit.service, visit.council, visit.council.branch.links[moved.epoch].operation)
+        if answer is None or answer.epoch is None
+        else signed_at(visit.service, visit.council, visit.council.branch.links[answer.epoch].operation)
     )
     me, language = format_operation_id(visit.me), get_reader(visit).language
-    answered = visit.me in against or any(one.member.membership == me for one in (moved.assents if moved else ()))
-    yes = {one.member.membership for one in (moved.assents if moved else ()) if one.counts}
+    has_answered = visit.me in objections or any(
+        assent.member.membership == me for assent in (answer.assents if answer else ())
+    )
+    supporters = {assent.member.membership for assent in (answer.assents if answer else ()) if assent.counts}
     return render_page(
         visit,
         "motion.html",
         "now",
         request=request,
-        it=moved,
-        agree=agree,
-        again=None if moved is None or moved.state != "open" else describe_repeated_assent(moved, get_reader(visit)),
-        asks=_describe_decision(visit, moved) or format_motion_question(visit.council, visit.names, effect, language),
+        it=answer,
+        agree=plan,
+        again=None if answer is None or answer.state != "open" else describe_repeated_assent(answer, get_reader(visit)),
+        asks=_describe_decision(visit, answer) or format_motion_question(visit.council, visit.names, effect, language),
         happens=[
             *list_motion_consequences(visit.council, visit.names, effect, language),
             *_list_teller_warnings(visit, effect),
             *list_side_effects(visit, effect),
         ]
-        if open_still
-        else _list_rule_changes(visit, moved, effect, language),
-        decided=decided,
-        state=None if moved is None else status.describe_motion_status(moved, get_reader(visit)),
-        vain=_describe_no_effect(visit, moved),
+        if is_open
+        else _list_rule_changes(visit, answer, effect, language),
+        decided=decided_at,
+        state=None if answer is None else status.describe_motion_status(answer, get_reader(visit)),
+        vain=_describe_no_effect(visit, answer),
         concerned=getattr(effect, "membership", None) == visit.me,
         reckoned=visit.names.person(effect.membership).name
-        if open_still and isinstance(effect, Remove) and visit.council.charter.prompt
+        if is_open and isinstance(effect, Remove) and visit.council.charter.prompt
         else None,
         noes=[
-            (visit.names.person(who).name, f"#{format_operation_id(id)}")
-            for who, id in against.items()
-            if format_operation_id(who) not in yes
+            (visit.names.person(member).name, f"#{format_operation_id(id)}")
+            for member, id in objections.items()
+            if format_operation_id(member) not in supporters
         ],
-        yes=yes,
-        refused=visit.me in against,
-        unheard=describe_silent_members(visit, format_operation_id(about[0])),
-        after=find_next_item(visit, *map(format_operation_id, about))
-        if answered and (open_still or is_recently_decided(visit, decided))
+        yes=supporters,
+        refused=visit.me in objections,
+        unheard=describe_silent_members(visit, format_operation_id(subject_ids[0])),
+        after=find_next_item(visit, *map(format_operation_id, subject_ids))
+        if has_answered and (is_open or is_recently_decided(visit, decided_at))
         else None,
         joining=request is not None,
         counts=isinstance(effect, TellersChange),
-        unfinished=isinstance(effect, TellersChange) and is_signing_unfinished(visit, about[-1]),
+        unfinished=isinstance(effect, TellersChange) and is_signing_unfinished(visit, subject_ids[-1]),
         communes=is_common_council(visit.council),
         said=[
-            said
-            for one in about
-            for said in list_comments(visit.service, visit.council, visit.names, one)
-            if parse_contact_details(said.text) is None  # contact details are shown next to the names of members
+            comment
+            for subject_id in subject_ids
+            for comment in list_comments(visit.service, visit.council, visit.names, subject_id)
+            if parse_contact_details(comment.text) is None  # Contact details are shown with members' names instead.
         ],
     )
 
@@ -119,9 +119,11 @@ def _describe_no_effect(visit: Visit, answer: MotionAnswer | None) -> str | None
     None unless another change made the motion obsolete while it was still open.
     """
     motion = None if answer is None else visit.council.pending().motions.get(parse_operation_id(answer.motion))
-    why = None if motion is None else find_superseded_reason(visit.council, motion, visit.service.clock())
+    reason = None if motion is None else find_superseded_reason(visit.council, motion, visit.service.clock())
     language = get_reader(visit).language
-    return None if why is None else language.gettext("This did not go ahead: %(why)s.", why=because(why, language))
+    return (
+        None if reason is None else language.gettext("This did not go ahead: %(why)s.", why=because(reason, language))
+    )
 
 
 def _list_teller_warnings(visit: Visit, effect: object) -> list[str]:
@@ -143,9 +145,13 @@ def list_side_effects(visit: Visit, effect: object) -> list[str]:
     They name the parent councils in which we would lose our delegate, the texts of parent councils that would begin or
     cease to apply to us, and open ballots and motions on the same subject.
     """
-    wanted = effect_data(effect.data()) if isinstance(effect, Body) else None
-    found = list_related_items(visit.service, visit.council, visit.names, wanted, by_vote=False)
-    return [*_list_lost_delegates(visit, effect), *list_affected_texts(visit, effect), *(one.words for one in found)]
+    data = effect_data(effect.data()) if isinstance(effect, Body) else None
+    related = list_related_items(visit.service, visit.council, visit.names, data, by_vote=False)
+    return [
+        *_list_lost_delegates(visit, effect),
+        *list_affected_texts(visit, effect),
+        *(item.words for item in related),
+    ]
 
 
 def _list_lost_delegates(visit: Visit, effect: object) -> list[str]:
@@ -158,29 +164,29 @@ def _list_lost_delegates(visit: Visit, effect: object) -> list[str]:
     """
     if not isinstance(effect, Remove | Rekey):
         return []
-    language, name, told = get_reader(visit).language, visit.names.person(effect.membership).name, []
+    language, name, warnings = get_reader(visit).language, visit.names.person(effect.membership).name, []
     for parent, _ in list_delegate_seats(visit.service, visit.council, effect.membership):
-        mandate, there = visit.council.head.mandates.get(parent.id), visit.names.council(parent.id)
-        others = () if mandate is None else mandate.delegates[1:]
-        if others:
-            then = visit.names.key_holder(others[0][0])
-            told.append(
+        mandate, parent_name = visit.council.head.mandates.get(parent.id), visit.names.council(parent.id)
+        substitutes = () if mandate is None else mandate.delegates[1:]
+        if substitutes:
+            successor = visit.names.key_holder(substitutes[0][0])
+            warnings.append(
                 language.gettext(
                     "%(name)s represents us in %(council)s. %(other)s would take over.",
                     name=name,
-                    council=there,
-                    other=then,
+                    council=parent_name,
+                    other=successor,
                 )
             )
         else:
-            told.append(
+            warnings.append(
                 language.gettext(
                     "%(name)s represents us in %(council)s. No one would take over until we choose someone.",
                     name=name,
-                    council=there,
+                    council=parent_name,
                 )
             )
-    return told
+    return warnings
 
 
 def _get_effect(visit: Visit, motion: bytes) -> object:
@@ -190,10 +196,12 @@ def _get_effect(visit: Visit, motion: bytes) -> object:
 
 def _describe_decision(visit: Visit, motion: MotionAnswer | None) -> str | None:
     """Describe what a motion decided, as in the list of decisions. None while it is open."""
-    done = None if motion is None else visit.council.settled.get(parse_operation_id(motion.motion))
-    if done is None or motion is None or motion.state != "effective":
+    settled = None if motion is None else visit.council.settled.get(parse_operation_id(motion.motion))
+    if settled is None or motion is None or motion.state != "effective":
         return None
-    return f"{capitalize(describe_effect(visit.service, visit.council, visit.names, done[1]), visit.names.language)}."
+    return (
+        f"{capitalize(describe_effect(visit.service, visit.council, visit.names, settled[1]), visit.names.language)}."
+    )
 
 
 def _list_rule_changes(visit: Visit, motion: MotionAnswer | None, effect: object, language: Language) -> list[str]:
@@ -205,16 +213,21 @@ def _list_rule_changes(visit: Visit, motion: MotionAnswer | None, effect: object
     """
     if motion is None or motion.epoch is None or motion.state != "effective" or not isinstance(effect, CharterChange):
         return []
-    before, people = visit.council.charters[motion.epoch - 1], visit.council.branch.links[motion.epoch].members
-    return describe_rule_changes(before.data(), effect.charter, len(people), language, done=True)
+    old_charter, members = visit.council.charters[motion.epoch - 1], visit.council.branch.links[motion.epoch].members
+    return describe_rule_changes(old_charter.data(), effect.charter, len(members), language, done=True)
 
 
 def _find_request(visit: Visit, id: bytes) -> RequestAnswer | None:
     """Return the request to join with this id, or the one that the motion with this id would grant, or None."""
     effect = _get_effect(visit, id) if id in visit.council.motions else None
-    wanted = format_operation_id(effect.request if isinstance(effect, Admit) else id)
+    request_id = format_operation_id(effect.request if isinstance(effect, Admit) else id)
     return next(
-        (one for one in councils.list_join_requests(visit.service, visit.council) if one.request == wanted), None
+        (
+            request
+            for request in councils.list_join_requests(visit.service, visit.council)
+            if request.request == request_id
+        ),
+        None,
     )
 
 
@@ -231,17 +244,17 @@ def _apply_nearest_count(
     if motion is None:
         return None
     id = request.request if request else motion.motion
-    for one in list_pending_items(visit.service, visit.council, get_reader(visit).language.zone):
-        if one.id == id and one.needed is not None:
-            return replace(motion, yes=one.agree or 0, needed=one.needed, idle=one.idle)
+    for item in list_pending_items(visit.service, visit.council, get_reader(visit).language.zone):
+        if item.id == id and item.needed is not None:
+            return replace(motion, yes=item.agree or 0, needed=item.needed, idle=item.idle)
     return motion
 
 
 def _find_motion(visit: Visit, id: bytes) -> MotionAnswer | None:
     """Return the motion with this id, or the first motion to admit the applicant whose request has this id, or None."""
-    every = visit.council.motions
-    fact = every.get(id) or next(
-        (one for one in every.values() if getattr(one.body, "effect", None) == Admit(id)), None
+    by_id = visit.council.motions
+    fact = by_id.get(id) or next(
+        (motion for motion in by_id.values() if getattr(motion.body, "effect", None) == Admit(id)), None
     )
     return None if fact is None else motions.build_motion_answer(visit.service, visit.council, visit.names, fact)
 

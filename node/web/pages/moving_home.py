@@ -16,7 +16,7 @@ from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.ids import format_operation_id
 
-_HOME_PAGE = "http://localhost:4749/bring?council="
+_TAKEOVER_URL = "http://localhost:4749/bring?council="
 """The address of the page on which the group's own computer takes over a hosted council.
 
 The data about the council is added at the end. The page opens on the computer whose browser requests it.
@@ -39,20 +39,20 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
     if room is None or council.charter.chooses:
         raise AccessDenied
     others = [
-        one
-        for one in visit.service.councils.values()
-        if one is not council
-        and not one.charter.chooses
-        and any(teller.node == visit.service.node for teller in one.head.tellers)
+        other
+        for other in visit.service.councils.values()
+        if other is not council
+        and not other.charter.chooses
+        and any(teller.node == visit.service.node for teller in other.head.tellers)
     ]
     return render_page(
         visit,
         "moving_home.html",
         "us",
         allowed=bool(room.move),
-        votes=[find_ballot_title(visit.service, council, one) for one in list_open_votes(council)],
-        others=[" ".join(one.charter.name.split()) for one in others],
-        bring=_HOME_PAGE + quote(format_move_text(_build_move(visit, room.move))),
+        votes=[find_ballot_title(visit.service, council, ballot) for ballot in list_open_votes(council)],
+        others=[" ".join(other.charter.name.split()) for other in others],
+        bring=_TAKEOVER_URL + quote(format_move_text(_build_move(visit, room.move))),
         answer=computer,
         known=home is not None,
         copied=home is not None and visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)),
@@ -83,8 +83,8 @@ def _load_computer(visit: Visit) -> HomeComputer | None:
 
 
 def _find_motion(visit: Visit) -> str | None:
-    found = find_replacement(visit.council)
-    return None if found is None else format_operation_id(found)
+    motion = find_replacement(visit.council)
+    return None if motion is None else format_operation_id(motion)
 
 
 @post("/c/{council:str}/move/computer", status_code=200, sync_to_thread=False)

@@ -44,16 +44,18 @@ def show_account(visit: VisitDependency) -> Response[str]:
     """Show the reader's own page. Delegates see what was signed in the name of their council."""
     if visit.council.head.members[visit.me].seat is not None:
         return _render_delegate_account(visit)
-    mine = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS)
-    here, ends = format_did_key(visit.device), visit.hall.list_muted_suffixes(visit.browser)
-    deeds = [(deed, device.device == here) for device in mine.devices for deed in device.deeds]
-    deeds.sort(key=lambda one: -one[0].time)
+    signed = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS)
+    this_device, muted_suffixes = format_did_key(visit.device), visit.hall.list_muted_suffixes(visit.browser)
+    operations = [(operation, device.device == this_device) for device in signed.devices for operation in device.deeds]
+    operations.sort(key=lambda entry: -entry[0].time)
     return render_page(
         visit,
         "my_account.html",
-        devices=mine.devices,
-        here=here,
-        deeds=[_build_signed_operation(visit, deed, this) for deed, this in deeds[:_MAX_OPERATIONS]],
+        devices=signed.devices,
+        here=this_device,
+        deeds=[
+            _build_signed_operation(visit, operation, is_here) for operation, is_here in operations[:_MAX_OPERATIONS]
+        ],
         absent=visit.me in list_absent_members(visit.council),
         reach=find_contact_details(visit.service, visit.council, visit.me),
         visibility=visit.council.charter.visibility,
@@ -66,9 +68,9 @@ def show_account(visit: VisitDependency) -> Response[str]:
             "keeps": visit.hall.can_store_pages(visit.browser),
         },
         unread=[
-            visit.names.person(one)
-            for one in visit.council.head.members
-            if format_operation_id(one)[-MEMBER_SUFFIX_LENGTH:] in ends
+            visit.names.person(member)
+            for member in visit.council.head.members
+            if format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] in muted_suffixes
         ],
         alone=len(visit.council.head.members) == 1,
         leaves=visit.council.head.members[visit.me].seat is None,
@@ -83,35 +85,43 @@ def _render_delegate_account(visit: Visit) -> Response[str]:
     Each operation is shown with the name of the delegate who signed it.
     """
     child = visit.council.head.seats[visit.me].council
-    spoke = list_seat_delegates(visit.council, visit.me)
-    deeds = [
-        (get_delegate_name(visit.service, visit.council, child, spoke[key][0]) if key in spoke else "", deed)
+    delegates = list_seat_delegates(visit.council, visit.me)
+    operations = [
+        (
+            get_delegate_name(visit.service, visit.council, child, delegates[key][0]) if key in delegates else "",
+            operation,
+        )
         for device in build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS).devices
         for key in [parse_did_key(device.device)]
-        for deed in device.deeds
+        for operation in device.deeds
     ]
-    deeds.sort(key=lambda one: -one[1].time)
+    operations.sort(key=lambda entry: -entry[1].time)
     return render_page(
         visit,
         "delegate_account.html",
-        deeds=[(who, _build_signed_operation(visit, deed, here=True)) for who, deed in deeds[:_MAX_OPERATIONS]],
+        deeds=[
+            (name, _build_signed_operation(visit, operation, is_here=True))
+            for name, operation in operations[:_MAX_OPERATIONS]
+        ],
     )
 
 
-def _build_signed_operation(visit: Visit, deed: DeedAnswer, here: bool) -> _SignedOperation:
-    did = own_action_text(deed.kind, visit.names.language)
-    if deed.about is not None:
-        return _SignedOperation(did, deed.time, here, deed.title, visit.get_page_path(parse_operation_id(deed.about)))
-    said = visit.service.find_envelope(visit.council.id, parse_operation_id(deed.operation))
-    assert said is not None, "what was signed is here"
-    named = said.operation.body.get("motion") or said.operation.body.get("on") or said.operation.id
-    asked = visit.council.motions.get(named) if isinstance(named, bytes) else None
-    if asked is None or not isinstance(asked.body, Move):
-        return _SignedOperation(did, deed.time, here, None, None)
-    what = capitalize(
-        describe_motion(visit.service, visit.council, visit.names, asked.body.effect), visit.names.language
+def _build_signed_operation(visit: Visit, operation: DeedAnswer, is_here: bool) -> _SignedOperation:
+    action = own_action_text(operation.kind, visit.names.language)
+    if operation.about is not None:
+        return _SignedOperation(
+            action, operation.time, is_here, operation.title, visit.get_page_path(parse_operation_id(operation.about))
+        )
+    envelope = visit.service.find_envelope(visit.council.id, parse_operation_id(operation.operation))
+    assert envelope is not None, "what was signed is here"
+    subject = envelope.operation.body.get("motion") or envelope.operation.body.get("on") or envelope.operation.id
+    motion = visit.council.motions.get(subject) if isinstance(subject, bytes) else None
+    if motion is None or not isinstance(motion.body, Move):
+        return _SignedOperation(action, operation.time, is_here, None, None)
+    description = capitalize(
+        describe_motion(visit.service, visit.council, visit.names, motion.body.effect), visit.names.language
     )
-    return _SignedOperation(did, deed.time, here, what, visit.get_page_path(asked.id))
+    return _SignedOperation(action, operation.time, is_here, description, visit.get_page_path(motion.id))
 
 
 ROUTES = [show_account]

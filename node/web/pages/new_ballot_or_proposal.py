@@ -68,16 +68,16 @@ def show_form(
     rest: the id of a budget ballot that has money left over.
     """
     charter, head, reader = visit.council.charter, visit.council.head, get_reader(visit)
-    ends, usual = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
-    it = None if about is None else _find_proposal(visit, about)
-    begins = (
+    deadlines, default_deadline = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
+    line = None if about is None else _find_proposal(visit, about)
+    discussion_end = (
         None
-        if it is None
-        else build_discussion_end(visit.hall.local, visit.council, parse_operation_id(it.proposal)).at
+        if line is None
+        else build_discussion_end(visit.hall.local, visit.council, parse_operation_id(line.proposal)).at
     )
-    instead = None  # why the ballot form is not available to someone who asked for it
-    if what == "vote" and it is None and (head.forming or not can_open_ballot(visit)):
-        instead = (
+    obstacle = None  # why the ballot form is not available to someone who asked for it
+    if what == "vote" and line is None and (head.forming or not can_open_ballot(visit)):
+        obstacle = (
             "forming"
             if head.forming
             else describe_refusal(
@@ -85,46 +85,46 @@ def show_form(
             )
         )
     files = None if again is None else find_repeated_files(visit, again)
-    filled = _fill_in(visit, what, after, given, quick, rule, again, rest)
-    proposal = None if it is None else visit.council.talk.proposals[parse_operation_id(it.proposal)]
+    defaults = _build_form_defaults(visit, what, after, given, quick, rule, again, rest)
+    proposal = None if line is None else visit.council.talk.proposals[parse_operation_id(line.proposal)]
     version = None if proposal is None else list_latest_versions(visit.council, proposal)[-1].id
     matter = "" if proposal is None or version is None else find_proposed_matter(visit.council, proposal, version)
     return render_page(
         visit,
         "new_ballot_or_proposal.html",
         "proposals",
-        what="vote" if it is not None else "proposal" if head.forming or not can_open_ballot(visit) else what,
-        it=it,
+        what="vote" if line is not None else "proposal" if head.forming or not can_open_ballot(visit) else what,
+        it=line,
         text=files if version is None else format_operation_id(version),
         matter=matter,
         scope=describe_scope(visit, matter),
         matters=build_matter_field(visit),
-        ripe=begins if begins is not None and begins > reader.now else None,
-        ends=ends,
+        ripe=discussion_end if discussion_end is not None and discussion_end > reader.now else None,
+        ends=deadlines,
         others=features.collect_from_features(
             visit.service.faults, "pages", "list_vote_ends", visit, charter.durations.notice
         ),
-        usual=usual,
+        usual=default_deadline,
         quorum=charter.ballots.quorum.needed(len(head.members)),
         needed=charter.thresholds["adoption"].needed(len(head.members)),
-        few=[one.words for one in list_quorum_warnings(visit.council, visit.names)],
+        few=[warning.words for warning in list_quorum_warnings(visit.council, visit.names)],
         forming=head.forming,
         seated=any(member.seat is not None for member in head.members.values()),
         endorsed=charter.endorsement is not None,
-        instead=instead,
+        instead=obstacle,
         smallest=charter.size.min,
         may_ask=can_open_ballot(visit),
         allowing=get_secrecy_options(visit),
-        filled=filled,
-        follows=what == "proposal" and quick is not None and filled is not None,
+        filled=defaults,
+        follows=what == "proposal" and quick is not None and defaults is not None,
     )
 
 
-def _fill_in(
+def _build_form_defaults(
     visit: Visit,
     what: str,
     after: str | None,
-    given: int,
+    text_index: int,
     quick: str | None,
     rule: str | None,
     again: str | None,
@@ -136,12 +136,12 @@ def _fill_in(
     parameters are those of `show_form`.
     """
     if quick:
-        found: FormDefaults | None = features.find_in_features(
+        defaults: FormDefaults | None = features.find_in_features(
             visit.service.faults, "pages", "prefill_form", visit, quick, what, expected=(Malformed,)
         )
-        return found
+        return defaults
     if after is not None:
-        return build_follow_up(visit, after, given)
+        return build_follow_up(visit, after, text_index)
     if rule in _FIRST_RULES:
         return FormDefaults(get_reader(visit).language.gettext(_FIRST_RULES[rule]))
     if again is not None:
@@ -163,9 +163,9 @@ def get_secrecy_keys(visit: VisitDependency) -> SecrecyAnswer:
     return answer
 
 
-def _find_proposal(visit: Visit, about: str) -> ProposalLine | None:
+def _find_proposal(visit: Visit, id: str) -> ProposalLine | None:
     lines = proposals.list_proposals(visit.service, visit.council)
-    return next((one for one in lines if one.proposal == about and one.state == "open"), None)
+    return next((line for line in lines if line.proposal == id and line.state == "open"), None)
 
 
 def can_open_ballot(visit: Visit) -> bool:
@@ -184,24 +184,29 @@ def suggest_deadlines(now: int, notice: int, zone: tzinfo | None) -> tuple[list[
 
     notice: the shortest time to vote that the charter allows, in seconds.
     """
-    here = datetime.fromtimestamp(now / 1000, UTC).astimezone(zone)
-    first = here + timedelta(seconds=notice) + (_WRITING_TIME if notice >= _HALF_DAY_SECONDS else _SHORT_WRITING_TIME)
-    end = datetime(first.year, first.month, first.day, EVENING, tzinfo=zone)
+    local_now = datetime.fromtimestamp(now / 1000, UTC).astimezone(zone)
+    earliest = (
+        local_now + timedelta(seconds=notice) + (_WRITING_TIME if notice >= _HALF_DAY_SECONDS else _SHORT_WRITING_TIME)
+    )
+    end = datetime(earliest.year, earliest.month, earliest.day, EVENING, tzinfo=zone)
     nights = [end.replace(hour=hour).astimezone(zone) for hour in _TONIGHT_HOURS]
-    tonight = [night for night in nights if first <= night and night.date() == here.date()]
-    if end.astimezone(zone) < first:
+    tonight = [night for night in nights if earliest <= night and night.date() == local_now.date()]
+    if end.astimezone(zone) < earliest:
         end += timedelta(days=1)
     week = [end + timedelta(days=day) for day in range(7)]
-    day = here + timedelta(days=1)  # by default, a ballot that is opened on a Sunday does not end that evening
+    # By default, a ballot that is opened on a Sunday does not end that evening.
+    tomorrow = local_now + timedelta(days=1)
     sunday = next(
-        one for one in (*week, week[0] + timedelta(days=7)) if one.weekday() == _SUNDAY and one.astimezone(zone) >= day
+        evening
+        for evening in (*week, week[0] + timedelta(days=7))
+        if evening.weekday() == _SUNDAY and evening.astimezone(zone) >= tomorrow
     )
-    ends = [
+    deadlines = [
         *tonight,
         *week,
         *(later for weeks in range(_LATER_SUNDAYS) if (later := sunday + timedelta(weeks=weeks)) > week[-1]),
     ]
-    return sorted({round(one.timestamp() * 1000) for one in ends}), round(sunday.timestamp() * 1000)
+    return sorted({round(deadline.timestamp() * 1000) for deadline in deadlines}), round(sunday.timestamp() * 1000)
 
 
 ROUTES = [show_form, get_secrecy_keys]

@@ -46,20 +46,20 @@ def show_new_pledge_round(
     above: the id of a parent council's round that the new one answers.
     """
     charter, head, reader = visit.council.charter, visit.council.head, get_reader(visit)
-    ends, usual = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
-    may = get_secrecy_options(visit)
+    deadlines, default_deadline = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
+    secrecy = get_secrecy_options(visit)
     return render_page(
         visit,
         "new_pledge_round.html",
         "proposals",
         instead=describe_obstacle(visit),
-        ends=ends,
-        usual=usual,
+        ends=deadlines,
+        usual=default_deadline,
         soon=not charter.durations.notice,
         quorum=charter.ballots.quorum.needed(len(head.members)),
         seated=any(member.seat is not None for member in head.members.values()),
-        allowing=may,
-        sees=_get_default_visibility(visit, may),
+        allowing=secrecy,
+        sees=_get_default_visibility(visit, secrecy),
         filled=build_follow_up(visit, after) if after else build_own_share(visit, above) if above else None,
     )
 
@@ -80,7 +80,7 @@ def _get_default_visibility(visit: Visit, options: SecrecyOptions) -> Visibility
     The default never shows the amounts to everyone while the round is open.
     """
     if any(member.seat is not None for member in visit.council.head.members.values()):
-        return None  # councils can only instruct their delegates if everyone sees the amounts
+        return None  # Councils can only instruct their delegates if everyone sees the amounts.
     if options.secrecy is None or not options.secrecy.on:
         return "hidden"
     return "secret" if options.secrecy.ready else None
@@ -92,9 +92,9 @@ def draft_pledge_question(visit: VisitDependency, data: JSONBody[TypedNeeds]) ->
     head = visit.council.head
     if visit.council.charter.ballots.classes is not None:
         raise Refused("need-weights", "Votes have different weights here.")
-    found = parse_needs([one for one in data.needs if one.strip()])
+    needs = parse_needs([line for line in data.needs if line.strip()])
     parts = parse_whole_amount(data.parts) or None if data.parts.strip() else None
-    return build_pledge_question(found, len(head.members), data.secret, parts, data.days)
+    return build_pledge_question(needs, len(head.members), data.secret, parts, data.days)
 
 
 ROUTES = [show_new_pledge_round, draft_pledge_question]

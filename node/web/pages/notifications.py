@@ -119,19 +119,19 @@ def show_stop_emails(hall: HallDependency, request: BrowserRequest, secret: From
 
     Opening it changes nothing, since mail scanners open all links.
     """
-    found = hall.mailboxes.find_by_secret(secret)
-    if found is None:
+    match = hall.mailboxes.find_by_secret(secret)
+    if match is None:
         raise AccessDenied
-    return render_public_page(hall, request, "stop_emails.html", address=found[1].address)
+    return render_public_page(hall, request, "stop_emails.html", address=match[1].address)
 
 
 @post("/mail/{secret:str}", status_code=200, sync_to_thread=False)
 def stop_emails(hall: HallDependency, secret: FromPath[str]) -> Accepted:
     """Stop sending email to the member whose emails contain this secret."""
-    found = hall.mailboxes.find_by_secret(secret)
-    if found is None:
+    match = hall.mailboxes.find_by_secret(secret)
+    if match is None:
         raise AccessDenied
-    hall.mailboxes.remove_address(found[0])
+    hall.mailboxes.remove_address(match[0])
     return Accepted()
 
 
@@ -143,24 +143,26 @@ def get_push_key(visit: VisitDependency) -> PushKey:
     """
     from node.web.notifications.web_push import PushSender
 
-    rings = visit.hall.push_subscriptions.find_subscription(visit.device)
-    return PushKey(PushSender(visit.hall.local.keys.host_seed).public_key, "" if rings is None else rings.address)
+    subscription = visit.hall.push_subscriptions.find_subscription(visit.device)
+    return PushKey(
+        PushSender(visit.hall.local.keys.host_seed).public_key, "" if subscription is None else subscription.address
+    )
 
 
 @post("/c/{council:str}/bell", status_code=200, sync_to_thread=False)
 def set_push_subscription(visit: VisitDependency, data: JSONBody[PushAddress]) -> Accepted:
     """Send push messages to this phone from now on, or none if the address is empty."""
-    bells, language = visit.hall.push_subscriptions, get_reader(visit).language
+    subscriptions, language = visit.hall.push_subscriptions, get_reader(visit).language
     if not data.address:
-        bells.unsubscribe(visit.device)
+        subscriptions.unsubscribe(visit.device)
     elif not visit.hall.can_store_pages(visit.browser):
-        raise AccessDenied  # others use the same computer
+        raise AccessDenied  # Other people use this computer too.
     elif _APPLE_PUSH_HOST in data.address and not get_push_contact(visit.hall):
         raise Refused("bell-contact", "Apple accepts no notifications from a hall without an https or email address.")
     else:
-        bells.subscribe(visit.device, data.address, data.point, data.secret, language.code)
-        found = waits_for(visit.hall, visit.device, (), get_reader(visit).now, language)
-        bells.record_known_items(visit.device, found.names)  # the member has just seen these items
+        subscriptions.subscribe(visit.device, data.address, data.point, data.secret, language.code)
+        message = waits_for(visit.hall, visit.device, (), get_reader(visit).now, language)
+        subscriptions.record_known_items(visit.device, message.names)  # The member has just seen these items.
     return Accepted()
 
 
@@ -171,10 +173,10 @@ def list_pending_notices(visit: VisitDependency) -> dict[str, Any]:
     `words` says how many pending items the member has. `ids` identifies these items, so that none is announced twice.
     """
     reader = get_reader(visit)
-    found = [one for _, one in list_all_pending(visit)]
+    items = [item for _, item in list_all_pending(visit)]
     return {
-        "words": status.format_inbox_headline(visit.names.person(visit.me).name, len(found), reader.language),
-        "ids": [f"{one.kind} {one.id}" for one in found],
+        "words": status.format_inbox_headline(visit.names.person(visit.me).name, len(items), reader.language),
+        "ids": [f"{item.kind} {item.id}" for item in items],
     }
 
 
@@ -185,9 +187,9 @@ def serve_calendar(hall: HallDependency, secret: FromPath[str]) -> Response[byte
     secret: identifies the member, since calendar programs cannot sign in.
     """
     owner, council = _get_owner(hall, secret.removesuffix(".ics"))
-    found = list_calendar_events(hall.service, council, Membership(owner.member), hall.load_language(owner.language))
-    made = build_calendar(council.charter.name, found, _get_council_address(hall, council), hall.local.clock())
-    return Response(made, media_type="text/calendar; charset=utf-8")
+    events = list_calendar_events(hall.service, council, Membership(owner.member), hall.load_language(owner.language))
+    data = build_calendar(council.charter.name, events, _get_council_address(hall, council), hall.local.clock())
+    return Response(data, media_type="text/calendar; charset=utf-8")
 
 
 @get("/feed/{secret:str}", sync_to_thread=False)
@@ -203,10 +205,10 @@ def serve_public_feed(hall: HallDependency, request: BrowserRequest, council: Fr
 
     Decisions about individual members are left out. Raises `AccessDenied` if the council is unknown or not public.
     """
-    found = hall.service.councils.get(parse_operation_id(council.removesuffix(".xml")))
-    if found is None or found.charter.visibility != "public":
+    public_council = hall.service.councils.get(parse_operation_id(council.removesuffix(".xml")))
+    if public_council is None or public_council.charter.visibility != "public":
         raise AccessDenied
-    return _build_feed_response(hall, found, hall.get_language(request), for_guests=True)
+    return _build_feed_response(hall, public_council, hall.get_language(request), for_guests=True)
 
 
 def _get_owner(hall: Hall, secret: str) -> tuple[CalendarOwner, Council]:
@@ -233,30 +235,30 @@ def _build_feed_response(
     for_guests: whether to list only the decisions whose pages visitors can open without signing in.
     """
     service = without_petnames(hall.service, language)
-    found = (
+    decisions = (
         islice(list_impersonal_decisions(service, council), _MAX_FEED_ENTRIES)
         if for_guests
         else list_decisions(service, council, most=_MAX_FEED_ENTRIES, above=True)
     )
-    entries = _list_feed_entries(found, _get_council_address(hall, council))
-    named = f"urn:folkmoot:{format_operation_id(council.id)}"
-    made = build_atom_feed(
-        council.charter.name, entries, _get_council_address(hall, council), named, hall.local.clock()
+    entries = _list_feed_entries(decisions, _get_council_address(hall, council))
+    feed_id = f"urn:folkmoot:{format_operation_id(council.id)}"
+    data = build_atom_feed(
+        council.charter.name, entries, _get_council_address(hall, council), feed_id, hall.local.clock()
     )
-    return Response(made, media_type="application/atom+xml; charset=utf-8")
+    return Response(data, media_type="application/atom+xml; charset=utf-8")
 
 
-def _list_feed_entries(found: Iterable[DecidedAnswer], address: str) -> Iterator[FeedEntry]:
-    sorts = {"ballot": "b", "proposal": "p", "motion": "m"}
-    for one in found:
-        if one.by is not None:
-            continue  # how others vote is only shown to members
-        title = one.title or capitalize(one.words)
+def _list_feed_entries(decisions: Iterable[DecidedAnswer], address: str) -> Iterator[FeedEntry]:
+    prefixes = {"ballot": "b", "proposal": "p", "motion": "m"}
+    for decision in decisions:
+        if decision.by is not None:
+            continue  # Only members may see how others vote.
+        title = decision.title or capitalize(decision.words)
         yield FeedEntry(
-            f"urn:folkmoot:{one.id}",
+            f"urn:folkmoot:{decision.id}",
             title,
-            f"{address}/{sorts[one.sort] if one.above is None else 'asked'}/{one.id}",
-            one.time,
+            f"{address}/{prefixes[decision.sort] if decision.above is None else 'asked'}/{decision.id}",
+            decision.time,
         )
 
 

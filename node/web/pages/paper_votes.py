@@ -80,8 +80,8 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
 
     The ballots are forms on the screen, and ballot papers in print.
     """
-    member, reads = get_voter(visit, voter), get_reader(visit)
-    found = [
+    member, reader = get_voter(visit, voter), get_reader(visit)
+    papers = [
         _PaperBallot(
             ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot),
             build_question(question := get_ballot_question(ballot.body, ballot.charter), len(ballot.roll)),
@@ -91,56 +91,57 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
         for ballot in visit.council.box.running.values()
         if member in ballot.roll and not ballot.drawn and ballots.is_open(visit.service, visit.council, ballot)
     ]
-    found.sort(key=lambda one: one.line.deadline)
+    papers.sort(key=lambda paper: paper.line.deadline)
     return render_page(
         visit,
         "paper_ballots.html",
         "us",
         who=visit.names.person(member),
-        papers=found,
+        papers=papers,
         answers=ANSWER_LABELS,
         yeses=[
-            _build_paper_assent(visit, one)
-            for one in list_inbox_items(
-                visit.service, visit.council, member, reads.now - _RECENT_MS, zone=reads.language.zone
+            _build_paper_assent(visit, item)
+            for item in list_inbox_items(
+                visit.service, visit.council, member, reader.now - _RECENT_MS, zone=reader.language.zone
             )
-            if one.kind in _ASSENT_KINDS
+            if item.kind in _ASSENT_KINDS
         ],
         asked=[
             (
-                one.words,
-                [(answer.words, encode([answer.kind, answer.body, [*answer.needs]]).hex()) for answer in one.answers],
+                item.words,
+                [(answer.words, encode([answer.kind, answer.body, [*answer.needs]]).hex()) for answer in item.answers],
             )
-            for one in list_unsettled_items(visit.service, visit.council, visit.names, member, reads.language.zone)
-            if one.answers
+            for item in list_unsettled_items(visit.service, visit.council, visit.names, member, reader.language.zone)
+            if item.answers
         ][:_MAX_QUESTIONS],
     )
 
 
-def _build_paper_assent(visit: Visit, one: TurnAnswer) -> _PaperAssent:
-    council, id = visit.council, parse_operation_id(one.id)
+def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent:
+    council, id = visit.council, parse_operation_id(item.id)
     proposal = council.talk.proposals.get(id)
     if proposal is None:
-        return _PaperAssent(one.id, describe_pending(visit, one, get_reader(visit)).words, None, one.id, None)
+        return _PaperAssent(item.id, describe_pending(visit, item, get_reader(visit)).words, None, item.id, None)
     latest, adopted = list_latest_versions(council, proposal)[-1], council.head.adopted.get(id)
-    holds = "" if adopted is None else format_operation_id(adopted.version)
-    written = attachment_text(visit.service, council, latest.id, latest.body.text)
-    return _PaperAssent(one.id, one.title or "", written, format_operation_id(latest.id), holds)
+    in_force = "" if adopted is None else format_operation_id(adopted.version)
+    text = attachment_text(visit.service, council, latest.id, latest.body.text)
+    return _PaperAssent(item.id, item.title or "", text, format_operation_id(latest.id), in_force)
 
 
 def _find_vote_request(visit: Visit, ballot: Ballot, member: Membership) -> str | None:
     """Return what a ballot asks of a member, as the kind of its request, such as "vote". None if it asks nothing."""
-    found = build_vote_requests(visit.service, visit.council, ballot, member)
-    return found[member].kind if found else None
+    requests = build_vote_requests(visit.service, visit.council, ballot, member)
+    return requests[member].kind if requests else None
 
 
 def get_voter(visit: Visit, voter: str) -> Membership:
-    """Return the member with this id. Raises `AccessDenied` if there is none, or if the member is not a person but
-    another council.
+    """Return the member with this id.
+
+    Raises `AccessDenied` if there is none, or if the member is another council and not a person.
     """
     member = Membership(parse_operation_id(voter))
-    found = visit.council.head.members.get(member)
-    if found is None or found.seat is not None:
+    record = visit.council.head.members.get(member)
+    if record is None or record.seat is not None:
         raise AccessDenied
     return member
 

@@ -86,8 +86,9 @@ class _InstructionRow(NamedTuple):
     alone: bool
     why: str
     idle: bool
-    """True if enough members agree to the answer, but one more signature is needed, which any member can give by
-    agreeing again.
+    """Whether enough members agree to the answer, but one more signature is needed.
+
+    Any member can give it by agreeing again.
     """
 
 
@@ -95,13 +96,13 @@ class _InstructionRow(NamedTuple):
 def show_parent_council(visit: VisitDependency, parent: FromPath[str]) -> Response[str]:
     """Show a parent council: our delegates, the questions to us, and the outcome of our answers."""
     mandate = _get_mandate(visit, parent)
-    reader, there = get_reader(visit), visit.service.councils.get(parse_operation_id(parent))
-    every = [
-        one
-        for one in list_seat_standings(visit.service, visit.council)
-        if one.parent == parent and one.council == mandate.council
+    reader, parent_council = get_reader(visit), visit.service.councils.get(parse_operation_id(parent))
+    standings = [
+        standing
+        for standing in list_seat_standings(visit.service, visit.council)
+        if standing.parent == parent and standing.council == mandate.council
     ]
-    running = [one for one in every if one.ballot.state == "open" and one.ballot.void is None]
+    running = [standing for standing in standings if standing.ballot.state == "open" and standing.ballot.void is None]
     me = format_did_key(visit.person)
     return render_page(
         visit,
@@ -113,170 +114,186 @@ def show_parent_council(visit: VisitDependency, parent: FromPath[str]) -> Respon
         mine=mandate.state == "running" and bool(mandate.delegates) and mandate.delegates[0].person == me,
         lost=mandate.state == "running" and is_delegate_key_lost(visit.council, parse_operation_id(parent)),
         soon=mandate.until is not None and mandate.until - MANDATE_WARNING_MS <= reader.now,
-        enters=there is not None and visit.hall.find_membership(there, visit.device) is not None,
+        enters=parent_council is not None and visit.hall.find_membership(parent_council, visit.device) is not None,
         ends=mandate.until
         if mandate.state == "running" and (mandate.until or _ENDLESS_MANDATE_MS) < _ENDLESS_MANDATE_MS
         else None,
         rests=me in mandate.resting,
         others=encode_delegates(
             [
-                one
-                for one in list_substitutes(visit.council, parse_operation_id(parent))
-                if format_did_key(one.person) not in mandate.resting
+                substitute
+                for substitute in list_substitutes(visit.council, parse_operation_id(parent))
+                if format_did_key(substitute.person) not in mandate.resting
             ]
         ),
         beside=encode_delegates(list_delegates(visit.council, parse_operation_id(parent)))
-        if _can_step_in(visit, there, mandate)
+        if _can_step_in(visit, parent_council, mandate)
         else None,
         person=me,
         term=mandate.limits["term"] if mandate.limits else _DEFAULT_TERM_SECONDS,
         needed=visit.council.charter.thresholds["adoption"].needed(len(visit.council.head.members)),
-        asks=[(one, _describe_standing(visit, one)) for one in running],
-        before=[(one, _describe_standing(visit, one)) for one in every if one not in running][:_MAX_LATEST],
-        decided=[] if there is None else describe_parent_decisions(visit, there)[:_MAX_LATEST],
-        standing=describe_missing_vote(visit, there, mandate.parent_name),
-        tree=[] if there is None else build_seats(visit.service, there).seats,
+        asks=[(standing, _describe_standing(visit, standing)) for standing in running],
+        before=[(standing, _describe_standing(visit, standing)) for standing in standings if standing not in running][
+            :_MAX_LATEST
+        ],
+        decided=[] if parent_council is None else describe_parent_decisions(visit, parent_council)[:_MAX_LATEST],
+        standing=describe_missing_vote(visit, parent_council, mandate.parent_name),
+        tree=[] if parent_council is None else build_seats(visit.service, parent_council).seats,
     )
 
 
-def _can_step_in(visit: Visit, there: Council | None, mandate: MandateAnswer) -> bool:
+def _can_step_in(visit: Visit, parent: Council | None, mandate: MandateAnswer) -> bool:
     """Return whether the reader can be added as a substitute for our delegate without any other change.
 
     Adding someone starts a new term for the delegate, so this is not possible if our rules limit the number of terms.
 
-    there: the parent council, None if its log is not on this node.
+    parent: the parent council, None if its log is not on this node.
     """
-    own = visit.council.head.members[visit.me]
+    member = visit.council.head.members[visit.me]
     return (
         mandate.state == "running"
         and not mandate.void
         and mandate.limits is None
         and 0 < len(mandate.delegates) < MAX_DELEGATES
-        and own.seat is None
-        and all(one.person != format_did_key(own.person) for one in mandate.delegates)
-        and there is not None
-        and find_seat(there, visit.council.id) is not None
+        and member.seat is None
+        and all(delegate.person != format_did_key(member.person) for delegate in mandate.delegates)
+        and parent is not None
+        and find_seat(parent, visit.council.id) is not None
     )
 
 
-def _describe_standing(visit: Visit, one: StandAnswer) -> str:
-    there = visit.service.councils[parse_operation_id(one.parent)]
-    ballot = there.box.ballots[parse_operation_id(one.ballot.ballot)]
-    votes = one.ballot.state == "open" and not ballot.endorsing
-    return words.describe_seat_vote(one.seat, get_reader(visit).language, runs=votes, unseen=ballot.body.hidden)
+def _describe_standing(visit: Visit, standing: StandAnswer) -> str:
+    parent = visit.service.councils[parse_operation_id(standing.parent)]
+    ballot = parent.box.ballots[parse_operation_id(standing.ballot.ballot)]
+    is_voting = standing.ballot.state == "open" and not ballot.endorsing
+    return words.describe_seat_vote(
+        standing.seat, get_reader(visit).language, runs=is_voting, unseen=ballot.body.hidden
+    )
 
 
 @get("/c/{council:str}/asked/{ballot:str}", sync_to_thread=False)
 def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
     """Show a parent council's question, and this council's answer to it."""
-    there, found = get_parent_ballot(visit, ballot)
+    parent, parent_ballot = get_parent_ballot(visit, ballot)
     service, reader = visit.service, get_reader(visit)
-    it = ballots.build_ballot_answer(service, there, found)
-    seat = next((one for one in it.votes if one.voter.person == format_operation_id(visit.council.id)), None)
+    answer = ballots.build_ballot_answer(service, parent, parent_ballot)
+    seat = next((vote for vote in answer.votes if vote.voter.person == format_operation_id(visit.council.id)), None)
     language = reader.language
-    stood = None if seat is None else seat.seat
-    can_vote = found.endorsing or (
-        stood is not None and stood.delegate is not None
-    )  # false if the ballot ends after the mandate
-    wanted = [
-        _build_instruction_row(one, it.question, visit.me, language)
-        for one in list_proposed_instructions(visit.council, found.id)
+    seat_vote = None if seat is None else seat.seat
+    # The seat has no delegate if the ballot ends after the mandate.
+    can_vote = parent_ballot.endorsing or (seat_vote is not None and seat_vote.delegate is not None)
+    instructions = [
+        _build_instruction_row(instruction, answer.question, visit.me, language)
+        for instruction in list_proposed_instructions(visit.council, parent_ballot.id)
     ]
-    question = build_ballot_form(get_ballot_question(found.body, found.charter), visit.me, found.id)
-    own = find_matching_ballot(service, there, found, visit.council)
-    ours = (
+    form = build_ballot_form(get_ballot_question(parent_ballot.body, parent_ballot.charter), visit.me, parent_ballot.id)
+    own_round = find_matching_ballot(service, parent, parent_ballot, visit.council)
+    own_sums = (
         None
-        if own is None or question.giving is None
-        else sum_own_pledges(service, visit.council, own, question.giving)
+        if own_round is None or form.giving is None
+        else sum_own_pledges(service, visit.council, own_round, form.giving)
     )
-    text = get_endorsement(service, there, found.id) if found.endorsing else None
-    title = it.title if text is None else get_endorsement_title(service, there, found)
-    mandate = _get_mandate(visit, format_operation_id(there.id))
-    came, short = _describe_outcome(visit, there, found, it)
-    matter = get_ballot_matter(there, found)
+    endorsement = get_endorsement(service, parent, parent_ballot.id) if parent_ballot.endorsing else None
+    title = answer.title if endorsement is None else get_endorsement_title(service, parent, parent_ballot)
+    mandate = _get_mandate(visit, format_operation_id(parent.id))
+    outcome, summary = _describe_outcome(visit, parent, parent_ballot, answer)
+    matter = get_ballot_matter(parent, parent_ballot)
     return render_page(
         visit,
         "parent_ballot.html",
         "us",
-        it=it,
-        asked=question if ours is None else question._replace(amounts=ours),
-        own=None if own is None else format_operation_id(own.id),
-        ours=ours,
+        it=answer,
+        asked=form if own_sums is None else form._replace(amounts=own_sums),
+        own=None if own_round is None else format_operation_id(own_round.id),
+        ours=own_sums,
         answers=ANSWER_LABELS,
         parent=mandate.parent,
         quiet=describe_parent_silence(visit, parse_operation_id(mandate.parent), get_reader(visit).language),
         parent_name=mandate.parent_name,
         speaks=mandate.delegates[0] if mandate.state == "running" and mandate.delegates and can_vote else None,
         stands=None
-        if stood is None
+        if seat_vote is None
         else words.describe_seat_vote(
-            stood, reader.language, runs=it.state == "open" and not found.endorsing, unseen=it.hidden
+            seat_vote,
+            reader.language,
+            runs=answer.state == "open" and not parent_ballot.endorsing,
+            unseen=answer.hidden,
         ),
-        wishes=wanted,
+        wishes=instructions,
         settled=seat is not None and seat.seat is not None and seat.seat.says is not None,
-        open=_can_instruct(it, question, seat, passes=found.endorsing and visit.council.head.refers),
-        text=text,
-        scope=describe_scope_for_commune(visit, there, matter),
-        is_bound=is_bound_by(visit.council, there.id, matter),
+        open=_can_instruct(answer, form, seat, refers_down=parent_ballot.endorsing and visit.council.head.refers),
+        text=endorsement,
+        scope=describe_scope_for_commune(visit, parent, matter),
+        is_bound=is_bound_by(visit.council, parent.id, matter),
         title=title or reader.language.gettext("A vote"),
-        came=came,
-        way=build_decision_path(visit, it, seat, short, mandate.parent) if it.state == "certified" else [],
-        figures=("", "") if text is None else describe_endorsement_figures(text, reader.language),
-        endorser=lambda one: words.describe_endorser(one, reader.language),
+        came=outcome,
+        way=build_decision_path(visit, answer, seat, summary, mandate.parent) if answer.state == "certified" else [],
+        figures=("", "") if endorsement is None else describe_endorsement_figures(endorsement, reader.language),
+        endorser=lambda endorser: words.describe_endorser(endorser, reader.language),
     )
 
 
-def _describe_outcome(visit: Visit, there: Council, found: Ballot, it: BallotAnswer) -> tuple[str, str]:
-    """Describe the outcome of a parent council's ballot, in full and in one sentence. Both are empty while it is open.
+def _describe_outcome(visit: Visit, parent: Council, ballot: Ballot, answer: BallotAnswer) -> tuple[str, str]:
+    """Describe the outcome of a parent council's ballot, in full and in one sentence.
 
-    there: the parent council.
-    found: the ballot.
-    it: the API's answer about the ballot.
+    Both texts are empty while the ballot is open.
     """
     reader = get_reader(visit)
-    bound = build_binding_answer(visit.service, there, found, visit.council) if found.endorsing else None
-    if bound is not None:
-        return str(words_of(bound, reader)), describe_binding_outcome(bound, reader)
-    if it.state == "open" or found.endorsing:
+    binding = build_binding_answer(visit.service, parent, ballot, visit.council) if ballot.endorsing else None
+    if binding is not None:
+        return str(words_of(binding, reader)), describe_binding_outcome(binding, reader)
+    if answer.state == "open" or ballot.endorsing:
         return "", ""
-    name, matter = visit.names.council(there.id), get_ballot_matter(there, found)
-    put = None if it.brief is None else describe_parent_result(name, it.brief, reader.language, matter)
-    if put is not None:
-        return put, put
-    state = status.describe_ballot_status(it, Reader(reader.now, None, reader.language))
+    name, matter = visit.names.council(parent.id), get_ballot_matter(parent, ballot)
+    summary = None if answer.brief is None else describe_parent_result(name, answer.brief, reader.language, matter)
+    if summary is not None:
+        return summary, summary
+    state = status.describe_ballot_status(answer, Reader(reader.now, None, reader.language))
     return str(state), state.words
 
 
-def _can_instruct(it: BallotAnswer, question: BallotForm, seat: VoterAnswer | None, *, passes: bool) -> bool:
-    """Return whether members can still decide their council's vote in a parent council's ballot (`it`).
+def _can_instruct(ballot: BallotAnswer, form: BallotForm, seat: VoterAnswer | None, *, refers_down: bool) -> bool:
+    """Return whether members can still decide their council's vote in a parent council's ballot.
 
-    question: the form of that ballot.
+    form: the form of that ballot.
     seat: the council's entry among the voters, None if it has none.
-    passes: whether the council forwards the question to its own member councils, so that its members cannot choose.
+    refers_down: whether the council forwards the question to its own member councils, so that its members cannot choose.
     """
-    voice = seat is not None
+    has_seat = seat is not None
     return (
-        voice and not passes and it.state == "open" and it.void is None and not it.hidden and question.shape != "none"
+        has_seat
+        and not refers_down
+        and ballot.state == "open"
+        and ballot.void is None
+        and not ballot.hidden
+        and form.shape != "none"
     )
 
 
 def _build_instruction_row(
-    one: ProposedInstruction, question: QuestionAnswer, me: bytes, language: Language
+    instruction: ProposedInstruction, question: QuestionAnswer, me: bytes, language: Language
 ) -> _InstructionRow:
-    split, allowed = one.effect.split, one.effect.allowed
+    split, allowed = instruction.effect.split, instruction.effect.allowed
     if allowed:
-        words = language.gettext(
+        text = language.gettext(
             "One of these: %(options)s",
-            options=language.join_parts(format_choice(question, free, language) for free in allowed),
+            options=language.join_parts(format_choice(question, choice, language) for choice in allowed),
         )
     elif len(split) == 1 and split[0][0] == split[0][1]:
-        words = format_choice(question, split[0][2], language)
+        text = format_choice(question, split[0][2], language)
     else:
-        words = language.join_parts(
-            f"{share}/{of} {format_choice(question, part, language)}" for share, of, part in split
+        text = language.join_parts(
+            f"{share}/{total} {format_choice(question, part, language)}" for share, total, part in split
         )
     return _InstructionRow(
-        words, len(one.yes), one.needed, me in one.yes, len(one.apart), me in one.apart, one.effect.why, one.idle
+        text,
+        len(instruction.yes),
+        instruction.needed,
+        me in instruction.yes,
+        len(instruction.apart),
+        me in instruction.apart,
+        instruction.effect.why,
+        instruction.idle,
     )
 
 
@@ -289,15 +306,17 @@ def draft_instruction(
     ballot: the id of the parent council's ballot.
     data: the choice, and the reasons for it.
     """
-    there, found = get_parent_ballot(visit, ballot)
-    return build_instruction_plan(visit.council, there, found, visit.me, data.choice, " ".join(data.why.split()))
+    parent, parent_ballot = get_parent_ballot(visit, ballot)
+    return build_instruction_plan(
+        visit.council, parent, parent_ballot, visit.me, data.choice, " ".join(data.why.split())
+    )
 
 
 def _get_mandate(visit: Visit, parent: str) -> MandateAnswer:
-    found = next((one for one in list_mandates(visit.service, visit.council) if one.parent == parent), None)
-    if found is None:
+    mandate = next((entry for entry in list_mandates(visit.service, visit.council) if entry.parent == parent), None)
+    if mandate is None:
         raise AccessDenied
-    return found
+    return mandate
 
 
 ROUTES = [show_parent_council, show_parent_ballot, draft_instruction]

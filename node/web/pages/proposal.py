@@ -50,86 +50,104 @@ def show_proposal(
     text: the id of the version to show, by default the latest.
     words: how many of the latest comments to show.
     """
-    found = _get_proposal(visit, proposal)
-    it = proposals.build_proposal_answer(
-        visit.service, visit.council, found, newest=(shown_words := max(words, _MAX_COMMENTS))
+    record = _get_proposal(visit, proposal)
+    answer = proposals.build_proposal_answer(
+        visit.service, visit.council, record, newest=(comment_limit := max(words, _MAX_COMMENTS))
     )
-    latest = [one for one in it.versions if one.latest]
-    holds = None if it.adopted is None else next((one for one in latest if one.version == it.adopted.version), None)
-    shown = next((one for one in it.versions if one.version == text), holds or latest[-1])
+    latest = [version for version in answer.versions if version.latest]
+    in_force = (
+        None
+        if answer.adopted is None
+        else next((version for version in latest if version.version == answer.adopted.version), None)
+    )
+    shown = next((version for version in answer.versions if version.version == text), in_force or latest[-1])
     reader, me = get_reader(visit), format_operation_id(visit.me)
-    no = find_earlier_objection(visit.service, visit.council, visit.me, found)
-    refused = (
-        None if no is None else next((one for one in it.versions if one.version == format_operation_id(no[0])), None)
+    objection = find_earlier_objection(visit.service, visit.council, visit.me, record)
+    objected_version = (
+        None
+        if objection is None
+        else next(
+            (version for version in answer.versions if version.version == format_operation_id(objection[0])), None
+        )
     )
-    before = _find_earlier_text(it, me) or refused or _find_commented_text(visit, found, it)
-    marked = None
+    baseline = _find_earlier_text(answer, me) or objected_version or _find_commented_text(visit, record, answer)
+    diff = None
     # Texts that are too long to be shown in full are not compared. The page then says how much is missing.
-    if shown.latest and before is not None and before.text and shown.text and len(shown.text) <= MAX_TEXT_LENGTH:
-        marked = diff_texts(before.text, shown.text)
-    assert it.standing is not None
-    talk = group_comments(it.comments)
-    here = {one.said.comment for one in talk}
-    against = list_objections(visit.service, visit.council, [parse_operation_id(shown.version)])
-    yes = {*it.standing.agree, *_list_adopters(it)}  # who agreed later no longer refuses
-    refusing = {who: id for who, id in against.items() if format_operation_id(who) not in yes}
-    waits = any(one.waits and one.said.on == latest[-1].version and one.said.author.membership == me for one in talk)
-    decided = shown is holds and is_recently_decided(visit, it.standing.settled) and me in _list_adopters(it)
+    if shown.latest and baseline is not None and baseline.text and shown.text and len(shown.text) <= MAX_TEXT_LENGTH:
+        diff = diff_texts(baseline.text, shown.text)
+    assert answer.standing is not None
+    threads = group_comments(answer.comments)
+    shown_ids = {thread.said.comment for thread in threads}
+    objections = list_objections(visit.service, visit.council, [parse_operation_id(shown.version)])
+    supporters = {*answer.standing.agree, *_list_adopters(answer)}  # A later agreement cancels an objection.
+    objectors = {member: id for member, id in objections.items() if format_operation_id(member) not in supporters}
+    awaits_reply = any(
+        thread.waits and thread.said.on == latest[-1].version and thread.said.author.membership == me
+        for thread in threads
+    )
+    decided = shown is in_force and is_recently_decided(visit, answer.standing.settled) and me in _list_adopters(answer)
     replies = {
-        touch.touch: [said for one in talk if one.said.on == touch.touch for said in (one.said, *one.answers)]
-        for touch in it.touched
+        touch.touch: [
+            comment for thread in threads if thread.said.on == touch.touch for comment in (thread.said, *thread.answers)
+        ]
+        for touch in answer.touched
     }
     return render_page(
         visit,
         "proposal.html",
         "proposals",
-        it=it,
+        it=answer,
         visibility=visit.council.charter.visibility,
         assemblies=visit.council.charter.assembly is not None,
-        state=remove_final_note(status.describe_proposal_status(it, reader), reader.language),
+        state=remove_final_note(status.describe_proposal_status(answer, reader), reader.language),
         text=shown,
-        scope=describe_scope(visit, find_proposed_matter(visit.council, found, parse_operation_id(shown.version))),
+        scope=describe_scope(visit, find_proposed_matter(visit.council, record, parse_operation_id(shown.version))),
         opens=_find_file_pages(visit, shown),
-        whole=f"{visit.path}/operations/{shown.version}/contents/{found.versions[parse_operation_id(shown.version)].body.text}",
+        whole=f"{visit.path}/operations/{shown.version}/contents/{record.versions[parse_operation_id(shown.version)].body.text}",
         latest=latest,
-        others=[one for one in reversed(it.versions) if one is not shown],
-        before=before,
+        others=[version for version in reversed(answer.versions) if version is not shown],
+        before=baseline,
         noes=[
-            (visit.names.person(who).name, f"#{id}" if id in here else f"{visit.path}/w/{id}")
-            for who, id in ((who, format_operation_id(id)) for who, id in refusing.items())
+            (visit.names.person(member).name, f"#{id}" if id in shown_ids else f"{visit.path}/w/{id}")
+            for member, id in ((member, format_operation_id(id)) for member, id in objectors.items())
         ],
-        refused=visit.me in refusing,
-        yes=yes,
-        waits=waits and latest[-1].author.membership != me,
+        refused=visit.me in objectors,
+        yes=supporters,
+        waits=awaits_reply and latest[-1].author.membership != me,
         decided=decided,
-        after=find_next_item(visit, it.proposal)
-        if waits or decided or visit.me in refusing or me in it.standing.agree
+        after=find_next_item(visit, answer.proposal)
+        if awaits_reply or decided or visit.me in objectors or me in answer.standing.agree
         else None,
-        given=[one.version for one in it.versions if _has_assented(it, one, me)],
-        marked=marked,
-        names=[visit.names.person(parse_operation_id(one)).name for one in it.standing.agree],
-        notes=list_status_notes(visit, it.proposal),
-        unheard=describe_silent_members(visit, it.proposal),
-        heard=build_affected_section(it.touched, latest[-1].version if it.state == "open" else None, reader),
-        wrote=describe_affected_to_author(it, reader),
-        doing=None if it.adopted is None else build_assignment_section(visit, it.proposal, it.adopted.version, it.deed),
-        kind=build_decision_kind(visit, found.id),
-        repeat=find_proposal_repetition(visit, it, is_rule=bool(build_decision_kind(visit, found.id).rule)),
+        given=[version.version for version in answer.versions if _has_assented(answer, version, me)],
+        marked=diff,
+        names=[visit.names.person(parse_operation_id(member)).name for member in answer.standing.agree],
+        notes=list_status_notes(visit, answer.proposal),
+        unheard=describe_silent_members(visit, answer.proposal),
+        heard=build_affected_section(answer.touched, latest[-1].version if answer.state == "open" else None, reader),
+        wrote=describe_affected_to_author(answer, reader),
+        doing=None
+        if answer.adopted is None
+        else build_assignment_section(visit, answer.proposal, answer.adopted.version, answer.deed),
+        kind=build_decision_kind(visit, record.id),
+        repeat=find_proposal_repetition(visit, answer, is_rule=bool(build_decision_kind(visit, record.id).rule)),
         effect=None
-        if it.adopted is None
+        if answer.adopted is None
         else features.find_in_features(
-            visit.service.faults, "pages", "find_effect_link", visit, parse_operation_id(it.adopted.version)
+            visit.service.faults, "pages", "find_effect_link", visit, parse_operation_id(answer.adopted.version)
         ),
-        undone=[one.words for one in list_withdrawal_consequences(visit.service, visit.council, visit.names, found.id)],
-        own=_list_own_attachments(visit, it, found.versions[parse_operation_id(shown.version)]),
-        anew=f"{visit.path}/p/{it.proposal}/change",
-        threads=[one for one in talk if one.said.on not in replies],
+        undone=[
+            consequence.words
+            for consequence in list_withdrawal_consequences(visit.service, visit.council, visit.names, record.id)
+        ],
+        own=_list_own_attachments(visit, answer, record.versions[parse_operation_id(shown.version)]),
+        anew=f"{visit.path}/p/{answer.proposal}/change",
+        threads=[thread for thread in threads if thread.said.on not in replies],
         replies=replies,
         unread=visit.hall.list_muted_suffixes(visit.browser),
-        earlier=max(0, it.standing.comments - shown_words),
-        more=shown_words + _OLDER_COMMENTS,
-        # Next to an earlier text no one is asked to agree, since the assent would be to the latest one.
-        asks=shown.latest and "motion.assent" in visit.get_actions(it.proposal).allowed,
+        earlier=max(0, answer.standing.comments - comment_limit),
+        more=comment_limit + _OLDER_COMMENTS,
+        # An earlier version has no button for agreeing, since the assent would apply to the latest one.
+        asks=shown.latest and "motion.assent" in visit.get_actions(answer.proposal).allowed,
     )
 
 
@@ -145,19 +163,19 @@ def _list_own_attachments(visit: Visit, proposal: ProposalAnswer, version: Versi
         or "proposal.amend" not in visit.get_actions(proposal.proposal).undoable
     ):
         return ""
-    written = {body.text, body.title, body.note, *(body.files or ())} - visit.council.erased(version.id)
-    return " ".join(str(index) for index in sorted(one for one in written if one is not None))
+    indexes = {body.text, body.title, body.note, *(body.files or ())} - visit.council.erased(version.id)
+    return " ".join(str(index) for index in sorted(index for index in indexes if index is not None))
 
 
-def _find_file_pages(visit: Visit, text: VersionAnswer) -> dict[int, str]:
+def _find_file_pages(visit: Visit, version: VersionAnswer) -> dict[int, str]:
     """Return attachment index -> page address for the files of a proposal's version that open in the browser.
 
     An example is an attached app (one HTML file). Files that can only be downloaded are left out.
     """
-    if not text.files:
+    if not version.files:
         return {}
-    version = parse_operation_id(text.version)
-    return dict(features.collect_from_features(visit.service.faults, "pages", "list_openable_files", visit, version))
+    version_id = parse_operation_id(version.version)
+    return dict(features.collect_from_features(visit.service.faults, "pages", "list_openable_files", visit, version_id))
 
 
 @get("/c/{council:str}/p/{proposal:str}/change", sync_to_thread=False)
@@ -168,27 +186,27 @@ def show_proposal_editor(
 
     text: the id of the version from which the member starts, by default the latest.
     """
-    found = _get_proposal(visit, proposal)
-    it = proposals.build_proposal_answer(visit.service, visit.council, found, newest=0)
-    latest = [one for one in it.versions if one.latest][-1]
-    shown = next((one for one in it.versions if one.version == text), latest)
+    record = _get_proposal(visit, proposal)
+    answer = proposals.build_proposal_answer(visit.service, visit.council, record, newest=0)
+    latest = [version for version in answer.versions if version.latest][-1]
+    shown = next((version for version in answer.versions if version.version == text), latest)
     return render_page(
         visit,
         "edit_proposal.html",
         "proposals",
-        it=it,
+        it=answer,
         text=shown,
         matters=build_matter_field(
-            visit, find_proposed_matter(visit.council, found, parse_operation_id(shown.version))
+            visit, find_proposed_matter(visit.council, record, parse_operation_id(shown.version))
         ),
     )
 
 
-def _get_proposal(visit: Visit, named: str) -> Proposal:
-    found = visit.council.talk.proposals.get(parse_operation_id(named))
-    if found is None:
+def _get_proposal(visit: Visit, id: str) -> Proposal:
+    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
+    if proposal is None:
         raise AccessDenied
-    return found
+    return proposal
 
 
 def _has_assented(proposal: ProposalAnswer, version: VersionAnswer, me: str) -> bool:
@@ -196,14 +214,14 @@ def _has_assented(proposal: ProposalAnswer, version: VersionAnswer, me: str) -> 
 
     An agreement is ignored if it was withdrawn, or if its member or device no longer belongs to the council.
     """
-    moved = [one for one in proposal.motions if one.motion in version.motions and one.state == "open"]
-    return any(given.counts and given.member.membership == me for one in moved for given in one.assents)
+    motions = [motion for motion in proposal.motions if motion.motion in version.motions and motion.state == "open"]
+    return any(assent.counts and assent.member.membership == me for motion in motions for assent in motion.assents)
 
 
 def _list_adopters(proposal: ProposalAnswer) -> set[str | None]:
     """Return the membership ids of those whose agreement adopted a version of the proposal."""
-    done = [one for one in proposal.motions if one.state == "effective"]
-    return {given.member.membership for one in done for given in one.assents if given.counts}
+    adopted = [motion for motion in proposal.motions if motion.state == "effective"]
+    return {assent.member.membership for motion in adopted for assent in motion.assents if assent.counts}
 
 
 def _find_earlier_text(proposal: ProposalAnswer, me: str) -> VersionAnswer | None:
@@ -214,12 +232,14 @@ def _find_earlier_text(proposal: ProposalAnswer, me: str) -> VersionAnswer | Non
 
     me: the id of the membership.
     """
-    yes = {one.motion for one in proposal.motions if any(given.member.membership == me for given in one.assents)}
-    agreed = [one for one in proposal.versions if not yes.isdisjoint(one.motions)]
+    assented = {
+        motion.motion for motion in proposal.motions if any(assent.member.membership == me for assent in motion.assents)
+    }
+    agreed = [version for version in proposal.versions if not assented.isdisjoint(version.motions)]
     if agreed:
         return None if agreed[-1].latest else agreed[-1]
-    holds = None if proposal.adopted is None else proposal.adopted.version
-    return next((one for one in proposal.versions if one.version == holds and not one.latest), None)
+    in_force = None if proposal.adopted is None else proposal.adopted.version
+    return next((version for version in proposal.versions if version.version == in_force and not version.latest), None)
 
 
 def _find_commented_text(visit: Visit, proposal: Proposal, answer: ProposalAnswer) -> VersionAnswer | None:
@@ -227,14 +247,14 @@ def _find_commented_text(visit: Visit, proposal: Proposal, answer: ProposalAnswe
 
     None if there is none, or if the reader has written or commented on the latest version.
     """
-    talk, latest = visit.council.talk, {one.version for one in answer.versions if one.latest}
+    talk, latest = visit.council.talk, {entry.version for entry in answer.versions if entry.latest}
     for version in reversed(proposal.ordered()):
         id = format_operation_id(version.id)
-        spoke = any(talk.remarks[remark].author == visit.me for remark in talk.thread.get(version.id, ()))
-        if id in latest and (spoke or version.author == visit.me):
+        has_commented = any(talk.remarks[remark].author == visit.me for remark in talk.thread.get(version.id, ()))
+        if id in latest and (has_commented or version.author == visit.me):
             return None
-        if spoke:
-            return next((one for one in answer.versions if one.version == id), None)
+        if has_commented:
+            return next((entry for entry in answer.versions if entry.version == id), None)
     return None
 
 

@@ -69,39 +69,39 @@ def show_proposals(visit: VisitDependency, after: FromQuery[int] = 0) -> Respons
 
     after: how many rows earlier pages have shown.
     """
-    first = max(after, 0)
-    found = [*_list_votes(visit), *_list_questions(visit), *_list_motions(visit), *_list_proposals(visit)]
-    found.sort(key=lambda one: (one.is_quiet, one.until, one.time, one.id))
-    waiting = {one.id for place, one in list_waiting(visit) if place is visit}
+    start = max(after, 0)
+    items = [*_list_votes(visit), *_list_questions(visit), *_list_motions(visit), *_list_proposals(visit)]
+    items.sort(key=lambda item: (item.is_quiet, item.until, item.time, item.id))
+    waiting = {item.id for item_visit, item in list_waiting(visit) if item_visit is visit}
     rows = visit.service.faults.build_each(
         "features",
         "a line under Proposals",
-        found[first : first + _PAGE_ROWS],
-        lambda one: (one.build_row(), one.id in waiting, one.is_quiet),
+        items[start : start + _PAGE_ROWS],
+        lambda item: (item.build_row(), item.id in waiting, item.is_quiet),
     )
     return render_page(
         visit,
         "proposal_list.html",
         "proposals",
-        rows=[(row, waits) for row, waits, is_quiet in rows if not is_quiet],
-        quiet=[(row, waits) for row, waits, is_quiet in rows if is_quiet],
-        number_quiet=sum(one.is_quiet for one in found),
-        next=first + _PAGE_ROWS if len(found) > first + _PAGE_ROWS else None,
+        rows=[(row, is_waiting) for row, is_waiting, is_quiet in rows if not is_quiet],
+        quiet=[(row, is_waiting) for row, is_waiting, is_quiet in rows if is_quiet],
+        number_quiet=sum(item.is_quiet for item in items),
+        next=start + _PAGE_ROWS if len(items) > start + _PAGE_ROWS else None,
     )
 
 
 def _list_votes(visit: Visit) -> Iterator[_OpenItem]:
     """Yield the open votes of this council, and the open votes of parent councils in which this council takes part."""
     service, council, now = visit.service, visit.council, get_reader(visit).now
-    for one in ballots.list_running_ballots(service, council):
-        if status.is_running(one, now):
-            build = partial(_build_vote_row, visit, one, one.title, one.committee, f"b/{one.ballot}")
-            yield _OpenItem(one.deadline, one.time, one.ballot, build)
+    for ballot in ballots.list_running_ballots(service, council):
+        if status.is_running(ballot, now):
+            build = partial(_build_vote_row, visit, ballot, ballot.title, ballot.committee, f"b/{ballot.ballot}")
+            yield _OpenItem(ballot.deadline, ballot.time, ballot.ballot, build)
     for seat in list_seat_standings(service, council) if council.head.parents else ():
         if seat.council == format_operation_id(council.id) and seat.ballot.state == "open":
-            one = seat.ballot
-            build = partial(_build_vote_row, visit, one, seat.title, seat.parent_name, f"asked/{one.ballot}")
-            yield _OpenItem(one.deadline, one.time, one.ballot, build)
+            ballot = seat.ballot
+            build = partial(_build_vote_row, visit, ballot, seat.title, seat.parent_name, f"asked/{ballot.ballot}")
+            yield _OpenItem(ballot.deadline, ballot.time, ballot.ballot, build)
 
 
 def _build_vote_row(visit: Visit, ballot: BallotLine, title: str | None, owner: str | None, page: str) -> _Row:
@@ -110,28 +110,31 @@ def _build_vote_row(visit: Visit, ballot: BallotLine, title: str | None, owner: 
     owner: the name of the committee or parent council that holds the ballot, if any.
     page: the ballot's path, relative to the council's address.
     """
-    reader, (off, held) = get_reader(visit), get_counting_status(visit.hall.local, visit.council)
-    state = status.describe_ballot_status(ballot, reader, off=off, held=held)
-    words = state.words
+    reader, (lacks_tellers, needs_administrator) = (
+        get_reader(visit),
+        get_counting_status(visit.hall.local, visit.council),
+    )
+    state = status.describe_ballot_status(ballot, reader, off=lacks_tellers, held=needs_administrator)
+    text = state.words
     if state.name == "open":
-        words = reader.language.gettext("Vote %(until)s", until=reader.language.until(ballot.deadline, reader.now))
+        text = reader.language.gettext("Vote %(until)s", until=reader.language.until(ballot.deadline, reader.now))
     people = ballot.people if state.name in ("open", "extended") else 0
-    return _Row(title, f"{owner}: {words}" if owner else words, f"{visit.path}/{page}", ballot.voted, people)
+    return _Row(title, f"{owner}: {text}" if owner else text, f"{visit.path}/{page}", ballot.voted, people)
 
 
 def _list_questions(visit: Visit) -> Iterator[_OpenItem]:
     """Yield the open informal questions, such as quick polls, which decide nothing."""
-    for one in list_pending_items(visit.service, visit.council, get_reader(visit).language.zone):
-        for ask in one.requests[:1]:
-            kind = load_item_kinds()[ask.kind]
-            if kind.is_question and one.until is not None:
-                yield _OpenItem(one.until, ask.time, one.id, partial(_build_question_row, visit, one, kind))
+    for item in list_pending_items(visit.service, visit.council, get_reader(visit).language.zone):
+        for request in item.requests[:1]:
+            kind = load_item_kinds()[request.kind]
+            if kind.is_question and item.until is not None:
+                yield _OpenItem(item.until, request.time, item.id, partial(_build_question_row, visit, item, kind))
 
 
-def _build_question_row(visit: Visit, one: PendingItem, kind: ItemKind) -> _Row:
-    reader, asked = get_reader(visit), one.answered.union(*(ask.members for ask in one.requests))
-    words = one.requests[0].words or capitalize(reader.language.until(one.until or 0, reader.now), reader.language)
-    return _Row(one.title, words, f"{visit.path}/{kind.page.format(id=one.id)}", len(one.answered), len(asked))
+def _build_question_row(visit: Visit, item: PendingItem, kind: ItemKind) -> _Row:
+    reader, asked = get_reader(visit), item.answered.union(*(request.members for request in item.requests))
+    text = item.requests[0].words or capitalize(reader.language.until(item.until or 0, reader.now), reader.language)
+    return _Row(item.title, text, f"{visit.path}/{kind.page.format(id=item.id)}", len(item.answered), len(asked))
 
 
 def _list_motions(visit: Visit) -> Iterator[_OpenItem]:
@@ -139,52 +142,52 @@ def _list_motions(visit: Visit) -> Iterator[_OpenItem]:
     council, pages = visit.council, set[str]()
     pending, since = council.pending().motions, get_reader(visit).now - QUIET_MS
     discussed = _list_discussed(council, since)
-    for one in list_pending_items(visit.service, council, get_reader(visit).language.zone):
-        id, page = parse_operation_id(one.id), one.page or f"m/{one.id}"
-        if id in pending and not one.is_optional and page not in pages:
+    for item in list_pending_items(visit.service, council, get_reader(visit).language.zone):
+        id, page = parse_operation_id(item.id), item.page or f"m/{item.id}"
+        if id in pending and not item.is_optional and page not in pages:
             pages.add(page)
             is_quiet = id not in discussed and not _has_recent_assent(council, id, since)
             build = partial(_build_motion_row, visit, id, page)
-            yield _OpenItem(math.inf, council.motions[id].time, one.id, build, is_quiet)
+            yield _OpenItem(math.inf, council.motions[id].time, item.id, build, is_quiet)
 
 
 def _build_motion_row(visit: Visit, id: bytes, page: str) -> _Row:
     council, reader = visit.council, get_reader(visit)
-    it = motions.build_motion_answer(visit.service, council, visit.names, council.motions[id])
+    motion = motions.build_motion_answer(visit.service, council, visit.names, council.motions[id])
     title = format_short_question(council, visit.names, council.pending().motions[id].effect, reader.language)
-    words = _describe_support(visit, status.describe_motion_status(it, reader), it.needed - it.yes)
-    title = title or capitalize(it.words, reader.language)
-    return _Row(title, words, f"{visit.path}/{page}", it.yes, len(council.head.members), it.needed)
+    text = _describe_support(visit, status.describe_motion_status(motion, reader), motion.needed - motion.yes)
+    title = title or capitalize(motion.words, reader.language)
+    return _Row(title, text, f"{visit.path}/{page}", motion.yes, len(council.head.members), motion.needed)
 
 
 def _list_proposals(visit: Visit) -> Iterator[_OpenItem]:
     """Yield the open proposals, and the adopted texts to which the member councils did not agree."""
     service, council, since = visit.service, visit.council, get_reader(visit).now - QUIET_MS
     standings, discussed = ProposalStatuses(service, council, visit.names), _list_discussed(council, since)
-    for one in proposals.list_open_proposals(council):
-        moved = [fact.id for fact in standings.adoptions.get(one.id, ())]
+    for proposal in proposals.list_open_proposals(council):
+        motion_ids = [fact.id for fact in standings.adoptions.get(proposal.id, ())]
         is_quiet = (
-            all(text.time <= since for text in one.versions.values())
-            and discussed.isdisjoint((*one.versions, *moved))
-            and not any(_has_recent_assent(council, id, since) for id in moved)
+            all(version.time <= since for version in proposal.versions.values())
+            and discussed.isdisjoint((*proposal.versions, *motion_ids))
+            and not any(_has_recent_assent(council, id, since) for id in motion_ids)
         )
-        build = partial(_build_proposal_row, visit, one, standings)
-        yield _OpenItem(math.inf, one.ordered()[0].time, format_operation_id(one.id), build, is_quiet)
+        build = partial(_build_proposal_row, visit, proposal, standings)
+        yield _OpenItem(math.inf, proposal.ordered()[0].time, format_operation_id(proposal.id), build, is_quiet)
     for id in council.head.referred:
-        text = proposals.build_proposal_answer(service, council, council.talk.proposals[id], newest=0)
-        state = status.describe_proposal_status(text, get_reader(visit))
+        answer = proposals.build_proposal_answer(service, council, council.talk.proposals[id], newest=0)
+        state = status.describe_proposal_status(answer, get_reader(visit))
         if state.name == "returned":
-            row = _Row(text.title, state.words, f"{visit.path}/p/{text.proposal}")
-            yield _OpenItem(math.inf, text.time, text.proposal, partial(_Row, *row))
+            row = _Row(answer.title, state.words, f"{visit.path}/p/{answer.proposal}")
+            yield _OpenItem(math.inf, answer.time, answer.proposal, partial(_Row, *row))
 
 
-def _build_proposal_row(visit: Visit, one: Proposal, standings: ProposalStatuses) -> _Row:
-    it = proposals.build_proposal_line(visit.service, visit.council, standings, one)
-    assert it.standing is not None
-    agree, needed = len(it.standing.agree), it.standing.needed
-    words = _describe_support(visit, status.describe_proposal_status(it, get_reader(visit)), needed - agree)
-    people = it.standing.people if it.standing.ballot is None else 0  # the vote has a row of its own
-    return _Row(it.title, words, f"{visit.path}/p/{it.proposal}", agree, people, needed)
+def _build_proposal_row(visit: Visit, proposal: Proposal, standings: ProposalStatuses) -> _Row:
+    line = proposals.build_proposal_line(visit.service, visit.council, standings, proposal)
+    assert line.standing is not None
+    agree, needed = len(line.standing.agree), line.standing.needed
+    text = _describe_support(visit, status.describe_proposal_status(line, get_reader(visit)), needed - agree)
+    people = line.standing.people if line.standing.ballot is None else 0  # The vote has a row of its own.
+    return _Row(line.title, text, f"{visit.path}/p/{line.proposal}", agree, people, needed)
 
 
 def _describe_support(visit: Visit, state: StatusText, missing: int) -> str:
@@ -203,12 +206,12 @@ def _describe_support(visit: Visit, state: StatusText, missing: int) -> str:
 
 def _list_discussed(council: Council, since: int) -> set[bytes]:
     """Return the ids of the operations, such as proposals, on which someone has commented after `since` (ms)."""
-    found, remarks = set[bytes](), council.talk.remarks
+    discussed, remarks = set[bytes](), council.talk.remarks
     for id in council.talk.since(since):
         while id in remarks:
             id = remarks[id].on
-        found.add(id)
-    return found
+        discussed.add(id)
+    return discussed
 
 
 def _has_recent_assent(council: Council, motion: bytes, since: int) -> bool:

@@ -52,27 +52,27 @@ def is_settled(visit: VisitDependency) -> SettledAnswer:
 @post("/c/{council:str}/b/{ballot:str}/anew", status_code=200, sync_to_thread=False)
 def draft_repeated_ballot(visit: VisitDependency, ballot: FromPath[str]) -> RepeatedBallot:
     """Draft a new ballot that repeats the question of an earlier one. Raises `Refused` if it cannot be repeated."""
-    found = ballots.get_ballot(visit.council, parse_operation_id(ballot))
-    envelope = visit.service.find_envelope(visit.council.id, found.id)
-    if envelope is None or not can_repeat_ballot(visit, found):
+    earlier = ballots.get_ballot(visit.council, parse_operation_id(ballot))
+    envelope = visit.service.find_envelope(visit.council.id, earlier.id)
+    if envelope is None or not can_repeat_ballot(visit, earlier):
         raise Refused("ballot", "This question cannot be asked again as it was.")
-    asked, effect, now = envelope.operation, read_effect(found.body.effect), visit.hall.local.clock()
-    body = {name: value for name, value in asked.body.items() if name not in ("epoch", "deadline")}
-    keys = build_secrecy_answer(visit.service, visit.council).keys if found.secret else []
-    if found.secret:
+    operation, effect, now = envelope.operation, read_effect(earlier.body.effect), visit.hall.local.clock()
+    body = {name: value for name, value in operation.body.items() if name not in ("epoch", "deadline")}
+    keys = build_secrecy_answer(visit.service, visit.council).keys if earlier.secret else []
+    if earlier.secret:
         body["secret"] = [parse_operation_id(key) for key in keys]
-    written = encode(body)
-    least = now + get_notice_period(effect, visit.council.charter) * 1000 + _EXTRA_NOTICE_MS
-    end = found.body.deadline
+    encoded = encode(body)
+    earliest_end = now + get_notice_period(effect, visit.council.charter) * 1000 + _EXTRA_NOTICE_MS
+    end = earlier.body.deadline
     return RepeatedBallot(
-        body=written.hex(),
+        body=encoded.hex(),
         texts=[
-            words
-            for index in (found.body.title, found.body.text)
-            if (words := attachment_text(visit.service, visit.council, found.id, index)) is not None
+            text
+            for index in (earlier.body.title, earlier.body.text)
+            if (text := attachment_text(visit.service, visit.council, earlier.id, index)) is not None
         ],
-        needs=[*(format_operation_id(dep) for dep in asked.deps if written.find(dep) >= 0), *keys],
-        deadline=end if end >= least else max(least, now + end - asked.time),
+        needs=[*(format_operation_id(dep) for dep in operation.deps if encoded.find(dep) >= 0), *keys],
+        deadline=end if end >= earliest_end else max(earliest_end, now + end - operation.time),
     )
 
 
@@ -84,11 +84,14 @@ def can_repeat_ballot(visit: Visit, ballot: Ballot) -> bool:
     body, council = ballot.body, visit.council
     if not ballot.refused() or body.committee is not None or body.endorses is not None or not can_open_ballot(visit):
         return False
-    if "discussion" in ballot.declines.values():  # it has to be discussed first
+    if "discussion" in ballot.declines.values():  # The question has to be discussed first.
         return False
-    plain = (body.title, body.text) in ((0, None), (0, 1)) and not list_ballot_files(visit.service, council, ballot.id)
+    is_plain = (body.title, body.text) in ((0, None), (0, 1)) and not list_ballot_files(
+        visit.service, council, ballot.id
+    )
     return (
-        plain and find_obsolete_reason(council, read_effect(body.effect), visit.service.clock(), by_vote=True) is None
+        is_plain
+        and find_obsolete_reason(council, read_effect(body.effect), visit.service.clock(), by_vote=True) is None
     )
 
 

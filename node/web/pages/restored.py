@@ -11,11 +11,11 @@ from node.web.visits import AccessDenied, VisitDependency
 @get("/c/{council:str}/restored", sync_to_thread=False)
 def show_restored_backup(visit: VisitDependency) -> Response[str]:
     """Show what may be missing since the web server was restored from a backup, and what to decide again."""
-    copied = find_backup_time(visit.hall)
-    if copied is None:
+    backup_time = find_backup_time(visit.hall)
+    if backup_time is None:
         raise AccessDenied
     reminders, sealed = list_reminders(visit), list_unopenable_ballots(visit)
-    return render_page(visit, "restored.html", "now", copied=copied, reminders=reminders, sealed=sealed)
+    return render_page(visit, "restored.html", "now", copied=backup_time, reminders=reminders, sealed=sealed)
 
 
 ROUTES = [show_restored_backup]

@@ -14,13 +14,13 @@ from protocol.ids import format_operation_id
 @get("/c/{council:str}/reviews", sync_to_thread=False)
 def show_reviews(visit: VisitDependency) -> Response[str]:
     """Show our texts that another council reviews, and those that we review, with the questions and answers."""
-    every, own = views(visit.service, visit.council), format_operation_id(visit.council.id)
+    reviews, own_id = views(visit.service, visit.council), format_operation_id(visit.council.id)
     return render_page(
         visit,
         "reviews.html",
         "us",
-        ours=[one for one in every if one.council == own],
-        theirs=[one for one in every if one.reviewer == own and one.council != own],
+        ours=[review for review in reviews if review.council == own_id],
+        theirs=[review for review in reviews if review.reviewer == own_id and review.council != own_id],
     )
 
 

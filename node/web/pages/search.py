@@ -40,58 +40,58 @@ class _ResultRow(NamedTuple):
 @get("/c/{council:str}/search", sync_to_thread=False)
 def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]:
     """Show all texts in the reader's councils that contain the words `q`, the newest first."""
-    mine = [council for council, _ in visit.hall.list_device_memberships(visit.device)]
-    found = visit.hall.search_index.search(visit.service, mine, q[:_MAX_QUERY_LENGTH])
-    names = {council.id: PeopleNames(visit.service, council) for council in mine}
-    rows = [_build_row(visit, one, names[one.council.id]) for one in found]
-    return render_page(visit, "search.html", "proposals", rows=rows, q=q, several=len(mine) > 1, most=MAX_RESULTS)
+    councils = [council for council, _ in visit.hall.list_device_memberships(visit.device)]
+    results = visit.hall.search_index.search(visit.service, councils, q[:_MAX_QUERY_LENGTH])
+    names = {council.id: PeopleNames(visit.service, council) for council in councils}
+    rows = [_build_row(visit, result, names[result.council.id]) for result in results]
+    return render_page(visit, "search.html", "proposals", rows=rows, q=q, several=len(councils) > 1, most=MAX_RESULTS)
 
 
-def _build_row(visit: Visit, one: SearchResult, names: PeopleNames) -> _ResultRow:
-    council, reader = one.council, get_reader(visit)
-    added = council.archives.said.get(one.id)
+def _build_row(visit: Visit, result: SearchResult, names: PeopleNames) -> _ResultRow:
+    council, reader = result.council, get_reader(visit)
+    added = council.archives.said.get(result.id)
     if added is not None and isinstance(added.body, AddToArchive):
-        return _build_archive_row(visit, one, added.body, reader.language)
+        return _build_archive_row(visit, result, added.body, reader.language)
     return _ResultRow(
-        one,
-        find_title(visit.service, council, one.subject),
-        _get_result_path(one),
-        names.person(council.membership_of(one.id)).name,
-        reader.language.day(one.time, reader.now),
+        result,
+        find_title(visit.service, council, result.subject),
+        _get_result_path(result),
+        names.person(council.membership_of(result.id)).name,
+        reader.language.day(result.time, reader.now),
     )
 
 
-def _build_archive_row(visit: Visit, one: SearchResult, added: AddToArchive, language: Language) -> _ResultRow:
-    entry, page, _ = added.pages[added.texts.index(one.attachment)]
-    written = attachment_text(visit.service, one.council, one.id, one.attachment)
-    opened = one.council.archives.said[added.on].body
-    archive = attachment_text(visit.service, one.council, added.on, getattr(opened, "title", None))
-    address = f"/c/{format_operation_id(one.council.id)}/archive/{format_operation_id(added.on)}/{entry}"
+def _build_archive_row(visit: Visit, result: SearchResult, added: AddToArchive, language: Language) -> _ResultRow:
+    entry, page, _ = added.pages[added.texts.index(result.attachment)]
+    text = attachment_text(visit.service, result.council, result.id, result.attachment)
+    archive_body = result.council.archives.said[added.on].body
+    archive = attachment_text(visit.service, result.council, added.on, getattr(archive_body, "title", None))
+    address = f"/c/{format_operation_id(result.council.id)}/archive/{format_operation_id(added.on)}/{entry}"
     # Old minutes can be from before 1970, which other times in the log never are.
-    day = (datetime(1970, 1, 1, tzinfo=UTC) + timedelta(milliseconds=one.time)).date().isoformat()
+    day = (datetime(1970, 1, 1, tzinfo=UTC) + timedelta(milliseconds=result.time)).date().isoformat()
     return _ResultRow(
-        one,
-        (parse_page(written).title if written else "") or language.gettext("Untitled"),
+        result,
+        (parse_page(text).title if text else "") or language.gettext("Untitled"),
         f"{address}?page={page}" if page else address,
         language.gettext("In the archive “%(title)s”", title=" ".join((archive or "").split())),
         language.format_calendar_day(day, get_reader(visit).now),
     )
 
 
-def _get_result_path(one: SearchResult) -> str:
+def _get_result_path(result: SearchResult) -> str:
     """Return the path of the page on which a result is shown.
 
     Comments have their own pages, since a long discussion shows only the latest ones.
     """
-    council = one.council
+    council = result.council
     path = f"/c/{format_operation_id(council.id)}"
-    if one.id in council.talk.remarks or one.id in council.beside.said:
-        edit = council.beside.said.get(one.id)
-        comment = edit.body.on if edit is not None and isinstance(edit.body, EditComment) else one.id
+    if result.id in council.talk.remarks or result.id in council.beside.said:
+        edit = council.beside.said.get(result.id)
+        comment = edit.body.on if edit is not None and isinstance(edit.body, EditComment) else result.id
         return f"{path}/w/{format_operation_id(comment)}"
-    if one.subject in council.box.ballots:
-        return f"{path}/b/{format_operation_id(one.subject)}"
-    return f"{path}/p/{format_operation_id(one.subject)}?text={format_operation_id(one.id)}"
+    if result.subject in council.box.ballots:
+        return f"{path}/b/{format_operation_id(result.subject)}"
+    return f"{path}/p/{format_operation_id(result.subject)}?text={format_operation_id(result.id)}"
 
 
 ROUTES = [show_search]

@@ -61,36 +61,41 @@ class _Applicant(NamedTuple):
 def show_seat_applications(visit: VisitDependency) -> Response[str]:
     """Show which councils want to belong to this one, and the invitation for others."""
     language = get_reader(visit).language
-    way = _build_council_address(visit).text()
-    letter = _format_invitation(visit, way, language)
+    address = _build_council_address(visit).text()
+    invitation = _format_invitation(visit, address, language)
     return render_page(
         visit,
         "seat_applications.html",
         "us",
-        letter=letter,
-        ours=_list_own_councils(visit, letter),
+        letter=invitation,
+        ours=_list_own_councils(visit, invitation),
         done=can_leave_to_communes(visit),
-        picture=render_qr_code(way, "l"),
+        picture=render_qr_code(address, "l"),
         applicants=_list_applicants(visit),
         rules=", ".join(visit.council.charter.rules),
     )
 
 
-def _list_own_councils(visit: Visit, letter: str) -> list[tuple[str, str]]:
+def _list_own_councils(visit: Visit, invitation: str) -> list[tuple[str, str]]:
     """List the reader's other councils that could apply to join the visited council, each as `(path, name)`.
 
     The path opens that council's form for asking its members whether to join, with the invitation filled in.
 
-    letter: the text of the invitation.
+    invitation: the text of the invitation.
     """
-    mine = [council for council, _ in visit.hall.list_device_memberships(visit.device) if council is not visit.council]
+    others = [
+        council for council, _ in visit.hall.list_device_memberships(visit.device) if council is not visit.council
+    ]
     return [
-        (f"/c/{format_operation_id(one.id)}/together?{urlencode({'text': letter})}", " ".join(one.charter.name.split()))
-        for one in mine
-        if visit.council.id not in one.head.parents
-        and one.id not in visit.council.head.parents
+        (
+            f"/c/{format_operation_id(other.id)}/together?{urlencode({'text': invitation})}",
+            " ".join(other.charter.name.split()),
+        )
+        for other in others
+        if visit.council.id not in other.head.parents
+        and other.id not in visit.council.head.parents
         and not any(
-            getattr(motion.effect, "parent", None) == visit.council.id for motion in one.pending().motions.values()
+            getattr(motion.effect, "parent", None) == visit.council.id for motion in other.pending().motions.values()
         )
     ]
 
@@ -98,40 +103,45 @@ def _list_own_councils(visit: Visit, letter: str) -> list[tuple[str, str]]:
 def _build_council_address(visit: Visit) -> CouncilAddress:
     """Return this council's name and the addresses of its nodes, with which another council can find and join it."""
     council = visit.council
-    called = " ".join(council.charter.name.split())
-    return CouncilAddress(
-        council.id, called, list_invitation_addresses(visit.service, council, visit.hall.local.network)
-    )
+    name = " ".join(council.charter.name.split())
+    return CouncilAddress(council.id, name, list_invitation_addresses(visit.service, council, visit.hall.local.network))
 
 
-def _format_invitation(visit: Visit, way: str, language: Language) -> str:
+def _format_invitation(visit: Visit, address: str, language: Language) -> str:
     """Return the text that invites another council to join this one, with instructions and the address.
 
-    way: this council's address, in the form that the other council's pages parse.
+    address: this council's address, in the form that the other council's pages parse.
     """
     council, names = visit.council, visit.names
     name = " ".join(council.charter.name.split())
-    there = sorted(names.council(link.council) for link in council.head.seats.values())
-    if there:
-        invites = language.ngettext(
+    communes = sorted(names.council(link.council) for link in council.head.seats.values())
+    if communes:
+        opening = language.ngettext(
             "%(communes)s is a member of %(council)s. Will you join us there, to decide together what affects us all?",
             "%(communes)s decide together in %(council)s. Will you join us there, to decide with us what affects us all?",
-            len(there),
-            communes=language.format_list(there),
+            len(communes),
+            communes=language.format_list(communes),
             council=name,
         )
     else:
-        invites = language.gettext(
+        opening = language.gettext(
             "Will you join us in %(council)s, to decide together what affects us all?", council=name
         )
-    holds = language.gettext("What is decided there only comes into force once enough of the communes agree.")
-    how = language.gettext(
+    endorsement_note = language.gettext(
+        "What is decided there only comes into force once enough of the communes agree."
+    )
+    instructions = language.gettext(
         "On your pages, open “Us”, “All voting rules” and “Decide with other communes”, and paste this whole invitation there."
     )
-    about = " ".join(council.charter.purpose.split())
-    # The text before the address is shown to everyone who is asked there. The instructions after it are only for the
-    # recipient.
-    parts = [invites, about, holds if council.charter.endorsement is not None else "", way, how]
+    purpose = " ".join(council.charter.purpose.split())
+    # All members of the other council see the text before the address. Only the recipient sees what follows it.
+    parts = [
+        opening,
+        purpose,
+        endorsement_note if council.charter.endorsement is not None else "",
+        address,
+        instructions,
+    ]
     return "\n\n".join(filter(None, parts))
 
 
@@ -141,30 +151,30 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
     Those whose applications are in the log come first, then those whose applications are only stored on this node.
     """
     service, council, network = visit.service, visit.council, visit.hall.local.network
-    moved = council.pending().motions
-    here = [
+    motions = council.pending().motions
+    stored = [
         _Applicant(
-            format_operation_id(one.link.council),
-            one.name,
-            one.link.people,
-            bool(list_missing_rules(service, council, one.link, network)),
+            format_operation_id(application.link.council),
+            application.name,
+            application.link.people,
+            bool(list_missing_rules(service, council, application.link, network)),
             None,
         )
-        for one in service.seat_applications.list_waiting(council)
+        for application in service.seat_applications.list_waiting(council)
     ]
-    said = [
+    logged = [
         _Applicant(
-            one.council,
-            one.name,
-            one.people,
-            bool(one.lacks),
-            next(iter(one.motions), None),
-            any(visit.me in council.count(moved[parse_operation_id(motion)]).yes for motion in one.motions),
+            application.council,
+            application.name,
+            application.people,
+            bool(application.lacks),
+            next(iter(application.motions), None),
+            any(visit.me in council.count(motions[parse_operation_id(motion)]).yes for motion in application.motions),
         )
-        for one in list_applications(service, council, visit.names, network)
-        if one.belongs
+        for application in list_applications(service, council, visit.names, network)
+        if application.belongs
     ]
-    return [*said, *here]
+    return [*logged, *stored]
 
 
 @post("/c/{council:str}/communes/{child:str}", status_code=200, sync_to_thread=False)
@@ -174,17 +184,22 @@ def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
     If the application is in the log, these are its id and the motions to agree to. Otherwise they are the proofs of the
     council's identity, with which to add it. Raises `AccessDenied` if that council has not applied.
     """
-    for one in list_applications(visit.service, visit.council, visit.names):
-        if one.council == child and one.belongs:
-            return SeatGrant(one.application, one.motions)
+    for application in list_applications(visit.service, visit.council, visit.names):
+        if application.council == child and application.belongs:
+            return SeatGrant(application.application, application.motions)
     id = parse_operation_id(child)
-    found = next(
-        (one for one in visit.service.seat_applications.list_waiting(visit.council) if one.link.council == id), None
+    stored = next(
+        (
+            application
+            for application in visit.service.seat_applications.list_waiting(visit.council)
+            if application.link.council == id
+        ),
+        None,
     )
-    if found is None:
+    if stored is None:
         raise AccessDenied
-    paper = read_application(found.file_data)
-    return SeatGrant(None, [], paper.founding.hex(), [part.hex() for part in paper.epochs])
+    proof = read_application(stored.file_data)
+    return SeatGrant(None, [], proof.founding.hex(), [part.hex() for part in proof.epochs])
 
 
 @post("/c/{council:str}/communes", status_code=200, request_max_body_size=_MAX_APPLICATION_BYTES, sync_to_thread=False)

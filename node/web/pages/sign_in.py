@@ -36,21 +36,25 @@ def open_start_page(hall: HallDependency, request: BrowserRequest) -> Response[s
 
     The icon on the home screen opens this address.
     """
-    mine = [format_operation_id(council.id) for council, _ in hall.list_device_memberships(hall.find_device(request))]
-    if mine:
+    council_ids = [
+        format_operation_id(council.id) for council, _ in hall.list_device_memberships(hall.find_device(request))
+    ]
+    if council_ids:
         # 'moot hall -c NAME' sets a council, and 'moot app try' an app in it. A browser that is not a member there goes
         # to its own council.
-        wanted = _COUNCIL_PATH.fullmatch(request.query_params.get("c", ""))
-        return Redirect(f"/c/{wanted[0] if wanted is not None and wanted[1] in mine else mine[0]}")
+        match = _COUNCIL_PATH.fullmatch(request.query_params.get("c", ""))
+        return Redirect(f"/c/{match[0] if match is not None and match[1] in council_ids else council_ids[0]}")
     if hall.find_browser_invitation(request) is not None:
-        return Redirect("/hello")  # an iPhone copies only the invitation's cookie to the home screen
+        return Redirect("/hello")  # An iPhone copies only the invitation's cookie to the home screen.
     if can_begin_council(hall, request):
         if hall.room is not None:
             return render_public_page(hall, request, "new_group.html")
-        least = [compute_minimum_size(people) for people in range(MIN_MEMBERS, MAX_MEMBERS + 1)]
+        minimum_sizes = [compute_minimum_size(people) for people in range(MIN_MEMBERS, MAX_MEMBERS + 1)]
         if has_join_request(hall):
             return render_public_page(hall, request, "join_pending.html")
-        return render_public_page(hall, request, "new_council.html", fewest=MIN_MEMBERS, most=MAX_MEMBERS, least=least)
+        return render_public_page(
+            hall, request, "new_council.html", fewest=MIN_MEMBERS, most=MAX_MEMBERS, least=minimum_sizes
+        )
     raise AccessDenied
 
 
@@ -65,8 +69,8 @@ def serve_manifest(hall: HallDependency, request: BrowserRequest) -> Response[by
         {"src": f"{get_static_path()}/icon.png", "type": "image/png", "sizes": "512x512"},
         {"src": f"{get_static_path()}/icon.svg", "type": "image/svg+xml", "sizes": "any"},
     ]
-    said = {"name": name, "short_name": name, "id": "/", "start_url": "/", "display": "standalone", "icons": icons}
-    return Response(msgspec.json.encode(said), media_type="application/manifest+json")
+    manifest = {"name": name, "short_name": name, "id": "/", "start_url": "/", "display": "standalone", "icons": icons}
+    return Response(msgspec.json.encode(manifest), media_type="application/manifest+json")
 
 
 @get("/open", sync_to_thread=False)
@@ -80,23 +84,23 @@ def show_sign_in(hall: HallDependency, request: BrowserRequest) -> Response[str]
 @get("/hello", sync_to_thread=False)
 def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[str] | Redirect:
     """Show the page on which an invited person asks to join the council."""
-    letter = hall.find_browser_invitation(request)
-    if letter is None or hall.check_uses_left(letter):
+    code = hall.find_browser_invitation(request)
+    if code is None or hall.check_uses_left(code):
         raise AccessDenied
-    council = hall.service.councils[letter.council]
-    if letter.membership:
-        return _render_key_renewal(hall, request, council, letter.membership)
-    said = hall.service.find_envelope(council.id, letter.invitation)
-    invitation = council.pending().invitations.get(letter.invitation)
-    if said is None or invitation is None:
+    council = hall.service.councils[code.council]
+    if code.membership:
+        return _render_key_renewal(hall, request, council, code.membership)
+    envelope = hall.service.find_envelope(council.id, code.invitation)
+    invitation = council.pending().invitations.get(code.invitation)
+    if envelope is None or invitation is None:
         raise AccessDenied
     if hall.find_membership(council, hall.find_device(request)) is not None:
         # Otherwise the invitation's cookie would make this the member's first page after the session has ended.
         return Redirect("/", cookies=[hall.build_invitation_cookie("", 0)])
-    inviter = next(
-        one
-        for one in councils.list_invitations(hall.service, council)
-        if one.invitation == format_operation_id(letter.invitation)
+    summary = next(
+        entry
+        for entry in councils.list_invitations(hall.service, council)
+        if entry.invitation == format_operation_id(code.invitation)
     )
     charter = council.coming().charter
     vote = find_rules_vote(council, charter) if is_founding_charter(charter) else None
@@ -107,10 +111,10 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
         founding=is_founding_charter(charter),
         rules_vote=None if vote is None else vote.get_end(vote.current, hall.local.clock()),
         line=councils.build_council_line(hall.service, council),
-        letter=letter,
-        invitation=inviter,
+        letter=code,
+        invitation=summary,
         communes=is_common_council(council),
-        depth=said.operation.depth,
+        depth=envelope.operation.depth,
     )
 
 

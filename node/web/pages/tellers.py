@@ -23,21 +23,21 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
     If this one does not, a button asks the other members to make it a teller.
     """
     local, council = visit.hall.local, visit.council
-    may, since = can_become_teller(local, council), find_silence_start(local, council)
-    counts = list_teller_status(local, council, visit.names)
+    is_eligible, since = can_become_teller(local, council), find_silence_start(local, council)
+    tellers = list_teller_status(local, council, visit.names)
     return render_page(
         visit,
         "tellers.html",
         "us",
-        counts=counts,
-        ours=next((one for one in counts if one.here), None),
-        may=may,
+        counts=tellers,
+        ours=next((teller for teller in tellers if teller.here), None),
+        may=is_eligible,
         since=since,
         has_moved=has_lost_its_server(local.service, council),
         needed=_count_needed_signatures(council)
         if since
         else preview_assent_count(council, build_teller_change(local, council)).needed
-        if may
+        if is_eligible
         else 0,
         of=len(council.head.members),
         asked=find_teller_motion(visit),
