@@ -67,29 +67,29 @@ def build_replay_summary(council: Council, count: int) -> ReplaySummary:
     They must be comments and accounting operations that `insert_simple_operations` has just inserted.
     """
     dag = council.dag
-    first = len(dag.ids) - count
-    said = [(row, council.talk.remarks.get(id)) for row, id in enumerate(dag.ids[first:], first)]
-    remarks = [(row, remark) for row, remark in said if remark is not None]
-    words = [(dag.rows[word.id], word) for word in council.fold.intake.among(dag.ids[first:])]
+    first_row = len(dag.ids) - count
+    candidates = [(row, council.talk.remarks.get(id)) for row, id in enumerate(dag.ids[first_row:], first_row)]
+    remarks = [(row, remark) for row, remark in candidates if remark is not None]
+    accounting = [(dag.rows[entry.id], entry) for entry in council.fold.intake.among(dag.ids[first_row:])]
     return ReplaySummary(
-        dag.places(first),
+        dag.places(first_row),
         array("I", [row for row, _ in remarks]).tobytes(),
         array("I", [dag.rows[remark.on] for _, remark in remarks]).tobytes(),
         array("Q", [remark.time for _, remark in remarks]).tobytes(),
         bytes([remark.text for _, remark in remarks]),
-        array("I", [row for row, word in words if isinstance(word.body, Entry)]).tobytes(),
-        array("I", [row for row, word in words if not isinstance(word.body, Entry)]).tobytes(),
-        msgspec.msgpack.encode(list(_build_accounting_columns(words))) if words else b"",
+        array("I", [row for row, entry in accounting if isinstance(entry.body, Entry)]).tobytes(),
+        array("I", [row for row, entry in accounting if not isinstance(entry.body, Entry)]).tobytes(),
+        msgspec.msgpack.encode(list(_build_accounting_columns(accounting))) if accounting else b"",
     )
 
 
 def _build_accounting_columns(
-    words: Iterable[tuple[int, SignedEntry[AccountingBody]]],
+    operations: Iterable[tuple[int, SignedEntry[AccountingBody]]],
 ) -> Iterator[tuple[str, list[int], list[int], list[AccountingBody]]]:
-    for kind, sort in ACCOUNTING_KINDS.items():
-        some = [(row, word) for row, word in words if type(word.body) is sort]
-        if some:
-            yield kind, [row for row, _ in some], [word.time for _, word in some], [word.body for _, word in some]
+    for kind, body_class in ACCOUNTING_KINDS.items():
+        of_kind = [(row, op) for row, op in operations if type(op.body) is body_class]
+        if of_kind:
+            yield kind, [row for row, _ in of_kind], [op.time for _, op in of_kind], [op.body for _, op in of_kind]
 
 
 def restore_discussion(council: Council, ids: Sequence[OperationId], kept: ReplaySummary) -> None:
@@ -115,7 +115,7 @@ def restore_discussion(council: Council, ids: Sequence[OperationId], kept: Repla
     )
     council.talk.remark_all(zip(map(id_of, rows), remarks, strict=True))
     if kept.book:
-        entries, others = (list(map(id_of, array("I", some))) for some in (kept.entries, kept.others))
+        entries, others = (list(map(id_of, array("I", packed))) for packed in (kept.entries, kept.others))
         council.fold.intake.put_back(entries, others, partial(_decode_accounting_operations, council, kept.book))
 
 
@@ -126,8 +126,10 @@ def _decode_accounting_operations(council: Council, book: bytes) -> Iterator[Sig
     book: the summary's field `book`, in MessagePack.
     """
     dag, members = council.dag, list(map(_get_membership, council.standings.all))
-    for kind, rows, times, said in msgspec.msgpack.decode(book, type=_Columns):
-        bodies: list[AccountingBody] = msgspec.msgpack.decode(said, type=list.__class_getitem__(ACCOUNTING_KINDS[kind]))
+    for kind, rows, times, raw_bodies in msgspec.msgpack.decode(book, type=_Columns):
+        bodies: list[AccountingBody] = msgspec.msgpack.decode(
+            raw_bodies, type=list.__class_getitem__(ACCOUNTING_KINDS[kind])
+        )
         yield from map(
             SignedEntry,
             map(dag.ids.__getitem__, rows),

@@ -52,16 +52,16 @@ def _summarize_assemblies(head: EpochState, box: BallotBox) -> dict[str, Any]:
     A row has the id of the operation that convened an assembly, the tellers' confirmations of it, the proxy
     appointments, and `[position, version]` of each agenda item that an epoch has recorded as decided.
     """
-    told = [
+    rows = [
         [
             id,
-            sorted(one.confirmed),
-            sorted(one.proxies.kept),
+            sorted(assembly.confirmed),
+            sorted(assembly.proxies.kept),
             sorted(list(item[1:]) for item in head.items if item[0] == id),
         ]
-        for id, one in sorted(box.assemblies.all.items())
+        for id, assembly in sorted(box.assemblies.all.items())
     ]
-    return {"assemblies": told} if told else {}
+    return {"assemblies": rows} if rows else {}
 
 
 def _summarize_committees(head: EpochState) -> dict[str, Any]:
@@ -70,11 +70,11 @@ def _summarize_committees(head: EpochState) -> dict[str, Any]:
     `committees` has `[name, what it may decide, members, since which epoch]` for each committee. `resolved` has
     `[ballot id, committee name]` for each decision of a committee that the council has not overruled.
     """
-    told: dict[str, list[Any]] = {
+    summary: dict[str, list[Any]] = {
         "committees": [[name, c.remit, list(c.members), c.since] for name, c in sorted(head.committees.items())],
         "resolved": [list(pair) for pair in sorted(head.resolved.items())],
     }
-    return {name: value for name, value in told.items() if value}
+    return {name: value for name, value in summary.items() if value}
 
 
 def _summarize_programs(head: EpochState) -> dict[str, Any]:
@@ -95,7 +95,7 @@ def _summarize_federation(head: EpochState, pending: EpochState) -> dict[str, An
     """
     amendment = head.amendment
     carried = [[seat, sorted(pool.links)] for seat, pool in sorted(pending.carried.items()) if pool.links]
-    told: dict[str, list[Any]] = {
+    summary: dict[str, list[Any]] = {
         "parents": sorted(head.parents),
         "mandates": [
             [parent, [list(pair) for pair in mandate.delegates], mandate.since, mandate.until]
@@ -107,14 +107,14 @@ def _summarize_federation(head: EpochState, pending: EpochState) -> dict[str, An
         "gone": [[child, link.number, link.digest] for child, link in sorted(head.gone.items())],
         "matters": _summarize_matters(head),
         "referred": [
-            [proposal, None if waits.before is None else waits.before.version, *_summarize_waiting(waits)]
-            for proposal, waits in sorted(head.referred.items())
+            [proposal, None if text.before is None else text.before.version, *_summarize_waiting(text)]
+            for proposal, text in sorted(head.referred.items())
         ],
         "amendment": [] if amendment is None else [amendment.charter.digest(), *_summarize_waiting(amendment)],
         "answered": sorted(head.answered),
         "stayed": [list(pair) for pair in sorted(head.stayed.items())],
     }
-    return {name: value for name, value in told.items() if value}
+    return {name: value for name, value in summary.items() if value}
 
 
 def _summarize_waiting(pending: PendingText | PendingCharter) -> list[bool]:
@@ -134,4 +134,4 @@ def _summarize_matters(head: EpochState) -> list[Any]:
     The subjects are sorted by code points, which gives the same order as sorting their UTF-8 bytes.
     """
     parents = sorted({parent for parent, _ in head.matters})
-    return [[parent, sorted(matter for at, matter in head.matters if at == parent)] for parent in parents]
+    return [[parent, sorted(matter for owner, matter in head.matters if owner == parent)] for parent in parents]

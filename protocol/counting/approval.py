@@ -57,9 +57,7 @@ def score(election: ScoreElection, *, decider: Decider = LISTED_ORDER, all_ties:
 
 
 def rank_by_sums(sums: Sequence[Weight]) -> Ranking:
-    """Return the ranking of the candidates by their sums, the greatest first. Candidates with equal sums are in one
-    tier.
-    """
+    """Rank the candidates by their sums, the greatest first. Candidates with equal sums share a tier."""
     tiers: dict[Weight, list[int]] = {}
     for candidate, total in enumerate(sums):
         tiers.setdefault(total, []).append(candidate)

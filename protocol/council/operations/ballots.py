@@ -123,8 +123,8 @@ def check_cast_form(body: CastBody, *, hidden: bool, secret: bool) -> Refusal | 
             return Refusal("cast-hidden", "votes in this ballot are hidden until its end: send a commitment.")
         return None
     if secret:
-        plain = body.choice is None and body.commitment is None and body.boxes is None and body.reason is None
-        if body.sealed is msgspec.UNSET or not plain:
+        only_sealed = body.choice is None and body.commitment is None and body.boxes is None and body.reason is None
+        if body.sealed is msgspec.UNSET or not only_sealed:
             return Refusal("cast-secret", "votes in this ballot are secret: send the sealed vote, and nothing else.")
         return None
     if body.commitment is not None or body.boxes is not None or body.sealed is not msgspec.UNSET:

@@ -19,8 +19,9 @@ Time = Annotated[int, msgspec.Meta(ge=0, le=LATEST)]
 
 
 class Body(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """The base class for the fields of each kind of operation, which are called its body. Unknown fields are not
-    allowed, and absent ones are left out.
+    """The base class for an operation's body, which is the set of fields of its kind.
+
+    Unknown fields are rejected, and fields with their default value are not encoded.
     """
 
     def data(self) -> dict[str, Any]:

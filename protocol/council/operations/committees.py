@@ -95,8 +95,8 @@ def prune_committees(roll: Mapping[Membership, Any], committees: Mapping[str, Co
 
     roll: the council's current members.
     """
-    left = {name: tuple(m for m in committee.members if m in roll) for name, committee in committees.items()}
-    return {name: replace(committees[name], members=members) for name, members in left.items() if members}
+    remaining = {name: tuple(m for m in committee.members if m in roll) for name, committee in committees.items()}
+    return {name: replace(committees[name], members=members) for name, members in remaining.items() if members}
 
 
 def check_committee_opener(committee: Committee | None, opener: Membership) -> Refusal | None:

@@ -232,9 +232,9 @@ class Accept(Request, frozen=True, kw_only=True):
 
         context: the id of the personal invitation (`council.choose`).
         """
-        granted = enrolment_message(self.context, self.person, self.device)
+        earlier_message = enrolment_message(self.context, self.person, self.device)
         message = enrolment_message(context, self.person, self.device)
-        if not verify(self.person, ENROLMENT_DOMAIN, granted, self.grant):
+        if not verify(self.person, ENROLMENT_DOMAIN, earlier_message, self.grant):
             return False
         if not verify(self.device, POSSESSION_DOMAIN, message, self.possession):
             return False
@@ -242,12 +242,13 @@ class Accept(Request, frozen=True, kw_only=True):
 
 
 REQUEST_KINDS: Final = ("council.request", "council.accept")
-"""The kinds of operations by which people who are no members ask to join."""
+"""The kinds of operations by which people who are not members ask to join."""
 
 
 def is_node_proven(context: bytes, node: bytes | None, possession: bytes | None) -> bool:
-    """Return whether `possession` is the signature by which a node agrees to be listed. Also true if there is neither a
-    node nor a signature.
+    """Return whether `possession` is the signature by which a node agrees to be listed.
+
+    The result is also True if there is neither a node nor a signature.
 
     context: the invitation's id or the founding nonce.
     """
@@ -520,14 +521,14 @@ _PART_FIELDS: Final = (
 )
 CONTENT_FIELDS: Final[dict[type[Body], dict[str, int]]] = {
     # An erasure names contents of another operation, and a key's proof is in the body itself.
-    sort: {}
-    if sort in (Erasure, BallotKey)
+    body_class: {}
+    if body_class in (Erasure, BallotKey)
     else {
         n: PART if n in _PART_FIELDS else ATTACHMENT
         for n in (*_ATTACHMENT_FIELDS, *_PART_FIELDS)
-        if n in sort.__struct_fields__
+        if n in body_class.__struct_fields__
     }
-    for sort in OPERATION_KINDS.values()
+    for body_class in OPERATION_KINDS.values()
 }
 """The class of each operation's body -> those of its fields that refer to the operation's contents by their index, each
 with the type of that content (`PART` or `ATTACHMENT`).
@@ -539,18 +540,18 @@ def parse_body(operation: Operation) -> Body | None:
 
     Raises `Malformed` if the body does not fit its kind.
     """
-    sort = OPERATION_KINDS.get(operation.kind)
-    if sort is None:
+    body_class = OPERATION_KINDS.get(operation.kind)
+    if body_class is None:
         return None
     try:
-        body = msgspec.convert(operation.body, sort, strict=True, builtin_types=(bytes,))
+        body = msgspec.convert(operation.body, body_class, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError as error:
         raise Malformed("body", f"the operation's body does not fit its kind {operation.kind!r}: {error}.") from error
-    for name, wanted in CONTENT_FIELDS[sort].items():
-        found = getattr(body, name)
-        if found is None or found is msgspec.UNSET:
+    for name, content_type in CONTENT_FIELDS[body_class].items():
+        value = getattr(body, name)
+        if value is None or value is msgspec.UNSET:
             continue
-        for index in found if isinstance(found, list) else [found]:
-            if index >= len(operation.contents) or operation.contents[index].sort != wanted:
+        for index in value if isinstance(value, list) else [value]:
+            if index >= len(operation.contents) or operation.contents[index].sort != content_type:
                 raise Malformed("body", f"the operation's field {name!r} refers to an attachment that does not exist.")
     return body

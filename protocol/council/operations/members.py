@@ -22,13 +22,13 @@ __all__ = [
     "program_message",
 ]
 
-_DECIDING: Final = (
+_FORBIDDEN_PREFIXES: Final = (
     "ballot", "book", "council", "device", "member", "motion", "node", "program", "replacement", "seat", "teller", "trace",
 )  # fmt: skip
 """The first words of the kinds of operations that no program may write: they decide something, concern money, or change
 who may write.
 """
-_RETRACTING: Final = ("proposal.withdraw", "talk.erase")
+_FORBIDDEN_KINDS: Final = ("proposal.withdraw", "talk.erase")
 """Further kinds of operations that no program may write, since they can prevent a decision."""
 
 
@@ -101,7 +101,9 @@ def are_program_kinds(kinds: list[str]) -> bool:
     `comment.write` is allowed, but `ballot.cast` and `book.entry` are not.
     """
     ascending = all(first < second for first, second in pairwise(kinds))
-    return ascending and not any(kind in _RETRACTING or kind.split(".")[0] in _DECIDING for kind in kinds)
+    return ascending and not any(
+        kind in _FORBIDDEN_KINDS or kind.split(".")[0] in _FORBIDDEN_PREFIXES for kind in kinds
+    )
 
 
 def program_message(membership: bytes, person: bytes, device: bytes, kinds: list[str]) -> bytes:

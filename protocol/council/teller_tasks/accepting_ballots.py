@@ -2,7 +2,7 @@
 
 Each teller judges by its own clock and by the epoch (a numbered, signed state of the council) that it knows, and a
 moment can make the difference. So that no ballot gets stuck between them, a teller that declined one accepts it as soon
-as more tellers have accepted it than may be dishonest: one of these found that it was on time.
+as more tellers have accepted it than may be dishonest: at least one honest teller then found it on time.
 
 Times such as `now` are in ms.
 """
@@ -65,18 +65,18 @@ class AcceptanceTasks:
             return False
         if ballot.votes is None:
             return True
-        over = now >= ballot.current.deadline
-        return self.opening.serves(ballot.votes, now) and not (over and not self.opening.spared(ballot, now))
+        has_ended = now >= ballot.current.deadline
+        return self.opening.serves(ballot.votes, now) and not (has_ended and not self.opening.spared(ballot, now))
 
     def fault(self, ballot: Ballot, now: int) -> str:
         """Return why this teller objects to counting a newly opened ballot, as a code. Empty if it has no objection.
 
-        Examples are `notice` if too little time is left to vote, `discussion` if the proposal was not discussed for
+        Examples are `notice` if too little time is left to vote, `discussion_ms` if the proposal was not discussed for
         long enough, and `text` if the question was erased.
 
         now: the teller's clock, ms.
         """
-        begun = self.surroundings.received(ballot.body.proposal or ballot.id)
+        proposed_at = self.surroundings.received(ballot.body.proposal or ballot.id)
         if self._is_replacement_pending() or self._is_outdated(ballot):
             return "epoch"
         if now > ballot.body.deadline - ballot.notice * 1000:
@@ -85,8 +85,8 @@ class AcceptanceTasks:
             return "text"
         if isinstance(ballot, ItemBallot) and (fault := self.assemblies.fault(ballot)):
             return fault
-        discussion = ballot.charter.durations.discussion * 1000
-        if ballot.body.proposal is not None and begun is not None and now - begun < discussion:
+        discussion_ms = ballot.charter.durations.discussion * 1000
+        if ballot.body.proposal is not None and proposed_at is not None and now - proposed_at < discussion_ms:
             return "discussion"
         return "key" if ballot.votes is not None and not self.opening.serves(ballot.votes, now) else ""
 
@@ -127,21 +127,21 @@ class AcceptanceTasks:
         if ballot.comings is not None:
             return self._is_basis_changed(ballot)
         head, dag = self.council.head, self.council.dag
-        now = filter_voters(head.members, ballot.voters)
+        current_voters = filter_voters(head.members, ballot.voters)
         if head.number - MAX_BALLOT_EPOCHS >= ballot.epoch or _list_voting_seats(
             ballot, ballot.roll
-        ) != _list_voting_seats(ballot, now):
+        ) != _list_voting_seats(ballot, current_voters):
             return True
-        since = [effect for link in self.council.branch.links[ballot.epoch + 1 :] for effect in link.effects]
-        if any(_is_ballot_affected(ballot, effect) for effect in since):
+        new_effects = [effect for link in self.council.branch.links[ballot.epoch + 1 :] for effect in link.effects]
+        if any(_is_ballot_affected(ballot, effect) for effect in new_effects):
             return True
-        if ballot.body.effect is not None and any(effect["kind"] not in QUIET_EFFECTS for effect in since):
+        if ballot.body.effect is not None and any(effect["kind"] not in QUIET_EFFECTS for effect in new_effects):
             return True  # the question may have been decided otherwise by now
         try:
-            waits = self.council.compose(tuple(dag.ids[row] for row in dag.deps(dag.rows[ballot.id])))
+            next_epoch = self.council.compose(tuple(dag.ids[row] for row in dag.deps(dag.rows[ballot.id])))
         except UnknownRules:
             return True
-        return waits is not None and any(_is_ballot_affected(ballot, effect) for effect in waits.effects)
+        return next_epoch is not None and any(_is_ballot_affected(ballot, effect) for effect in next_epoch.effects)
 
     def _is_basis_changed(self, ballot: Ballot) -> bool:
         """Return whether a ballot is too old to be accepted, or the conditions under which it opened have changed.
@@ -149,23 +149,26 @@ class AcceptanceTasks:
         These are the charter, the tellers, the members' shares, its committee, and the holders of the office that opens
         ballots. It does not matter who joined or left. This check is for ballots under the rules `folkmoot/4`.
         """
-        head, then = self.council.head, self.council.branch.links[ballot.epoch]
+        head, at_opening = self.council.head, self.council.branch.links[ballot.epoch]
         office, committee = ballot.charter.ballots.openers, ballot.body.committee or ""
         return (
             head.number - MAX_BALLOT_EPOCHS >= ballot.epoch
             or self._has_outdated_shares(ballot)
-            or (head.charter, head.tellers) != (ballot.charter, then.tellers)
-            or head.offices.get(office) != then.offices.get(office)
-            or head.committees.get(committee) != then.committees.get(committee)
+            or (head.charter, head.tellers) != (ballot.charter, at_opening.tellers)
+            or head.offices.get(office) != at_opening.offices.get(office)
+            or head.committees.get(committee) != at_opening.committees.get(committee)
         )
 
     def _has_outdated_shares(self, ballot: Ballot) -> bool:
         """Return whether a ballot would give any current member a voting weight (shares) other than her current one."""
-        usual = ballot.charter.shares
-        if usual is None:
+        default = ballot.charter.shares
+        if default is None:
             return False
-        then = {who: member.shares for who, member in ballot.whole.items()}
-        return any(one.shares != then.get(ballot.place(who), usual) for who, one in self.council.head.members.items())
+        old_shares = {who: member.shares for who, member in ballot.whole.items()}
+        return any(
+            member.shares != old_shares.get(ballot.place(who), default)
+            for who, member in self.council.head.members.items()
+        )
 
 
 def is_roll_settled(council: Council, committee: str | None = None) -> bool:
@@ -176,11 +179,13 @@ def is_roll_settled(council: Council, committee: str | None = None) -> bool:
     committee: the name of the committee that would vote, or None for the whole council.
     """
     try:
-        waits = council.compose()
+        next_epoch = council.compose()
     except UnknownRules:
         return False
     openers = council.charter.ballots.openers
-    return waits is None or not any(_is_electorate_changed(effect, openers, committee) for effect in waits.effects)
+    return next_epoch is None or not any(
+        _is_electorate_changed(effect, openers, committee) for effect in next_epoch.effects
+    )
 
 
 def _list_voting_seats(ballot: Ballot, roll: Mapping[Membership, Member]) -> set[Membership]:
@@ -188,7 +193,7 @@ def _list_voting_seats(ballot: Ballot, roll: Mapping[Membership, Member]) -> set
 
     roll: the list of members to search, either the ballot's or the current one.
     """
-    return {member for member, one in roll.items() if one.seat is not None and one.seat.speaks(ballot.body.deadline)}
+    return {id for id, member in roll.items() if member.seat is not None and member.seat.speaks(ballot.body.deadline)}
 
 
 def _is_ballot_affected(ballot: Ballot, effect: Mapping[str, Any]) -> bool:

@@ -19,9 +19,9 @@ from .base import TellerAction, TellerEnvironment
 __all__ = ["AssemblyTasks"]
 
 _MAX_CALLS: Final = 16
-"""The highest number of one member's calls that a teller confirms before their assemblies have begun."""
+"""The highest number of one member's invitations that a teller confirms before their assemblies have begun."""
 _CLOCK_TOLERANCE: Final = 60_000
-"""The largest allowed difference by which a call's time is ahead of the teller's clock, ms."""
+"""How far an invitation's time may be ahead of the teller's clock, ms."""
 
 Words = tuple[bytes, int]
 """An attachment: the operation that names it, and its position."""
@@ -54,9 +54,9 @@ class AssemblyTasks:
         if council.charter.assembly is None or self.key not in {teller.key for teller in council.head.tellers}:
             return None
         for call, assembly in sorted(council.assemblies.items()):
-            if not self._is_to_confirm(assembly, now):
+            if not self._should_confirm(assembly, now):
                 continue
-            # A clock that stopped while the computer was off would otherwise date a late call back.
+            # A clock that stopped while the computer was off would otherwise backdate a late invitation.
             if now < assembly.time - _CLOCK_TOLERANCE:
                 sleep_until(assembly.time - _CLOCK_TOLERANCE)
                 continue
@@ -64,44 +64,44 @@ class AssemblyTasks:
             return TellerAction("teller.noticed", {"call": call}, (call, *supports))
         return None
 
-    def _is_to_confirm(self, assembly: Assembly, now: int) -> bool:
-        notice = self.council.charters[assembly.epoch].assembly
-        if notice is None or now > assembly.body.begins - 1000 * notice.notice or self._has_confirmed(assembly):
+    def _should_confirm(self, assembly: Assembly, now: int) -> bool:
+        rules = self.council.charters[assembly.epoch].assembly
+        if rules is None or now > assembly.body.begins - 1000 * rules.notice or self._has_confirmed(assembly):
             return False
         if assembly.cancelled or self.council.box.assemblies.count_missing_callers(assembly):
             return False
-        others = [one for one in self.council.assemblies.values() if one.caller == assembly.caller]
-        if sum(self._has_confirmed(one) and now < one.body.begins for one in others) >= _MAX_CALLS:
+        same_caller = [other for other in self.council.assemblies.values() if other.caller == assembly.caller]
+        if sum(self._has_confirmed(other) and now < other.body.begins for other in same_caller) >= _MAX_CALLS:
             return False
-        return all(self.surroundings.has_words(*words) for words in self._list_call_words(assembly))
+        return all(self.surroundings.has_words(*text) for text in self._list_call_texts(assembly))
 
     def _has_confirmed(self, assembly: Assembly) -> bool:
         return any(teller == self.key for teller, _ in assembly.confirmed.values())
 
-    def _list_call_words(self, assembly: Assembly) -> Iterator[Words]:
+    def _list_call_texts(self, assembly: Assembly) -> Iterator[Words]:
         """Yield (operation id, attachment index) for each text of an assembly's invitation and of its proposals."""
         for index in (*assembly.body.titles, assembly.body.where, assembly.body.text):
             if index is not None:
                 yield assembly.id, index
         for item in assembly.agenda:
             if item.version is not None:
-                yield from self._list_version_words(item.version)
+                yield from self._list_version_texts(item.version)
 
-    def _list_version_words(self, version: bytes) -> Iterator[Words]:
+    def _list_version_texts(self, version: bytes) -> Iterator[Words]:
         """Yield (operation id, attachment index) for the text of a proposal's version, and for its title."""
         proposal = self.council.talk.proposals[self.council.talk.proposal_of[version]]
         yield version, proposal.versions[version].body.text
-        named = proposal.titled(version)
-        yield from [] if named is None or named.body.title is None else [(named.id, named.body.title)]
+        titled = proposal.titled(version)
+        yield from [] if titled is None or titled.body.title is None else [(titled.id, titled.body.title)]
 
     # --- votes on items ---------------------------------------------------------------------------
 
     def lacks_words(self, ballot: ItemBallot) -> bool:
         """Return whether this node has yet to receive the title of an assembly's ballot, or the text to be adopted."""
-        words = [(ballot.id, ballot.body.title)]
+        texts = [(ballot.id, ballot.body.title)]
         if ballot.adopts is not None:
-            words += self._list_version_words(ballot.adopts)
-        return not all(self.surroundings.has_words(*one) for one in words)
+            texts += self._list_version_texts(ballot.adopts)
+        return not all(self.surroundings.has_words(*text) for text in texts)
 
     def fault(self, ballot: ItemBallot) -> str:
         """Return why this teller declines a ballot on an assembly's agenda item, or an empty string.
@@ -114,18 +114,18 @@ class AssemblyTasks:
         `item`: the agenda item is already decided, or has another open ballot that this teller accepted.
         """
         members, effect = self.council.head.members.values(), read_effect(ballot.body.effect)
-        if not any(ballot.device in one.devices for one in members) or any(one.seat for one in members):
+        if not any(ballot.device in member.devices for member in members) or any(member.seat for member in members):
             return "epoch"
         if isinstance(effect, Adopt):
-            held = self.council.adopted(effect.proposal)
-            if effect.replaces != (None if held is None else held.version):
+            adopted = self.council.adopted(effect.proposal)
+            if effect.replaces != (None if adopted is None else adopted.version):
                 return "text"
         if self.lacks_words(ballot):
             return "text"
         assembly = self.council.assemblies[ballot.body.call]
         if self._is_cancelled(assembly):
             return "called off"
-        return "item" if self._is_busy(assembly, ballot) else ""
+        return "item" if self._is_item_taken(assembly, ballot) else ""
 
     def _is_cancelled(self, assembly: Assembly) -> bool:
         """Return whether an assembly's cancellation reached this teller in time.
@@ -137,7 +137,7 @@ class AssemblyTasks:
         times = [self.surroundings.received(operation) for operation in assembly.cancelled]
         return any(at is not None and at < until for at in times)
 
-    def _is_busy(self, assembly: Assembly, ballot: ItemBallot) -> bool:
+    def _is_item_taken(self, assembly: Assembly, ballot: ItemBallot) -> bool:
         """Return whether the agenda item that `ballot` is about is already decided, or is being voted on.
 
         Only open ballots that this teller has accepted are considered.

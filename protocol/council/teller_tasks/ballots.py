@@ -46,7 +46,7 @@ MAX_MEMBER_BALLOTS: Final = 64
 Fresh = tuple[bytes, tuple[bytes, ...]]
 
 
-def _get_latest_answer(ballot: Ballot) -> int:
+def _get_answer_deadline(ballot: Ballot) -> int:
     """Return the latest time at which a teller has to accept or decline a ballot, ms."""
     return ballot.body.deadline - ballot.notice * 1000 - _ANSWER_MARGIN
 
@@ -87,7 +87,7 @@ class BallotTasks:
     """
     astray: bool = False
     wake: int | None = None
-    _runs: dict[tuple[bytes, int], _CloseProgress] = field(default_factory=dict)
+    _progress: dict[tuple[bytes, int], _CloseProgress] = field(default_factory=dict)
     _opened: dict[bytes, Opening | None] = field(default_factory=dict)
     _signed: dict[tuple[bytes, bytes], bool] = field(default_factory=dict)
     """Signatures that were checked before: (operation that revokes a device, person) -> whether that person signed the
@@ -106,7 +106,7 @@ class BallotTasks:
     _answers: AcceptanceTasks = field(init=False)
     _roll: RollChangeTasks = field(init=False)
     _early: EarlyCloseTasks = field(init=False)
-    _time: VotesInTime = field(init=False)
+    _timely: VotesInTime = field(init=False)
     certain: int | None = field(default=None, kw_only=True)
     assemblies: AssemblyTasks = field(init=False)
     """This teller's tasks in general assemblies."""
@@ -117,7 +117,7 @@ class BallotTasks:
         self._answers = AcceptanceTasks(self.council, self.key, self.surroundings, self.opening, self.assemblies)
         self._roll = RollChangeTasks(self.council, self.key, self.surroundings)
         self._early = EarlyCloseTasks(self.council, self.key, self.surroundings)
-        self._time = VotesInTime(
+        self._timely = VotesInTime(
             self.council, self.seed, self.key, self.surroundings, self._roll, self._early, self._opened, self._signed
         )
 
@@ -133,14 +133,14 @@ class BallotTasks:
         yield from self.opening.ahead(0 if self.astray else now if self.certain is None else min(now, self.certain))
         running = self.council.box.running
         if self.key not in self.council.head.serving():
-            return  # tellers whom the members replaced have no say any more
-        if self._runs:
-            self._runs = {place: run for place, run in self._runs.items() if place[0] in running}
+            return  # tellers that the members have replaced no longer take part
+        if self._progress:
+            self._progress = {key: run for key, run in self._progress.items() if key[0] in running}
         for ballot in self._list_served_ballots(running.values(), now):
-            while isinstance(due := self._find_ballot_action(ballot, now), DeferredWork):
-                yield due
-            if due is not None:
-                yield due
+            while isinstance(action := self._find_ballot_action(ballot, now), DeferredWork):
+                yield action
+            if action is not None:
+                yield action
 
     def _list_served_ballots(self, running: Iterable[Ballot], now: int) -> list[Ballot]:
         """Return the running ballots that this teller has to accept, decline or count, the earliest deadline first.
@@ -150,11 +150,11 @@ class BallotTasks:
 
         now: the teller's clock, ms.
         """
-        asked: list[Ballot] = []
+        unanswered: list[Ballot] = []
         served: list[Ballot] = []
         for ballot in running:
             if ballot.secret and ballot.epoch < self.council.head.replaced:
-                continue  # it has no effect, so its votes are not opened either
+                continue  # the ballot is void, so its votes are not decrypted
             if any(teller == self.key for teller, _ in ballot.accepts.values()):
                 served.append(ballot)
             elif self.key not in ballot.counting:
@@ -162,11 +162,11 @@ class BallotTasks:
             elif self._answers.joins(ballot, now):
                 served.append(ballot)
             elif self.key not in ballot.declines:
-                asked.append(ballot)
-        crowd = Counter([ballot.opener for ballot in served if now < ballot.current.deadline])
-        for ballot in sorted(asked, key=self._get_urgency):
-            if crowd[ballot.opener] < MAX_MEMBER_BALLOTS:
-                crowd[ballot.opener] += 1
+                unanswered.append(ballot)
+        open_counts = Counter([ballot.opener for ballot in served if now < ballot.current.deadline])
+        for ballot in sorted(unanswered, key=self._get_urgency):
+            if open_counts[ballot.opener] < MAX_MEMBER_BALLOTS:
+                open_counts[ballot.opener] += 1
                 served.append(ballot)
         return sorted(served, key=self._get_urgency)
 
@@ -180,7 +180,7 @@ class BallotTasks:
 
     def _find_ballot_action(self, ballot: Ballot, now: int) -> TellerAction | DeferredWork | None:
         accepts = [accept for accept, (teller, _) in sorted(ballot.accepts.items()) if teller == self.key]
-        if not accepts and (self._is_awaiting_epoch(ballot, now) or self._is_awaiting_words(ballot, now)):
+        if not accepts and (self._is_awaiting_epoch(ballot, now) or self._is_awaiting_texts(ballot, now)):
             return None
         if not accepts:
             return None if self.astray else self._answer_opening(ballot, now)
@@ -191,7 +191,7 @@ class BallotTasks:
             if ballot.sealed(instance, instance.agreement.decided[1]):
                 return self.opening.deed(ballot, now)
             return self._certify(ballot, instance, now)
-        deadline = self._time.end(ballot, instance, now)
+        deadline = self._timely.end(ballot, instance, now)
         if now < deadline:
             self._watched.add((ballot.id, instance.number))
             self.sleep_until(deadline)
@@ -199,12 +199,12 @@ class BallotTasks:
                 None if self.astray else self._promise_early_close(ballot) or self._confirm_votes(ballot, instance, now)
             )
         if not self.astray and not any(close.teller == self.key for close in instance.closes.values()):
-            woke = self._get_close_time(ballot, instance, now)
-            if now < woke:
-                self.sleep_until(woke)
+            close_time = self._get_close_time(ballot, instance, now)
+            if now < close_time:
+                self.sleep_until(close_time)
                 return None
-            if not self._is_attending(ballot) and self._time.all_voted(ballot, instance) is not None:
-                # Without the others, this would only extend the ballot by another day.
+            if not self._is_attending(ballot) and self._timely.all_voted(ballot, instance) is not None:
+                # Closing without the other tellers would only extend the ballot by another day.
                 self.sleep_until(min(now + ATTENDANCE_PERIOD, instance.deadline))
                 return None
             if self._roll.leaving(
@@ -222,13 +222,13 @@ class BallotTasks:
 
         now: ms.
         """
-        return ballot.comings is not None and self._is_epoch_awaited(now, _get_latest_answer(ballot))
+        return ballot.comings is not None and self._is_epoch_awaited(now, _get_answer_deadline(ballot))
 
-    def _is_awaiting_words(self, ballot: Ballot, now: int) -> bool:
+    def _is_awaiting_texts(self, ballot: Ballot, now: int) -> bool:
         """Return whether this teller still waits for the title or text of an assembly's ballot before it accepts or
         declines the ballot.
         """
-        latest = _get_latest_answer(ballot)
+        latest = _get_answer_deadline(ballot)
         if now >= latest or not isinstance(ballot, ItemBallot) or self._answers.joins(ballot, now):
             return False
         if self.assemblies.lacks_words(ballot):
@@ -254,7 +254,7 @@ class BallotTasks:
 
         That is the original deadline, or earlier if the ballot was withdrawn or ended early because all had voted.
         """
-        return self._time.deadline(ballot, ballot.instances[0])
+        return self._timely.deadline(ballot, ballot.instances[0])
 
     def _is_attending(self, ballot: Ballot) -> bool:
         """Return whether this teller is in contact with enough other tellers to count as online when a ballot ends.
@@ -283,22 +283,22 @@ class BallotTasks:
         return hash_repeatedly(self.secret + ballot.id, 1 + ballot.charter.durations.extensions - instance)
 
     def _promise_early_close(self, ballot: Ballot) -> TellerAction | None:
-        word = self._early.wish(ballot)
-        return None if word is None else TellerAction("teller.early", {"ballot": ballot.id}, (ballot.id, word))
+        request = self._early.wish(ballot)
+        return None if request is None else TellerAction("teller.early", {"ballot": ballot.id}, (ballot.id, request))
 
     def _confirm_votes(self, ballot: Ballot, instance: CloseAttempt, now: int) -> TellerAction | DeferredWork | None:
-        casts = self._time.casts(ballot, instance)
+        casts = self._timely.casts(ballot, instance)
         if isinstance(casts, DeferredWork):
             return casts
-        news = [cast for cast in casts if self.key not in ballot.seen.get(cast, ())]
-        if not news:
+        unconfirmed = [cast for cast in casts if self.key not in ballot.seen.get(cast, ())]
+        if not unconfirmed:
             return None
-        oldest = min(self.surroundings.received(cast) or now for cast in news)
+        oldest = min(self.surroundings.received(cast) or now for cast in unconfirmed)
         if now < oldest + RECEIPT_INTERVAL:
             self.sleep_until(oldest + RECEIPT_INTERVAL)
             return None
         return TellerAction(
-            "teller.seen", {"ballot": ballot.id, "casts": 0}, (ballot.id,), (encode(news[:_MAX_RECEIPTS]),)
+            "teller.seen", {"ballot": ballot.id, "casts": 0}, (ballot.id,), (encode(unconfirmed[:_MAX_RECEIPTS]),)
         )
 
     # --- after the deadline -------------------------------------------------------------------------
@@ -310,66 +310,64 @@ class BallotTasks:
         it missed. In a secret ballot one teller's list is enough for a vote to count, so a short list would determine
         whose votes are decrypted.
         """
-        place = (ballot.id, attempt.number)
+        key = (ballot.id, attempt.number)
         grace = ballot.charter.durations.grace * 1000
-        if ballot.votes is None or (
-            place in self._watched and place not in self._awake and now < attempt.deadline + grace
-        ):
+        if ballot.votes is None or (key in self._watched and key not in self._awake and now < attempt.deadline + grace):
             return now
-        return self._awake.setdefault(place, now) + grace
+        return self._awake.setdefault(key, now) + grace
 
     def _close(self, ballot: Ballot, instance: CloseAttempt, accept: bytes, now: int) -> TellerAction | DeferredWork:
-        casts = self._time.casts(ballot, instance)
+        casts = self._timely.casts(ballot, instance)
         if isinstance(casts, DeferredWork):
             return casts
         # In a secret ballot, a teller that waited first counts as present from when it began to wait.
-        prompt = self._awake.get((ballot.id, instance.number), now) < instance.deadline + ATTENDANCE_PERIOD
+        on_time = self._awake.get((ballot.id, instance.number), now) < instance.deadline + ATTENDANCE_PERIOD
         # A close with this time shows everyone that the ballot was withdrawn. If all had voted, it shows when that was.
-        latest, withdrawn = instance.deadline - 1, self._time.called_off(ballot, instance) is not None
-        at = min(now, latest) if prompt and self._time.deadline(ballot, instance) <= latest else now
+        latest, withdrawn = instance.deadline - 1, self._timely.called_off(ballot, instance) is not None
+        at = min(now, latest) if on_time and self._timely.deadline(ballot, instance) <= latest else now
         body: dict[str, Any] = {
             "ballot": ballot.id,
             "instance": instance.number,
             "casts": 0,
             "nonce": self._compute_nonce(ballot, instance.number),
             "at": latest if withdrawn and instance.is_misdated(now) else at,
-            "attended": prompt and self._is_attending(ballot),
+            "attended": on_time and self._is_attending(ballot),
         }
         people = self._roll.people(ballot, self._get_first_deadline(ballot), late=self._has_missed_end(ballot, now))
-        proxies = [self._time.list_proxies(ballot, instance)] if isinstance(ballot, ItemBallot) else []
+        proxies = [self._timely.list_proxies(ballot, instance)] if isinstance(ballot, ItemBallot) else []
         parts = [encode(casts if ballot.comings is None else [casts, people, *proxies])]
         if ballot.body.hidden:
-            parts.append(encode([[cast, *(self._time.opened(ballot, cast) or ())] for cast in casts]))
+            parts.append(encode([[cast, *(self._timely.opened(ballot, cast) or ())] for cast in casts]))
             body["openings"] = 1
-        needs = [accept]
+        deps = [accept]
         if instance.number:
-            before = ballot.instances[instance.number - 1].agreement
-            assert before.decided is not None
-            needs += before.quorum(before.precommits, *before.decided)
-        return TellerAction("teller.close", body, tuple(needs), tuple(parts))
+            previous = ballot.instances[instance.number - 1].agreement
+            assert previous.decided is not None
+            deps += previous.quorum(previous.precommits, *previous.decided)
+        return TellerAction("teller.close", body, tuple(deps), tuple(parts))
 
     def _vote(self, ballot: Ballot, instance: CloseAttempt, now: int) -> TellerAction | DeferredWork | None:
         best = select_closes(instance)
         if len(best) < ballot.profile.q:
             return None
-        run = self._get_progress(ballot, instance)
-        if run.quorum_at is None:
-            run.quorum_at = now
-        if run.whole_at is None and len(best) == ballot.profile.n:
-            run.whole_at = now
-        deadline = self._time.end(ballot, instance, now)
-        status = CloseStatus(ballot, instance, deadline, best, run.quorum_at, run.whole_at)
-        wait = status.ripe()
+        progress = self._get_progress(ballot, instance)
+        if progress.quorum_at is None:
+            progress.quorum_at = now
+        if progress.whole_at is None and len(best) == ballot.profile.n:
+            progress.whole_at = now
+        deadline = self._timely.end(ballot, instance, now)
+        status = CloseStatus(ballot, instance, deadline, best, progress.quorum_at, progress.whole_at)
+        ready_at = status.ripe()
 
-        def fresh(now: int) -> Fresh | None:
-            if now < wait:
-                step.sleep_until(wait)
+        def propose_closes(now: int) -> Fresh | None:
+            if now < ready_at:
+                step.sleep_until(ready_at)
                 return None
             closes = tuple(sorted(best.values()))
             return compute_close_value(closes), closes
 
-        step = run.step
-        step.fresh, step.ripe = fresh, lambda: wait
+        step = progress.step
+        step.fresh, step.ripe = propose_closes, lambda: ready_at
         step.accepts = lambda value, now: not self._has_objection(status, value, now)
         intent = step.poll(now)
         if step.wake is not None:
@@ -405,17 +403,17 @@ class BallotTasks:
         closes = status.instance.closes_of(value)
         if not status.enough(closes) and (status.enough(status.instance.closes.values()) or now < status.patience):
             return True  # it would extend a ballot that enough tellers attended, or may have attended
-        named = {close.teller for close in closes}
-        held: dict[bytes, int] = {}
+        included = {close.teller for close in closes}
+        omitted_since: dict[bytes, int] = {}
         for close in status.instance.closes.values():
             at = self.surroundings.received(close.id)
-            if close.teller not in named and at is not None:
-                held[close.teller] = min(at, held.get(close.teller, at))
-        return any(now - at > status.grace for at in held.values())
+            if close.teller not in included and at is not None:
+                omitted_since[close.teller] = min(at, omitted_since.get(close.teller, at))
+        return any(now - at > status.grace for at in omitted_since.values())
 
     def _get_progress(self, ballot: Ballot, instance: CloseAttempt) -> _CloseProgress:
-        place = (ballot.id, instance.number)
-        if place not in self._runs:
+        key = (ballot.id, instance.number)
+        if key not in self._progress:
             step = AgreementProgress(
                 self.key,
                 instance.agreement,
@@ -425,20 +423,20 @@ class BallotTasks:
                 lambda value: instance.values[value],
                 lambda: 0,
             )
-            self._runs[place] = _CloseProgress(step)
-        return self._runs[place]
+            self._progress[key] = _CloseProgress(step)
+        return self._progress[key]
 
     def _certify(self, ballot: Ballot, instance: CloseAttempt, now: int) -> TellerAction | None:
-        agreement, run = instance.agreement, self._get_progress(ballot, instance)
+        agreement, progress = instance.agreement, self._get_progress(ballot, instance)
         assert agreement.decided is not None
         round, value = agreement.decided
         order = agreement.outlook.tellers
         rank = (order.index(self.key) - order.index(agreement.proposer(round))) % len(order)
-        if run.decided_at is None:
-            run.decided_at = now
-        turn = run.decided_at + rank * CERTIFY_STEP
-        if now < turn:
-            self.sleep_until(turn)
+        if progress.decided_at is None:
+            progress.decided_at = now
+        publish_at = progress.decided_at + rank * CERTIFY_STEP
+        if now < publish_at:
+            self.sleep_until(publish_at)
             return None
         body = {"ballot": ballot.id, "instance": instance.number, "round": round, "record": 0, "signatures": 1}
         parts = (ballot.record(instance, value), pack_signatures(round, agreement.signatures(round, value)))

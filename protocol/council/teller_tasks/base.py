@@ -45,8 +45,8 @@ class TellerAction:
     @property
     def place(self) -> tuple[Any, ...]:
         """A key that identifies this action, so that it is only published once."""
-        named = [
+        identifiers = [
             self.body.get(name) for name in ("ballot", "of", "number", "instance", "round", "quorum", "after", "call")
         ]
-        listed = {"teller.seen": self.parts, "teller.entries": self.needs, "teller.signups": self.needs}
-        return (self.kind, *named, listed.get(self.kind, ()))
+        extras = {"teller.seen": self.parts, "teller.entries": self.needs, "teller.signups": self.needs}
+        return (self.kind, *identifiers, extras.get(self.kind, ()))

@@ -43,9 +43,11 @@ class EarlyCloseTasks:
         """
         if not ballot.early or self.key in ballot.heeding.values():
             return None
-        heard, word = min((self.surroundings.received(id) or 0, id) for id in ballot.early)
-        came = [vote for vote in ballot.votes_of_others() if (self.surroundings.received(vote) or 0) <= heard]
-        return word if all(self.council.dag.builds_on(vote, [word]) for vote in came) else None
+        received_at, request = min((self.surroundings.received(id) or 0, id) for id in ballot.early)
+        earlier_votes = [
+            vote for vote in ballot.votes_of_others() if (self.surroundings.received(vote) or 0) <= received_at
+        ]
+        return request if all(self.council.dag.builds_on(vote, [request]) for vote in earlier_votes) else None
 
     def at(self, ballot: Ballot, lost: Set[tuple[bytes, bytes]]) -> int | None:
         """Return when a ballot can end early because everyone has voted, in ms by this teller's clock, or None if
@@ -70,7 +72,7 @@ class EarlyCloseTasks:
         """
         if ballot.comings is None:
             return []
-        parted = self.council.parted()
+        departures = self.council.parted()
         gone = ballot.comings.gone(ballot.roll) - voted
-        decided = [parted[one][0] for member in gone for one in ballot.comings.memberships(member) if one in parted]
-        return [self.surroundings.received(operation) or 0 for by in decided for operation in by]
+        causes = [departures[id][0] for member in gone for id in ballot.comings.memberships(member) if id in departures]
+        return [self.surroundings.received(operation) or 0 for operations in causes for operation in operations]

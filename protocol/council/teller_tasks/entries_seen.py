@@ -25,7 +25,7 @@ _INTERVAL: Final = _DAY // 2
 _WAIT_AFTER_PAUSE: Final = 5 * _MINUTE
 """The time after this computer was off or asleep in which no entry begins to count, ms.
 
-Members' phones can hand in their objections first. A hosted council stays awake for as long (`node/hosting/`).
+Members' phones can submit their objections first. A hosted council stays awake for as long (`node/hosting/`).
 """
 _MAX_LISTED: Final = 30
 """The most entries in one statement. An operation can name 64 others, and needs room for the newest ones in the log
@@ -47,14 +47,14 @@ class EntryTasks:
     council: Council
     key: bytes
     wake: int | None = None
-    _checked: tuple[int, int] | None = None
+    _checked_state: tuple[int, int] | None = None
     """The state of the accounts when this teller last read them: the number of their changes, and that of the latest
     epoch (a numbered, signed state of the council).
     """
-    _next: int | None = None
+    _next_check: int | None = None
     """When to read the accounts again, ms."""
     _due: list[bytes] = field(default_factory=list)
-    _polled: int = 0
+    _polled_at: int = 0
     _online_since: int = 0
 
     def deed(self, now: int) -> TellerAction | None:
@@ -69,18 +69,18 @@ class EntryTasks:
         if not council.charter.lasting or self.key not in {teller.key for teller in council.head.tellers}:
             return None
         state = (council.book.changes, council.head.number)
-        if abs(now - self._polled) > _WAIT_AFTER_PAUSE:
-            self._online_since, self._next = now, now + _MINUTE
-        elif state != self._checked:
+        if abs(now - self._polled_at) > _WAIT_AFTER_PAUSE:
+            self._online_since, self._next_check = now, now + _MINUTE
+        elif state != self._checked_state:
             # Entries that arrive together, such as the shares of a bill, need only one statement.
-            self._next = now + _MINUTE if self._next is None else min(self._next, now + _MINUTE)
-        self._checked, self._polled = state, now
-        if not self._due and self._next is not None and now >= self._next:
-            self._due, self._next = self._list_due(now)
+            self._next_check = now + _MINUTE if self._next_check is None else min(self._next_check, now + _MINUTE)
+        self._checked_state, self._polled_at = state, now
+        if not self._due and self._next_check is not None and now >= self._next_check:
+            self._due, self._next_check = self._list_due(now)
         if self._due:
             listed, self._due = tuple(sorted(self._due[:_MAX_LISTED])), self._due[_MAX_LISTED:]
             return TellerAction("teller.entries", {"entries": list(listed), "at": now}, listed)
-        self.wake = self._next
+        self.wake = self._next_check
         return None
 
     def _list_due(self, now: int) -> tuple[list[bytes], int | None]:
@@ -95,23 +95,23 @@ class EntryTasks:
             if silent is None or counts[entry.author] == _MAX_MEMBER_ENTRIES:
                 continue
             counts[entry.author] += 1
-            mine = silent.get(self.key)
-            if mine is None:
+            own_time = silent.get(self.key)
+            if own_time is None:
                 times[entry.id] = now
-            elif mine.completed is None:
-                times[entry.id] = self._get_next_time(mine, now)
-        first = min(times.values(), default=None)
-        return (list(times), None) if first is not None and first <= now else ([], first)
+            elif own_time.completed is None:
+                times[entry.id] = self._get_next_time(own_time, now)
+        earliest = min(times.values(), default=None)
+        return (list(times), None) if earliest is not None and earliest <= now else ([], earliest)
 
-    def _get_next_time(self, mine: SilentTime, now: int) -> int:
+    def _get_next_time(self, own_time: SilentTime, now: int) -> int:
         """Return when this teller should next state that an accounting entry is still undisputed, ms.
 
-        mine: this teller's latest such statement, and how much of the objection period its statements cover so far.
+        own_time: this teller's latest such statement, and how much of the objection period its statements cover so far.
         now: the teller's clock, ms.
         """
-        latest, left = mine.latest.body.at, OBJECTION_PERIOD - mine.elapsed
+        latest, remaining = own_time.latest.body.at, OBJECTION_PERIOD - own_time.elapsed
         if now < latest:
             return now  # the clock was set back
-        due = latest + min(left, _INTERVAL)
-        completes = left <= min(max(now, due) - latest, _DAY)
+        due = latest + min(remaining, _INTERVAL)
+        completes = remaining <= min(max(now, due) - latest, _DAY)
         return max(due, self._online_since + _WAIT_AFTER_PAUSE) if completes else due

@@ -23,7 +23,7 @@ __all__ = ["EpochTasks"]
 ENTER_STEP: Final = 1_500
 """The interval, in ms, at which tellers publish an epoch (a numbered, signed state of the council) one after the other.
 
-So one publication is usually enough.
+With this delay, one publication is usually enough.
 """
 
 
@@ -36,9 +36,9 @@ class EpochTasks:
     key: bytes
     timeouts: Timeouts
     wake: int | None = None
-    _step: AgreementProgress | None = None
+    _progress: AgreementProgress | None = None
     _due: ComposedEpoch | None = None
-    _seen: EpochState | None = None
+    _composed_from: EpochState | None = None
     """The state from which `_due`, the record of the next epoch (a numbered, signed state of the council), was
     composed.
     """
@@ -78,22 +78,22 @@ class EpochTasks:
         """
         council = self.council
         pending, heads = council.pending(), council.heads()
-        gathered = self._due is not None and len(self._due.basis) > MAX_DEPS >= len(heads)
-        if pending is not self._seen or gathered:
-            self._due, self._seen = council.compose(heads), pending
+        heads_merged = self._due is not None and len(self._due.basis) > MAX_DEPS >= len(heads)
+        if pending is not self._composed_from or heads_merged:
+            self._due, self._composed_from = council.compose(heads), pending
             if self._due is not None and len(heads) > MAX_DEPS:
-                named = council.draft(_list_reasons(self._due))
-                assert isinstance(named, Heads), "what an epoch would take is here"
-                self._due = council.compose(named.deps) or self._due
+                draft = council.draft(_list_reasons(self._due))
+                assert isinstance(draft, Heads), "what an epoch would take is here"
+                self._due = council.compose(draft.deps) or self._due
         return self._due
 
     def _agree(self, now: int) -> TellerAction | None:
         council = self.council
         agreed = council.box.epoch(council.head.number)
         agreement = agreed.agreement
-        if self._step is None or self._step.agreement is not agreement:
-            self._step = AgreementProgress(
-                self.key, agreement, self.timeouts, lambda now: None, lambda value, now: False, _name_nothing, lambda: 0
+        if self._progress is None or self._progress.agreement is not agreement:
+            self._progress = AgreementProgress(
+                self.key, agreement, self.timeouts, lambda now: None, lambda value, now: False, _list_no_deps, lambda: 0
             )
             self._due_since, self._decided_at = {}, None
         if agreement.decided is not None:
@@ -101,7 +101,7 @@ class EpochTasks:
         due = self._compose()
         reasons = set() if due is None else {effect["reason"] for effect in due.effects if "reason" in effect}
         self._due_since = {reason: self._due_since.get(reason, now) for reason in reasons}
-        step = self._step
+        step = self._progress
         if due is None and self._is_idle(step, agreement):
             return None
         step.fresh = lambda now: None if due is None or self._is_premature(due, now) else (due.digest, due.basis)
@@ -146,14 +146,14 @@ class EpochTasks:
 
         now: the teller's clock, ms.
         """
-        follows = self.council.follows(record)
-        if follows is None or any("by" in effect for effect in follows.effects):
+        composed = self.council.follows(record)
+        if composed is None or any("by" in effect for effect in composed.effects):
             return False  # the members' own replacement of tellers needs their signatures, not the tellers'
-        taken = {effect["reason"] for effect in follows.effects if "reason" in effect}
+        included = {effect["reason"] for effect in composed.effects if "reason" in effect}
         grace = self.council.charter.durations.grace * 1000
-        if any(now - at > grace for reason, at in self._due_since.items() if reason not in taken):
+        if any(now - at > grace for reason, at in self._due_since.items() if reason not in included):
             return False
-        return not self._is_premature(follows, now)
+        return not self._is_premature(composed, now)
 
     def _is_premature(self, record: ComposedEpoch, now: int) -> bool:
         """Return whether a proposed epoch (signed state) would replace the tellers too early for a running ballot.
@@ -187,12 +187,12 @@ class EpochTasks:
         record: the proposed epoch.
         now: ms.
         """
-        known = {teller for teller, _ in ballot.accepts.values()}
-        enough = len(known) >= ballot.profile.q
-        if self.key not in known or not (enough or now < ballot.body.deadline) or ballot.refused():
+        accepting = {teller for teller, _ in ballot.accepts.values()}
+        has_quorum = len(accepting) >= ballot.profile.q
+        if self.key not in accepting or not (has_quorum or now < ballot.body.deadline) or ballot.refused():
             return True
-        _, _, taken = record.state.accepted.get(ballot.id, (0, 0, frozenset[bytes]()))
-        return enough and known <= taken
+        _, _, recorded = record.state.accepted.get(ballot.id, (0, 0, frozenset[bytes]()))
+        return has_quorum and accepting <= recorded
 
     def _publish_epoch(self, agreed: EpochAgreement, decided: tuple[int, bytes], now: int) -> TellerAction | None:
         round, value = decided
@@ -200,9 +200,9 @@ class EpochTasks:
         rank = (order.index(self.key) - order.index(agreement.proposer(round))) % len(order)
         if self._decided_at is None:
             self._decided_at = now
-        turn = self._decided_at + rank * ENTER_STEP
-        if now < turn:
-            self.sleep_until(turn)
+        publish_at = self._decided_at + rank * ENTER_STEP
+        if now < publish_at:
+            self.sleep_until(publish_at)
             return None
         claim = self.council.read_record(agreed.records[value])
         return _build_epoch_action(claim.number, claim.data, claim.basis, round, agreement.signatures(round, value))
@@ -215,14 +215,14 @@ def _list_reasons(record: ComposedEpoch) -> tuple[bytes, ...]:
     them all. The decisions with the most supporters have priority.
     """
     chosen: set[bytes] = set()
-    grounds = [{effect["reason"], *effect.get("assents", ())} for effect in record.effects if "reason" in effect]
-    for ground in sorted(grounds, key=len, reverse=True):
-        if len(chosen | ground) < MAX_DEPS:
-            chosen |= ground
+    id_groups = [{effect["reason"], *effect.get("assents", ())} for effect in record.effects if "reason" in effect]
+    for group in sorted(id_groups, key=len, reverse=True):
+        if len(chosen | group) < MAX_DEPS:
+            chosen |= group
     return tuple(chosen)
 
 
-def _name_nothing(value: bytes) -> tuple[bytes, ...]:
+def _list_no_deps(value: bytes) -> tuple[bytes, ...]:
     return ()
 
 

@@ -63,7 +63,7 @@ class TellerTasks:
         self._ballots = BallotTasks(council, seed, self.key, surroundings, wait, secret, keys=keys)
         self._epochs = EpochTasks(council, seed, self.key, wait)
         self._entries = EntryTasks(council, self.key)
-        self._failures_by_place: dict[tuple[Any, ...], int] = {}
+        self._failures_by_action: dict[tuple[Any, ...], int] = {}
         self._epoch = -1
 
     def poll(self, now: int) -> TellerAction | None:
@@ -74,9 +74,9 @@ class TellerTasks:
 
         now: the teller's clock, ms.
         """
-        found = self._find_next(now, patient=False)
-        assert not isinstance(found, DeferredWork)
-        return found
+        action = self._find_next(now, defer_work=False)
+        assert not isinstance(action, DeferredWork)
+        return action
 
     def look(self, now: int) -> TellerAction | DeferredWork | None:
         """Like `poll`, but return slow work that the next action depends on (`DeferredWork`) instead of doing it.
@@ -85,59 +85,62 @@ class TellerTasks:
 
         now: the teller's clock, ms.
         """
-        return self._find_next(now, patient=True)
+        return self._find_next(now, defer_work=True)
 
-    def _find_next(self, now: int, *, patient: bool) -> TellerAction | DeferredWork | None:
-        found = self._find_due(now, patient=patient)
-        duties = (self._ballots, self._epochs, self._ballots.opening, self._entries)
-        self.wake = min([duty.wake for duty in duties if duty.wake is not None], default=None)
-        if found is None or isinstance(found, DeferredWork):
-            return found
-        if not found.alone and len(self.council.heads()) > MAX_LOOSE_HEADS:
+    def _find_next(self, now: int, *, defer_work: bool) -> TellerAction | DeferredWork | None:
+        action = self._find_due(now, defer_work=defer_work)
+        tasks = (self._ballots, self._epochs, self._ballots.opening, self._entries)
+        self.wake = min([task.wake for task in tasks if task.wake is not None], default=None)
+        if action is None or isinstance(action, DeferredWork):
+            return action
+        if not action.alone and len(self.council.heads()) > MAX_LOOSE_HEADS:
             return TellerAction("merge", {})
-        self._failures_by_place.setdefault(found.place, self._count_failures())
-        return found
+        self._failures_by_action.setdefault(action.place, self._count_failures())
+        return action
 
-    def _find_due(self, now: int, *, patient: bool) -> TellerAction | DeferredWork | None:
+    def _find_due(self, now: int, *, defer_work: bool) -> TellerAction | DeferredWork | None:
         self._ballots.wake = self._epochs.wake = self._ballots.opening.wake = self._entries.wake = None
         self._ballots.astray, self._ballots.certain = self.astray, self.certain
         if self._epoch != self.council.head.number:
             self._epoch = self.council.head.number
-            self._failures_by_place.clear()
+            self._failures_by_action.clear()
         for due in self._ballots.deeds(now):
             if not isinstance(due, DeferredWork):
                 if not self._is_repeated_failure(due):
                     return due
-            elif patient:
+            elif defer_work:
                 return due
             else:
                 due.do()
-        # Before an epoch, which may replace this teller while sign-ups still wait for it.
-        deed = find_signup_confirmation(self.council, self.key)
-        if deed is not None and not self._is_repeated_failure(deed):
-            return deed
-        deed = self._epochs.deed(now)
-        if deed is not None and not self._is_repeated_failure(deed):
-            return deed
+        # Sign-ups are confirmed first, since the next epoch may replace this teller while they still wait for it.
+        action = find_signup_confirmation(self.council, self.key)
+        if action is not None and not self._is_repeated_failure(action):
+            return action
+        action = self._epochs.deed(now)
+        if action is not None and not self._is_repeated_failure(action):
+            return action
         if self.astray:
             return None
-        deed = self._ballots.assemblies.deed(now, self._ballots.sleep_until) or self._entries.deed(now)
-        return None if deed is None or self._is_repeated_failure(deed) else deed
+        action = self._ballots.assemblies.deed(now, self._ballots.sleep_until) or self._entries.deed(now)
+        return None if action is None or self._is_repeated_failure(action) else action
 
-    def _is_repeated_failure(self, deed: TellerAction) -> bool:
+    def _is_repeated_failure(self, action: TellerAction) -> bool:
         """Return whether to give up an action: `poll` has returned it before, and since then an operation of this
         teller has entered the log without effect. If so, add it to `stuck`.
 
         Otherwise a teller with a fault would publish the same useless operation again and again, and the log would grow
         without end.
         """
-        if deed.place not in self._failures_by_place or self._count_failures() == self._failures_by_place[deed.place]:
+        if (
+            action.place not in self._failures_by_action
+            or self._count_failures() == self._failures_by_action[action.place]
+        ):
             return False
-        self.stuck.add(deed.place)
+        self.stuck.add(action.place)
         return True
 
     def _count_failures(self) -> int:
         """Return how many of this teller's operations in the log have no effect."""
         dag, standings = self.council.dag, self.council.standings.all
-        said = [dag.rows[id] for id in self.council.without_effect if id in dag.rows]
-        return sum(1 for row in said if standings[dag.standing[row]].key == self.key)
+        failed_rows = [dag.rows[id] for id in self.council.without_effect if id in dag.rows]
+        return sum(1 for row in failed_rows if standings[dag.standing[row]].key == self.key)

@@ -113,11 +113,11 @@ class OpeningTasks:
     key: bytes
     keys: BallotKeys | None
     wake: int | None = None
-    _came: dict[bytes, int] = field(default_factory=dict)
+    _first_seen: dict[bytes, int] = field(default_factory=dict)
     """A value on which the tellers agreed, or a turn in opening the votes (one teller's shuffle) -> when this teller
     first saw it, ms. After a restart all of them are new, so it only waits longer.
     """
-    _fresh: bytes = field(default=b"", init=False)
+    _new_key: bytes = field(default=b"", init=False)
     """The last key that was created, with its proof. No other is created until this one is in the log."""
     _ready: dict[bytes, tuple[TurnPosition, TellerAction]] = field(default_factory=dict, init=False)
     """A value on which the tellers agreed -> this teller's turn in opening the votes (its shuffle), from when it is
@@ -138,23 +138,23 @@ class OpeningTasks:
 
         passed: a time that has certainly passed, ms. Only ballots that are over by then lose their keys.
         """
-        book, head = self.council.box.keys, self.council.head
-        if self.keys is None or not (book.all or head.charter.secret):
+        register, head = self.council.box.keys, self.council.head
+        if self.keys is None or not (register.all or head.charter.secret):
             return
-        left = 0
-        for teller, key in book.all.values():
+        unused_count = 0
+        for teller, key in register.all.values():
             if teller != self.key or self.keys.secret(key) is None:
                 continue
-            named = book.ballots_of(key)
-            left += not named
-            ballots = [self.council.box.ballots[ballot] for ballot in named if ballot in self.council.box.ballots]
+            ballot_ids = register.ballots_of(key)
+            unused_count += not ballot_ids
+            ballots = [self.council.box.ballots[ballot] for ballot in ballot_ids if ballot in self.council.box.ballots]
             if ballots and all(self._is_key_dispensable(ballot, passed) for ballot in ballots):
-                self.keys.forget(key, named)
-        if head.charter.secret and left < SPARE_KEYS and any(teller.key == self.key for teller in head.tellers):
-            if not self._fresh or any(key == self._fresh[:32] for _, key in book.all.values()):
-                secret, self._fresh = create_ballot_key(self.council.id + self.key, self.keys.chance)
-                self.keys.keep(self._fresh[:32], secret)
-            yield TellerAction("teller.key", {"key": self._fresh[:32], "proof": self._fresh[32:]})
+                self.keys.forget(key, ballot_ids)
+        if head.charter.secret and unused_count < SPARE_KEYS and any(teller.key == self.key for teller in head.tellers):
+            if not self._new_key or any(key == self._new_key[:32] for _, key in register.all.values()):
+                secret, self._new_key = create_ballot_key(self.council.id + self.key, self.keys.chance)
+                self.keys.keep(self._new_key[:32], secret)
+            yield TellerAction("teller.key", {"key": self._new_key[:32], "proof": self._new_key[32:]})
 
     def _is_key_dispensable(self, ballot: Ballot, now: int) -> bool:
         """Return whether this teller no longer needs its decryption key for a secret ballot.
@@ -173,13 +173,13 @@ class OpeningTasks:
             return True
         return not ballot.accepted() and now >= compute_latest_end(ballot)
 
-    def _list_accepted(self, named: Iterable[bytes]) -> list[Ballot]:
+    def _list_accepted(self, ids: Iterable[bytes]) -> list[Ballot]:
         """Return those of the given secret ballots that this teller has agreed to count, and so to help decrypt.
 
-        named: the ids of the ballots.
+        ids: the ids of the ballots.
         """
-        found = [self.council.box.ballots[ballot] for ballot in named if ballot in self.council.box.ballots]
-        return [ballot for ballot in found if any(teller == self.key for teller, _ in ballot.accepts.values())]
+        ballots = [self.council.box.ballots[ballot] for ballot in ids if ballot in self.council.box.ballots]
+        return [ballot for ballot in ballots if any(teller == self.key for teller, _ in ballot.accepts.values())]
 
     def serves(self, votes: SecretVotes, now: int) -> bool:
         """Return whether this teller can help to decrypt the votes of a secret ballot.
@@ -203,9 +203,9 @@ class OpeningTasks:
         now: the teller's clock, ms.
         """
         assert ballot.votes is not None
-        named = self.council.box.keys.ballots_of(ballot.votes.keys[self.key])
-        others = [self.council.box.ballots[id] for id in named if id in self.council.box.ballots and id != ballot.id]
-        return all(one.current.deadline <= now for one in others)
+        ids = self.council.box.keys.ballots_of(ballot.votes.keys[self.key])
+        others = [self.council.box.ballots[id] for id in ids if id in self.council.box.ballots and id != ballot.id]
+        return all(other.current.deadline <= now for other in others)
 
     # --- opening --------------------------------------------------------------------------------
 
@@ -218,34 +218,34 @@ class OpeningTasks:
         now: the teller's clock, ms.
         """
         assert ballot.votes is not None
-        found = _find_agreed_value(ballot)
-        if found is None or self.keys is None:
-            return None  # two values: a teller is dishonest, and anything that was opened could reveal a vote
-        instance, value = found
+        agreed = _find_agreed_value(ballot)
+        if agreed is None or self.keys is None:
+            return None  # with two agreed values, a teller is dishonest, and decrypting could reveal a vote
+        instance, value = agreed
         grace = ballot.charter.durations.grace * 1000
-        begun = self._came.setdefault(value, now) + grace
+        start = self._first_seen.setdefault(value, now) + grace
         # If only one quorum can open the votes, no other value can have been opened.
-        alone = len(ballot.votes.quorums) > 1 and not self.keys.among_others()
-        if now < begun or (alone and now < begun + MAX_ISOLATED_WAIT):
-            self.sleep_until(begun if now < begun else min(now + grace, begun + MAX_ISOLATED_WAIT))
+        is_isolated = len(ballot.votes.quorums) > 1 and not self.keys.among_others()
+        if now < start or (is_isolated and now < start + MAX_ISOLATED_WAIT):
+            self.sleep_until(start if now < start else min(now + grace, start + MAX_ISOLATED_WAIT))
             return None
-        opening = _CheckedTurns(ballot, ballot.votes, instance, value)
+        checked = _CheckedTurns(ballot, ballot.votes, instance, value)
         turns = [turn.id for turn in ballot.votes.turns.values() if turn.value == value]
-        for at, turn in sorted((self._came.setdefault(turn, now), turn) for turn in turns):
-            work = opening.check_turn(turn, at)
+        for at, turn in sorted((self._first_seen.setdefault(turn, now), turn) for turn in turns):
+            work = checked.check_turn(turn, at)
             if work is not None:
                 return work
-        if opening.last is not None:
+        if checked.last is not None:
             self._ready.pop(value, None)
-            return self._publish_result(opening, opening.last, now)
+            return self._publish_result(checked, checked.last, now)
         if ballot.withdrawn() or self.key in list_early_closers(ballot.instances):
-            # one list by a dishonest teller, or by one that lacked the withdrawal, would determine whose votes
-            # are opened
+            # A single list, from a dishonest teller or one that missed the withdrawal, would determine whose votes
+            # are decrypted.
             return None
-        return self._take_turn(opening, begun, now, grace)
+        return self._take_turn(checked, start, now, grace)
 
     def _take_turn(
-        self, turns: "_CheckedTurns", begun: int, now: int, grace: int
+        self, turns: "_CheckedTurns", start: int, now: int, grace: int
     ) -> TellerAction | DeferredWork | None:
         """Shuffle the encrypted votes and remove this teller's layer of encryption, if it is this teller's turn.
 
@@ -253,40 +253,40 @@ class OpeningTasks:
         is nothing to do now.
 
         turns: the verified steps of the tellers so far.
-        begun: the time from which the votes may be decrypted, ms.
+        start: the time from which the votes may be decrypted, ms.
         grace: how long to wait for a teller that does not take its turn, ms.
         """
         votes, ballot, value = turns.votes, turns.ballot, turns.value
         assert self.keys is not None
-        # The log still has what is missing on a disk that was restored from a copy.
+        # A disk that was restored from a backup may lack this teller's pledge, but the log still has its turn.
         if any(turn.teller == self.key and turn.value != value for turn in votes.turns.values()):
             return None
         ready = self._ready.pop(value, None)
         if ready is not None and ready[0] not in turns.came:
             return ready[1]  # it was this teller's turn when the work began, however long that took
-        closed = {close.teller for close in turns.instance.closes_of(value)}
-        away = frozenset(votes.tellers) - closed
-        found = find_turn_and_deadline(votes.quorums, turns.came, begun, now, grace, away, turns.liars)
-        if found is None:
+        closers = {close.teller for close in turns.instance.closes_of(value)}
+        absent = frozenset(votes.tellers) - closers
+        next_turn = find_turn_and_deadline(votes.quorums, turns.came, start, now, grace, absent, turns.liars)
+        if next_turn is None:
             return None
-        (quorum, place), until = found
+        (quorum, position), until = next_turn
         secret = self.keys.secret(votes.keys[self.key])
-        if votes.quorums[quorum][place] != self.key or secret is None:
+        if votes.quorums[quorum][position] != self.key or secret is None:
             self.sleep_until(until)
             return None
         if not self.keys.pledge(ballot.id, value):
             return None
-        after = turns.turns[quorum, place - 1] if place else None
+        previous = turns.turns[quorum, position - 1] if position else None
         body = {"ballot": ballot.id, "value": value, "quorum": quorum, "rows": 0, "proof": 1}
         needs = turns.instance.agreement.quorum_for(value)
-        if after is not None:
-            body, needs = {**body, "after": after}, (after,)
+        if previous is not None:
+            body, needs = {**body, "after": previous}, (previous,)
 
-        def note(parts: tuple[bytes, bytes]) -> None:
-            self._ready[value] = ((quorum, place), TellerAction("teller.unseal", body, needs, parts))
+        def store_action(parts: tuple[bytes, bytes]) -> None:
+            self._ready[value] = ((quorum, position), TellerAction("teller.unseal", body, needs, parts))
 
-        speak = partial(votes.speak, value, quorum, place, after, turns.casts, secret, self.keys.chance)
-        return DeferredWork(speak, note)
+        shuffle = partial(votes.speak, value, quorum, position, previous, turns.casts, secret, self.keys.chance)
+        return DeferredWork(shuffle, store_action)
 
     def _publish_result(self, turns: "_CheckedTurns", last_turn: bytes, now: int) -> TellerAction | None:
         """Return the operation to publish after all votes of a secret ballot were decrypted, or None.
@@ -302,23 +302,23 @@ class OpeningTasks:
         record = ballot.record(turns.instance, value, last_turn)
         message = decision_message(record, 0)
         signed = votes.signed.get(value, {})
-        mine = sign(self.seed, DECISION_DOMAIN, message)
-        if signed.get(self.key) != mine:
-            body = {"ballot": ballot.id, "value": value, "turn": last_turn, "signature": mine}
+        own_signature = sign(self.seed, DECISION_DOMAIN, message)
+        if signed.get(self.key) != own_signature:
+            body = {"ballot": ballot.id, "value": value, "turn": last_turn, "signature": own_signature}
             return TellerAction("teller.count", body, (last_turn,))
-        good = [
-            (teller, one) for teller, one in sorted(signed.items()) if verify(teller, DECISION_DOMAIN, message, one)
+        valid = [
+            (teller, sig) for teller, sig in sorted(signed.items()) if verify(teller, DECISION_DOMAIN, message, sig)
         ]
-        if len(good) < votes.q:
+        if len(valid) < votes.q:
             return None
-        order = [teller for teller, _ in good]
-        at = self._came.setdefault(value + last_turn, now) + order.index(self.key) * CERTIFY_STEP
-        if now < at:
-            self.sleep_until(at)
+        order = [teller for teller, _ in valid]
+        publish_at = self._first_seen.setdefault(value + last_turn, now) + order.index(self.key) * CERTIFY_STEP
+        if now < publish_at:
+            self.sleep_until(publish_at)
             return None
-        said = {"ballot": ballot.id, "instance": turns.instance.number, "round": 0, "turn": last_turn}
-        parts = (record, pack_signatures(0, good))
-        return TellerAction("teller.certify", {**said, "record": 0, "signatures": 1}, (last_turn,), parts)
+        fields = {"ballot": ballot.id, "instance": turns.instance.number, "round": 0, "turn": last_turn}
+        parts = (record, pack_signatures(0, valid))
+        return TellerAction("teller.certify", {**fields, "record": 0, "signatures": 1}, (last_turn,), parts)
 
 
 class _CheckedTurns:
@@ -347,8 +347,8 @@ class _CheckedTurns:
         seen_at: when this teller first saw it, ms.
         """
         turn = self.votes.turns[id]
-        place = (turn.quorum, turn.place)
-        if place in self.came or turn.teller in self.liars:
+        position = (turn.quorum, turn.place)
+        if position in self.came or turn.teller in self.liars:
             return None
         work = self.votes.unopened(id, self.casts)
         if work is not None:
@@ -358,9 +358,9 @@ class _CheckedTurns:
             return None
         if turn.place + 1 == self.votes.q:
             self.last = self.last or id
-        for said in self.votes.chain(id):  # the turns on which it builds were checked with it
-            self.came.setdefault((said.quorum, said.place), seen_at)
-            self.turns.setdefault((said.quorum, said.place), said.id)
+        for step in self.votes.chain(id):  # the turns on which it builds were checked with it
+            self.came.setdefault((step.quorum, step.place), seen_at)
+            self.turns.setdefault((step.quorum, step.place), step.id)
         return None
 
 
@@ -373,15 +373,15 @@ def _collect_precommits(ballot: Ballot) -> tuple[_Precommits, dict[bytes, CloseA
     Return two mappings: `(round, hash of a proposal)` -> the tellers that voted for it, and the hash of a proposal ->
     the attempt to close the ballot in which it was made. Proposals that only extend the deadline are left out.
     """
-    found: _Precommits = {}
-    places: dict[bytes, CloseAttempt] = {}
+    precommits: _Precommits = {}
+    attempts: dict[bytes, CloseAttempt] = {}
     for instance in ballot.instances:
         for round, voters in instance.agreement.precommits.items():
             for value, tellers in voters.items():
                 if value != NIL_VALUE and not isinstance(instance.outcome(value), ExtendedBallot):
-                    found.setdefault((round, value), set()).update(tellers)
-                    places[value] = instance
-    return found, places
+                    precommits.setdefault((round, value), set()).update(tellers)
+                    attempts[value] = instance
+    return precommits, attempts
 
 
 def _find_agreed_value(ballot: Ballot) -> tuple[CloseAttempt, bytes] | None:
@@ -390,11 +390,11 @@ def _find_agreed_value(ballot: Ballot) -> tuple[CloseAttempt, bytes] | None:
 
     Otherwise return None, also if they have agreed on two different sets of votes.
     """
-    found, places = _collect_precommits(ballot)
-    decided = find_agreed_value(found, ballot.profile.q)
-    if decided is None or not ballot.sealed(places[decided], decided):
+    precommits, attempts = _collect_precommits(ballot)
+    decided = find_agreed_value(precommits, ballot.profile.q)
+    if decided is None or not ballot.sealed(attempts[decided], decided):
         return None
-    return places[decided], decided
+    return attempts[decided], decided
 
 
 def has_conflicting_values(ballot: Ballot) -> bool:
@@ -402,14 +402,14 @@ def has_conflicting_values(ballot: Ballot) -> bool:
 
     Only dishonest tellers can cause this. No votes are decrypted then, and the members have to vote again.
     """
-    found = _collect_precommits(ballot)[0] if ballot.secret else {}
-    return len({value for (_, value), who in found.items() if len(who) >= ballot.profile.q}) > 1
+    precommits = _collect_precommits(ballot)[0] if ballot.secret else {}
+    return len({value for (_, value), tellers in precommits.items() if len(tellers) >= ballot.profile.q}) > 1
 
 
 def is_unopenable(council: Council, ballot: Ballot, now: int) -> bool:
     """Return whether honest tellers will never decrypt a secret ballot's votes, so that its keys can be deleted.
 
-    That is so, for example, if the ballot was withdrawn, or the tellers declined to count it.
+    This is the case, for example, if the ballot was withdrawn, or the tellers declined to count it.
 
     now: the current time, ms.
     """

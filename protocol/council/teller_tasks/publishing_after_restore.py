@@ -33,18 +33,18 @@ def find_missing_peers(state: EpochState, node: bytes, heard: Collection[bytes])
     An old copy of its disk was restored, so the teller's latest operations have to come back from others. They matter
     if others have built on them, which takes a quorum. Among any n - q + f + 1 other tellers there are at least f + 1
     members of that quorum, and so an honest one. (There are n tellers, of whom q are a quorum and f may be dishonest.)
-    Every teller also asks half of the other nodes, since an only teller has no other tellers to ask.
+    Every teller also asks half of the other nodes, since a sole teller has no other tellers to ask.
 
     heard: the nodes whose data it has received since.
     """
     profile = TELLER_PROFILES[state.profile]
     others = state.listed() - {node}
     tellers = {teller.node for teller in state.tellers if teller.node != node}
-    enough = min(len(tellers), profile.n - profile.q + profile.f + 1)
+    needed = min(len(tellers), profile.n - profile.q + profile.f + 1)
     return MissingPeers(
         max(0, (len(others) + 1) // 2 - len(others.intersection(heard))),
         frozenset(others.difference(heard)),
-        max(0, enough - len(tellers.intersection(heard))),
+        max(0, needed - len(tellers.intersection(heard))),
         frozenset(tellers.difference(heard)),
     )
 
@@ -57,5 +57,5 @@ def is_recovered(state: EpochState, node: bytes, heard: Collection[bytes]) -> bo
     node: the key of the teller's node.
     heard: the nodes whose data it has received since the restore.
     """
-    left = find_missing_peers(state, node, heard)
-    return not left.count and not left.tellers
+    missing = find_missing_peers(state, node, heard)
+    return not missing.count and not missing.tellers

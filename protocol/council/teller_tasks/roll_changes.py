@@ -42,7 +42,7 @@ class RollChangeTasks:
     council: Council
     key: bytes
     surroundings: TellerEnvironment
-    _since: tuple[int, int] | None = field(default=None, init=False)
+    _awaited_since: tuple[int, int] | None = field(default=None, init=False)
     """The number of the latest epoch (a numbered, signed state of the council), and since when the one after it is
     awaited, ms.
     """
@@ -55,13 +55,13 @@ class RollChangeTasks:
 
         now: the teller's clock, ms.
         """
-        head, coming = self.council.head, self.council.coming()
-        if _get_electorate_rules(coming) == _get_electorate_rules(head):
-            self._since = None
+        head, upcoming = self.council.head, self.council.coming()
+        if _get_electorate_rules(upcoming) == _get_electorate_rules(head):
+            self._awaited_since = None
             return 0
-        if self._since is None or self._since[0] != head.number:
-            self._since = head.number, now
-        return self._since[1] + head.charter.durations.grace * 1000
+        if self._awaited_since is None or self._awaited_since[0] != head.number:
+            self._awaited_since = head.number, now
+        return self._awaited_since[1] + head.charter.durations.grace * 1000
 
     def leaving(self, ballot: Ballot, end: int, *, late: bool) -> bool:
         """Return whether a voter left before a ballot ended, but is still in the council's latest signed state (epoch).
@@ -71,9 +71,9 @@ class RollChangeTasks:
         """
         if ballot.comings is None:
             return False
-        here = ballot.comings.gone(self.council.head.members)
-        leaves = ballot.comings.gone(self.council.coming().members) - here
-        return any(self._is_departed_by(ballot, member, end, late=late) for member in leaves)
+        gone = ballot.comings.gone(self.council.head.members)
+        leavers = ballot.comings.gone(self.council.coming().members) - gone
+        return any(self._is_departed_by(ballot, member, end, late=late) for member in leavers)
 
     def asked(self, ballot: Ballot, comings: RollChanges) -> tuple[Set[Membership], int]:
         """Return `(voters, limit)`: who may vote in a ballot, and how many votes per voter a teller may list.
@@ -84,15 +84,17 @@ class RollChangeTasks:
 
         comings: who was admitted or left while the ballot ran.
         """
-        begun, roll = ballot.began(), comings.roll.keys()
-        came = set[Membership]() if begun is None else comings.came(self.council.branch.links[begun].members)
-        if not came:
+        start_epoch, roll = ballot.began(), comings.roll.keys()
+        joined = (
+            set[Membership]() if start_epoch is None else comings.came(self.council.branch.links[start_epoch].members)
+        )
+        if not joined:
             return roll, ballot.share
-        people = len(roll) + len(came)
+        people = len(roll) + len(joined)
         seats = sum(1 for member in roll if comings.roll[member].seat is not None)
-        most = compute_cast_limit(people + seats, ballot.body.hidden)
+        limit = compute_cast_limit(people + seats, ballot.body.hidden)
         fits = not ballot.secret or compute_turn_size(len(ballot.body.question.options), people) <= MAX_PARTS
-        return (roll | came, min(most, ballot.share)) if most and fits else (roll, ballot.share)
+        return (roll | joined, min(limit, ballot.share)) if limit and fits else (roll, ballot.share)
 
     def people(self, ballot: Ballot, end: int, *, late: bool) -> list[bytes]:
         """Return the memberships whose joining or leaving changes who counts as a voter in a ballot that has ended.
@@ -107,15 +109,15 @@ class RollChangeTasks:
         if comings is None:
             return []
         gone = comings.gone(self.council.head.members)
-        first = [close for close in ballot.instances[0].closes.values() if close.teller == self.key]
-        # the ballot ends later than announced: votes of people who have left since count, and people who returned can
-        # vote
-        if first:
-            return sorted(who for who in first[0].people if who not in comings.roll or who in gone)
-        came = self.asked(ballot, comings)[0] - comings.roll.keys()
-        away = came - {comings.place(member) for member in self.council.head.members}
-        left = {member for member in gone | away if self._is_departed_by(ballot, member, end, late=late)}
-        return sorted((came - left) | (gone & left))
+        first_closes = [close for close in ballot.instances[0].closes.values() if close.teller == self.key]
+        # If the ballot was extended, the first list still applies: the votes of people who have left since then count,
+        # and people who have returned can vote.
+        if first_closes:
+            return sorted(member for member in first_closes[0].people if member not in comings.roll or member in gone)
+        joined = self.asked(ballot, comings)[0] - comings.roll.keys()
+        joined_and_gone = joined - {comings.place(member) for member in self.council.head.members}
+        left = {member for member in gone | joined_and_gone if self._is_departed_by(ballot, member, end, late=late)}
+        return sorted((joined - left) | (gone & left))
 
     def list_departed_proxies(self, ballot: ItemBallot, *, late: bool) -> set[Membership]:
         """Return the members without voting shares who left the council before an assembly ballot's original deadline.
@@ -125,8 +127,8 @@ class RollChangeTasks:
 
         late: whether this teller was offline at the deadline, and therefore also relies on the members' own timestamps.
         """
-        here = {ballot.place(member) for member in self.council.coming().members}
-        gone = filter(ballot.is_without_shares, ballot.whole.keys() - here)
+        current = {ballot.place(member) for member in self.council.coming().members}
+        gone = filter(ballot.is_without_shares, ballot.whole.keys() - current)
         return {member for member in gone if self._is_departed_by(ballot, member, ballot.body.deadline, late=late)}
 
     def _is_departed_by(self, ballot: Ballot, member: Membership, end: int, *, late: bool) -> bool:
@@ -137,9 +139,9 @@ class RollChangeTasks:
         late: whether this teller was offline at `end`, and therefore also trusts the timestamp on the departure.
         """
         assert ballot.comings is not None
-        parted = self.council.parted()
-        by, said = parted[next(one for one in ballot.comings.memberships(member) if one in parted)]
-        return self._is_received_by(by, end) or (late and said < end)
+        departures = self.council.parted()
+        operations, signed_at = departures[next(id for id in ballot.comings.memberships(member) if id in departures)]
+        return self._is_received_by(operations, end) or (late and signed_at < end)
 
     def _is_received_by(self, operations: Iterable[bytes], end: int) -> bool:
-        return all((at := self.surroundings.received(one)) is not None and at < end for one in operations)
+        return all((at := self.surroundings.received(id)) is not None and at < end for id in operations)

@@ -15,8 +15,8 @@ def find_signup_confirmation(council: Council, key: bytes) -> TellerAction | Non
     """
     if key not in {teller.key for teller in council.head.tellers}:
         return None
-    for one in council.signups.all():
-        seen = [id for id, tellers in one.unconfirmed.items() if key not in tellers][:MAX_CONFIRMED]
+    for signup in council.signups.all():
+        seen = [id for id, tellers in signup.unconfirmed.items() if key not in tellers][:MAX_CONFIRMED]
         if seen:
-            return TellerAction("teller.signups", {"on": one.id, "seen": seen}, (one.id, *seen))
+            return TellerAction("teller.signups", {"on": signup.id, "seen": seen}, (signup.id, *seen))
     return None

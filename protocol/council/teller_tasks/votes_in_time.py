@@ -116,7 +116,7 @@ class VotesInTime:
 
         There are none if the ballot was withdrawn before the deadline. Votes from a device are left out if its
         revocation arrived before the deadline too, since its owner can vote again from another one. So are votes that
-        someone cast knowing that she was removed or had left, even if no signed state (epoch) had recorded that.
+        a member cast knowing that she was removed or had left, even if no signed state (epoch) had recorded that.
 
         instance: the attempt to close the ballot.
         """
@@ -127,37 +127,37 @@ class VotesInTime:
         arrivals = [(self._get_arrival(ballot, instance, id), id) for id in (*ballot.casts, *ballot.standpoints.told)]
         times = [(at, id) for at, id in arrivals if at is not None]
         revoked, gone = self._list_revoked_devices(ballot, instance), self._list_departures(ballot)
-        out: list[bytes] = []
-        had: dict[bytes, int] = {}
-        points: set[bytes] = set()
-        comings, most = ballot.comings, ballot.share
+        listed: list[bytes] = []
+        counts: dict[bytes, int] = {}
+        standpoint_ids: set[bytes] = set()
+        comings, limit = ballot.comings, ballot.share
         asked: Set[Membership] = frozenset()
         if comings is not None:  # if there is not enough room for all, replaced votes are left out first
-            asked, most = self.roll.asked(ballot, comings)
-            times.sort(key=lambda told: ballot.age(told[1]))
+            asked, limit = self.roll.asked(ballot, comings)
+            times.sort(key=lambda arrival: ballot.age(arrival[1]))
         else:
             times.sort()
         for _, id in times:
-            point = ballot.standpoints.of(id)
-            voter = ballot.casts[id].voter if point is None else point.seat
+            standpoint = ballot.standpoints.of(id)
+            voter = ballot.casts[id].voter if standpoint is None else standpoint.seat
             if comings is not None and comings.place(Membership(voter)) not in asked:
                 continue
-            if point is not None:
+            if standpoint is not None:
                 # Each standpoint counts once, no matter who reported it, and has its own room, so that the delegate
                 # cannot crowd it out.
-                place = b"standpoint" + point.seat
-                had[place] = had.get(place, 0) + (point.id not in points)
-                if point.id not in points and had[place] <= most:
-                    out.append(id)
-                points.add(point.id)
+                key = b"standpoint" + standpoint.seat
+                counts[key] = counts.get(key, 0) + (standpoint.id not in standpoint_ids)
+                if standpoint.id not in standpoint_ids and counts[key] <= limit:
+                    listed.append(id)
+                standpoint_ids.add(standpoint.id)
                 continue
             cast = ballot.casts[id]
             if (ballot.body.hidden and self.opened(ballot, id) is None) or not self._may_vote(cast, revoked, gone):
                 continue
-            had[cast.voter] = had.get(cast.voter, 0) + 1
-            if had[cast.voter] <= most:
-                out.append(id)
-        return self._select_proven(ballot, out)
+            counts[cast.voter] = counts.get(cast.voter, 0) + 1
+            if counts[cast.voter] <= limit:
+                listed.append(id)
+        return self._select_proven(ballot, listed)
 
     def _select_proven(self, ballot: Ballot, listed: list[bytes]) -> list[bytes] | DeferredWork:
         """Return the ids of these votes, sorted, without encrypted votes whose proofs are not valid.
@@ -176,7 +176,7 @@ class VotesInTime:
         """Return when a vote arrived, ms, or None if that was after the deadline of this attempt to close the ballot."""
         at = self.surroundings.received(id)
         if self.key in ballot.seen.get(id, ()):
-            at = 0  # it has confirmed the vote; when that arrived may be unknown after a disk was replaced
+            at = 0  # this teller has confirmed the vote, and a replaced disk may have lost its arrival time
         late = at is None or at >= instance.deadline
         if late and ballot.votes is not None and ballot.cast(id).time < instance.deadline:
             return instance.deadline - 1  # a late vote has no advantage, since no one knows any result yet
@@ -223,7 +223,7 @@ class VotesInTime:
         return select_listed_votes(ballot, valid, self.roll.asked(ballot, ballot.comings)[0])
 
     def _list_revoked_devices(self, ballot: Ballot, instance: CloseAttempt) -> set[tuple[bytes, bytes]]:
-        out = set()
+        revoked = set()
         for id, body in self.council.box.revocations.items():
             times = [self.surroundings.received(id)]
             if ballot.votes is not None:  # late votes are listed too, and one list is enough
@@ -231,11 +231,11 @@ class VotesInTime:
             if any(at is not None and at < instance.deadline for at in times) and self._is_signed_by_owner(
                 ballot, id, body
             ):
-                out.add((body.membership, body.device))
-        renewed = self.council.box.rekeyed.items() if ballot.charter.in_turn else ()
-        return out | {
+                revoked.add((body.membership, body.device))
+        rekeyed = self.council.box.rekeyed.items() if ballot.charter.in_turn else ()
+        return revoked | {
             (member, device)
-            for epoch, members in renewed
+            for epoch, members in rekeyed
             if (at := self.surroundings.received(epoch)) is not None and at < instance.deadline
             for member, devices in members
             for device in devices
@@ -245,10 +245,10 @@ class VotesInTime:
         person = ballot.person(Membership(body.membership))
         if person is None:
             return False
-        place = (id, person)
-        if place not in self._signed:
-            self._signed[place] = is_revocation_signed(ballot.council, person, body)
-        return self._signed[place]
+        key = (id, person)
+        if key not in self._signed:
+            self._signed[key] = is_revocation_signed(ballot.council, person, body)
+        return self._signed[key]
 
     def opened(self, ballot: Ballot, cast: bytes) -> Opening | None:
         """Decrypt a vote in a ballot whose votes are hidden until it ends, and return its salt and choice.
@@ -259,6 +259,6 @@ class VotesInTime:
         """
         if cast not in self._opened:
             box = unpack_boxes(ballot.boxes[cast]).get(self.key)
-            found = None if box is None else open_box(self.seed, box)
-            self._opened[cast] = found if found is not None and ballot.fits(cast, *found) else None
+            opening = None if box is None else open_box(self.seed, box)
+            self._opened[cast] = opening if opening is not None and ballot.fits(cast, *opening) else None
         return self._opened[cast]

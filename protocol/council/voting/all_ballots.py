@@ -115,32 +115,32 @@ class BallotBox:
         paper: a member's operation, or a `seat.tell`, which reports how a member council decided to vote. Other
             operations, such as those of tellers, are not supported.
         """
-        judged = self._judge(paper)
-        return judged if isinstance(judged, Refusal) else None
+        verdict = self._judge(paper)
+        return verdict if isinstance(verdict, Refusal) else None
 
-    def _judge(self, paper: BallotOperation) -> Refusal | ApplyOperation:
-        body = paper.body
+    def _judge(self, op: BallotOperation) -> Refusal | ApplyOperation:
+        body = op.body
         try:
             if isinstance(body, Tell):
-                return self._judge_standpoint(paper, body)
+                return self._judge_standpoint(op, body)
             if isinstance(body, OpenBallot) and body.endorses is not None:
-                return self._judge_endorsement_opening(paper, body)
+                return self._judge_endorsement_opening(op, body)
             if isinstance(body, CallAssembly | ConfirmCall | GiveProxy):
-                return self.assemblies.judge(paper, body)
-            if paper.membership is None:
+                return self.assemblies.judge(op, body)
+            if op.membership is None:
                 return Refusal("voice", "a teller's key cannot sign what members say and decide.")
             if isinstance(body, CastProxy):
-                return self.assemblies.judge_vote(paper, body, self.ballots.get(body.ballot))
+                return self.assemblies.judge_vote(op, body, self.ballots.get(body.ballot))
             if isinstance(body, Support):
-                return self._judge_support(paper, body, paper.membership)
+                return self._judge_support(op, body, op.membership)
             if isinstance(body, OpenBallot):
-                return self._judge_opening(paper, body, paper.membership)
+                return self._judge_opening(op, body, op.membership)
             if isinstance(body, WithdrawBallot):
-                return self._judge_withdrawal(paper, body, paper.membership)
+                return self._judge_withdrawal(op, body, op.membership)
             if isinstance(body, EndEarly):
-                return self._judge_early_end(paper, body, paper.membership)
+                return self._judge_early_end(op, body, op.membership)
             assert isinstance(body, CastBody)
-            return self._judge_cast(paper, body, paper.membership)
+            return self._judge_cast(op, body, op.membership)
         except Malformed as error:
             return Refusal(error.rule, error.message)
 
@@ -153,8 +153,8 @@ class BallotBox:
         """
         body = paper.body
         if isinstance(body, _JUDGED_BODIES):
-            judged = self._judge(paper)
-            return judged if isinstance(judged, Refusal) else judged()
+            verdict = self._judge(paper)
+            return verdict if isinstance(verdict, Refusal) else verdict()
         try:
             if isinstance(body, BallotKey):
                 link, charter = self._ask.link(paper.epoch), self._ask.charter(paper.epoch)
@@ -212,9 +212,9 @@ class BallotBox:
 
         about: the id of the ballot to which it belongs.
         """
-        gone = self.ballots.pop(operation, None)
-        if gone is not None and gone.adopts is not None:
-            self.adopting[gone.adopts].remove(operation)
+        removed = self.ballots.pop(operation, None)
+        if removed is not None and removed.adopts is not None:
+            self.adopting[removed.adopts].remove(operation)
         self.results += 1
         self.running.pop(operation, None)
         self.supports.pop(operation, None)
@@ -236,74 +236,73 @@ class BallotBox:
 
     # --- members ----------------------------------------------------------------------------------
 
-    def _judge_support(self, paper: BallotOperation, body: Support, member: Membership) -> Refusal | ApplyOperation:
-        if body.proposal in paper.deps and body.proposal in self.assemblies.all:
-            return self.assemblies.judge_support(paper, body, member)
-        if body.proposal not in paper.deps or self._ask.version_of(body.proposal) is None:
+    def _judge_support(self, op: BallotOperation, body: Support, member: Membership) -> Refusal | ApplyOperation:
+        if body.proposal in op.deps and body.proposal in self.assemblies.all:
+            return self.assemblies.judge_support(op, body, member)
+        if body.proposal not in op.deps or self._ask.version_of(body.proposal) is None:
             return Refusal("support", "it does not support a proposal among its deps.")
-        return partial(self.supports.__setitem__, paper.id, (body.proposal, member))
+        return partial(self.supports.__setitem__, op.id, (body.proposal, member))
 
-    def _check_opening_basis(self, paper: BallotOperation, body: OpenBallot) -> Refusal | None:
+    def _check_opening_basis(self, op: BallotOperation, body: OpenBallot) -> Refusal | None:
         """Return why a new ballot's references are invalid or the council has too few members to open it, or None.
 
         The ballot has to name the epoch (a numbered, signed state of the council) on which it builds. It also has to
         build directly on its proposal, its supporters' operations, and the versions of the texts that are voted on.
 
-        paper, body: the operation that opens the ballot, and its body.
+        op, body: the operation that opens the ballot, and its body.
         """
-        link, charter = self._ask.link(paper.epoch), self._ask.charter(paper.epoch)
+        link, charter = self._ask.link(op.epoch), self._ask.charter(op.epoch)
         if body.epoch != link.digest:
             return Refusal("ballot-epoch", "the ballot names another epoch than the one on which its operation builds.")
         if len(link.members) < charter.size.min:
             return Refusal("ballot-forming", "the council cannot open ballots until it has enough members.")
-        named = [*body.pins, *([body.proposal] if body.proposal else []), *body.supports]
-        if not set(named) <= set(paper.deps) or any(self._ask.version_of(pin) is None for pin in body.pins):
+        references = [*body.pins, *([body.proposal] if body.proposal else []), *body.supports]
+        if not set(references) <= set(op.deps) or any(self._ask.version_of(pin) is None for pin in body.pins):
             return Refusal(
                 "ballot-pins",
                 "the ballot refers to something that is not among its deps, or is not a version of a text.",
             )
         return None
 
-    def _judge_endorsement_opening(self, paper: BallotOperation, body: OpenBallot) -> Refusal | ApplyOperation:
+    def _judge_endorsement_opening(self, op: BallotOperation, body: OpenBallot) -> Refusal | ApplyOperation:
         """Return a function that opens a ballot in which the councils that send delegates to this one are asked whether
         they agree to an adopted text, or why it cannot be opened.
 
         Anyone may open it, so that no one can hold up an adopted text.
 
-        paper, body: the operation that opens it, and its body.
+        op, body: the operation that opens it, and its body.
         """
-        fault = self._check_opening_basis(paper, body)
+        fault = self._check_opening_basis(op, body)
         if fault is not None:
             return fault
-        link, charter = self._ask.link(paper.epoch), self._ask.charter(paper.epoch)
+        link, charter = self._ask.link(op.epoch), self._ask.charter(op.epoch)
         voters = judge_endorsement(body, self._council, link, charter)
         if isinstance(voters, Refusal):
             return voters
-        return partial(self._start_ballot, paper, body, voters)
+        return partial(self._start_ballot, op, body, voters)
 
     def _start_ballot(
-        self, paper: BallotOperation, body: OpenBallot, voters: frozenset[Membership] | None, remit: str = ""
+        self, op: BallotOperation, body: OpenBallot, voters: frozenset[Membership] | None, remit: str = ""
     ) -> None:
-        link, charter = self._ask.link(paper.epoch), self._ask.charter(paper.epoch)
-        terms = (body, paper.epoch, charter, link.members, link.tellers, voters, remit)
-        again = body.endorses is not None and body.endorses in link.stayed
+        link, charter = self._ask.link(op.epoch), self._ask.charter(op.epoch)
+        terms = (body, op.epoch, charter, link.members, link.tellers, voters, remit)
+        is_repeat = body.endorses is not None and body.endorses in link.stayed
         keys = self.keys.named(body) if body.secret else None
         ballot = (
-            self.assemblies.start_vote(paper, body, self._council, *terms, keys=keys)
+            self.assemblies.start_vote(op, body, self._council, *terms, keys=keys)
             if isinstance(body, OpenItem)
-            else Ballot(paper.id, self._council, paper.membership, *terms, again=again, keys=keys)
+            else Ballot(op.id, self._council, op.membership, *terms, again=is_repeat, keys=keys)
         )
-        ballot.lasts, ballot.serving = ballot.lasts or body.deadline - paper.time, self._ask.serving
+        ballot.lasts, ballot.serving = ballot.lasts or body.deadline - op.time, self._ask.serving
         if ballot.votes is not None:
             ballot.votes.checked = self.checked
             self.keys.use(body, ballot.id)
         if charter.prompt:
-            known = (paper.epoch, link.members, ballot.roll, self._ask.persons)
-            welcome = partial(
-                self._may_ask_new_member, ballot
-            )  # a nested function could not be saved for the next start
-            ballot.electorate = ballot.comings = RollChanges(*known, link=self._ask.link, welcome=welcome)
-        self.ballots[paper.id] = self.running[paper.id] = ballot
+            basis = (op.epoch, link.members, ballot.roll, self._ask.persons)
+            # Unlike a nested function, a partial can be saved for the next start.
+            welcome = partial(self._may_ask_new_member, ballot)
+            ballot.electorate = ballot.comings = RollChanges(*basis, link=self._ask.link, welcome=welcome)
+        self.ballots[op.id] = self.running[op.id] = ballot
         if ballot.adopts is not None:
             self.adopting.setdefault(ballot.adopts, set()).add(ballot.id)
 
@@ -319,15 +318,15 @@ class BallotBox:
             return False
         return member.seat is None or not (member.seat.suspended or ballot.secret or ballot.assembly is not None)
 
-    def _judge_opening(self, paper: BallotOperation, body: OpenBallot, opener: Membership) -> Refusal | ApplyOperation:
-        fault = self._check_opening_basis(paper, body)
+    def _judge_opening(self, op: BallotOperation, body: OpenBallot, opener: Membership) -> Refusal | ApplyOperation:
+        fault = self._check_opening_basis(op, body)
         if fault is not None:
             return fault
-        link, charter = self._ask.link(paper.epoch), self._ask.charter(paper.epoch)
+        link, charter = self._ask.link(op.epoch), self._ask.charter(op.epoch)
         effect = read_effect(body.effect)
         committee = None if body.committee is None else link.committees.get(body.committee)
         if isinstance(body, OpenItem):
-            fault = self.assemblies.check_opening(paper, body)
+            fault = self.assemblies.check_opening(op, body)
         elif body.committee is not None:
             fault = check_committee_opener(committee, opener)
         else:
@@ -335,12 +334,12 @@ class BallotBox:
         voters = None if committee is None else frozenset(committee.members)
         fault = fault or check_opening(body, link.members, charter, voters)
         if fault is None and body.secret:
-            fault = self.keys.judge(body, paper.deps, link, charter)
+            fault = self.keys.judge(body, op.deps, link, charter)
         if fault is None and effect is not None and not isinstance(effect, Elect | ElectDelegates):
-            fault = self._ask.judge_effect(effect, paper.deps)
+            fault = self._ask.judge_effect(effect, op.deps)
         if fault is not None:
             return fault
-        return partial(self._start_ballot, paper, body, voters, "" if committee is None else committee.remit)
+        return partial(self._start_ballot, op, body, voters, "" if committee is None else committee.remit)
 
     def _check_support(
         self, body: OpenBallot, opener: Membership, effect: object, link: BranchEpoch, charter: Charter
@@ -358,74 +357,74 @@ class BallotBox:
                 "ballot-opener",
                 f"under the charter, only members with the office {charter.ballots.openers!r} can open ballots.",
             )
-        backers = {opener}
+        supporters = {opener}
         for support in body.supports:
             proposal, member = self.supports.get(support, (b"", opener))
             assented = self._ask.assented(support)
             if assented is not None and petition is not None and assented[0] == effect:
-                backers.add(assented[1])
+                supporters.add(assented[1])
             elif proposal == body.proposal:
-                backers.add(member)
-        heard = filter_voters(link.members, None)
-        backers &= heard.keys()
+                supporters.add(member)
+        voters = filter_voters(link.members, None)
+        supporters &= voters.keys()
         needed = charter.ballots.supporters
         if petition is not None:
-            needed = min(petition.needed(len(heard)), MAX_SUPPORTERS)
-        if len(backers) < needed:
+            needed = min(petition.needed(len(voters)), MAX_SUPPORTERS)
+        if len(supporters) < needed:
             return Refusal(
                 "ballot-supporters",
-                f"the charter requires {needed} supporters, including the person who opens the ballot. This one has {len(backers)}.",
+                f"the charter requires {needed} supporters, including the person who opens the ballot. This one has {len(supporters)}.",
             )
         return None
 
-    def _judge_cast(self, paper: BallotOperation, body: CastBody, voter: Membership) -> Refusal | ApplyOperation:
+    def _judge_cast(self, op: BallotOperation, body: CastBody, voter: Membership) -> Refusal | ApplyOperation:
         ballot = self.ballots.get(body.ballot)
-        if ballot is None or body.ballot not in paper.deps:
+        if ballot is None or body.ballot not in op.deps:
             return Refusal("ballot", "the ballot of this vote is not among its deps.")
-        refusal = ballot.judge_cast(body, voter, paper.deps, self._ask.link(paper.epoch).members)
-        sealed = b"" if isinstance(body.sealed, UnsetType) else paper.parts[body.sealed]
+        refusal = ballot.judge_cast(body, voter, op.deps, self._ask.link(op.epoch).members)
+        sealed = b"" if isinstance(body.sealed, UnsetType) else op.parts[body.sealed]
         if refusal is None and ballot.secret:
             refusal = ballot.judge_sealed(sealed)
         if refusal is None and body.boxes is not None:
-            refusal = ballot.judge_boxes(paper.parts[body.boxes])
+            refusal = ballot.judge_boxes(op.parts[body.boxes])
         if refusal is not None:
             return refusal
-        alike = ballot.alike(body, voter)
-        if alike and self._ask.past_meets(paper.deps, alike, ballot.id):
+        rivals = ballot.alike(body, voter)
+        if rivals and self._ask.past_meets(op.deps, rivals, ballot.id):
             return Refusal("cast-revision", "the voter had already changed this vote when it was cast.")
-        return partial(self._add_cast, ballot, paper, body, voter, sealed)
+        return partial(self._add_cast, ballot, op, body, voter, sealed)
 
     def _add_cast(
-        self, ballot: Ballot, paper: BallotOperation, body: CastBody, voter: Membership, sealed: bytes
+        self, ballot: Ballot, op: BallotOperation, body: CastBody, voter: Membership, sealed: bytes
     ) -> EffectVote | None:
-        ballot.add_cast(paper.id, body, voter, paper.author, paper.time, sealed)
-        if not ballot.pins(voter, paper.author) and paper.author in self.enrolments:
-            ballot.enrolments[paper.id] = self.enrolments[paper.author]
+        ballot.add_cast(op.id, body, voter, op.author, op.time, sealed)
+        if not ballot.pins(voter, op.author) and op.author in self.enrolments:
+            ballot.enrolments[op.id] = self.enrolments[op.author]
         if body.boxes is not None and not ballot.certificates:
-            ballot.boxes[paper.id] = paper.parts[body.boxes]
+            ballot.boxes[op.id] = op.parts[body.boxes]
         return get_effect_vote(ballot, body)
 
     def _judge_withdrawal(
-        self, paper: BallotOperation, body: WithdrawBallot, member: Membership
+        self, op: BallotOperation, body: WithdrawBallot, member: Membership
     ) -> Refusal | ApplyOperation:
-        if body.ballot in paper.deps and body.ballot in self.assemblies.all:
-            return self.assemblies.judge_cancellation(paper, body, member)
+        if body.ballot in op.deps and body.ballot in self.assemblies.all:
+            return self.assemblies.judge_cancellation(op, body, member)
         ballot = self.ballots.get(body.ballot)
-        if ballot is None or body.ballot not in paper.deps:
+        if ballot is None or body.ballot not in op.deps:
             return Refusal("ballot", "the ballot to withdraw is not among the operation's deps.")
         if ballot.drawn or ballot.endorsing:
             return Refusal("withdraw-ballot", "ballots that draw lots or ask councils cannot end early.")
-        if member != ballot.opener and ballot.voter(member, self._ask.link(paper.epoch).members) is None:
+        if member != ballot.opener and ballot.voter(member, self._ask.link(op.epoch).members) is None:
             return Refusal(
                 "withdraw-ballot", "only the person who opened a ballot, and the members who can vote, can withdraw it."
             )
         others = ballot.votes_of_others()
-        first = member == ballot.opener and not (others and self._ask.past_meets(paper.deps, others, ballot.id))
-        return partial(ballot.withdrawals.__setitem__, paper.id, Withdrawal(member, first, paper.time))
+        before_votes = member == ballot.opener and not (others and self._ask.past_meets(op.deps, others, ballot.id))
+        return partial(ballot.withdrawals.__setitem__, op.id, Withdrawal(member, before_votes, op.time))
 
-    def _judge_early_end(self, paper: BallotOperation, body: EndEarly, who: Membership) -> Refusal | ApplyOperation:
+    def _judge_early_end(self, op: BallotOperation, body: EndEarly, author: Membership) -> Refusal | ApplyOperation:
         ballot = self.ballots.get(body.ballot)
-        if ballot is None or body.ballot not in paper.deps:
+        if ballot is None or body.ballot not in op.deps:
             return Refusal("ballot", "the ballot that it refers to is not among its deps.")
         if ballot.drawn or ballot.endorsing or ballot.secret or ballot.body.hidden or ballot.assembly is not None:
             return Refusal("early-ballot", "only a ballot with open votes can end once everyone has voted.")
@@ -434,18 +433,18 @@ class BallotBox:
                 "early-ballot", "the ballot asks councils, which can instruct their delegates until the deadline."
             )
         others = ballot.votes_of_others()
-        if who != ballot.opener or (others and self._ask.past_meets(paper.deps, others, ballot.id)):
+        if author != ballot.opener or (others and self._ask.past_meets(op.deps, others, ballot.id)):
             return Refusal(
                 "early-opener", "only the person who opened the ballot can choose this, before anyone else has voted."
             )
-        return partial(ballot.early.add, paper.id)
+        return partial(ballot.early.add, op.id)
 
-    def _judge_standpoint(self, paper: BallotOperation, body: Tell) -> Refusal | ApplyOperation:
+    def _judge_standpoint(self, op: BallotOperation, body: Tell) -> Refusal | ApplyOperation:
         ballot, seat = self.ballots.get(body.ballot), Membership(body.seat)
-        link = self._ask.link(paper.epoch).seats.get(body.seat)
-        if ballot is None or body.ballot not in paper.deps:
+        link = self._ask.link(op.epoch).seats.get(body.seat)
+        if ballot is None or body.ballot not in op.deps:
             return Refusal("ballot", "the ballot that it refers to is not among its deps.")
-        member = ballot.voter(seat, self._ask.link(paper.epoch).members)
+        member = ballot.voter(seat, self._ask.link(op.epoch).members)
         if member is None or member.seat is None or link is None or ballot.assembly is not None:
             return Refusal("tell-seat", "that council has no seat here, or had none when the ballot was opened.")
         if member.seat.suspended or ballot.body.hidden:
@@ -453,87 +452,87 @@ class BallotBox:
                 "tell-seat",
                 "the seat is suspended, or the ballot hides its votes until the end: councils can only vote openly.",
             )
-        return partial(ballot.standpoints.add, paper.id, seat, link)
+        return partial(ballot.standpoints.add, op.id, seat, link)
 
     # --- tellers ----------------------------------------------------------------------------------
 
-    def _apply_teller_operation(self, ballot: Ballot, paper: BallotOperation) -> IntakeResult:
-        body, who = paper.body, paper.author
+    def _apply_teller_operation(self, ballot: Ballot, op: BallotOperation) -> IntakeResult:
+        body, teller = op.body, op.author
         if isinstance(body, Certify):
-            return self._apply_certificate(ballot, paper, body)
-        if who not in ballot.counting:
+            return self._apply_certificate(ballot, op, body)
+        if teller not in ballot.counting:
             return Refusal(
                 "teller",
                 "only a teller that counts this ballot can sign this. For a secret ballot, the ballot has to name its key.",
             )
         if isinstance(body, Unseal | SignCount):
-            return add_opening_operation(ballot, paper.id, who, body, paper.deps, paper.parts)
+            return add_opening_operation(ballot, op.id, teller, body, op.deps, op.parts)
         if isinstance(body, Propose):
-            return ballot.add_propose(paper.id, who, body, paper.deps)
+            return ballot.add_propose(op.id, teller, body, op.deps)
         if isinstance(body, Prevote | Precommit):
-            return ballot.add_vote(paper.id, who, body, paper.deps)
+            return ballot.add_vote(op.id, teller, body, op.deps)
         if isinstance(body, CloseBody):
-            return self._apply_close(ballot, paper, body)
-        if ballot.id not in paper.deps:
+            return self._apply_close(ballot, op, body)
+        if ballot.id not in op.deps:
             return Refusal("ballot", "the ballot that it refers to is not among its deps.")
         if isinstance(body, Seen):
-            casts = unpack_ids(paper.parts[body.casts])
-            if not ballot.list_votes() >= set(casts) or not self._ask.past_holds(paper.deps, casts):
+            casts = unpack_ids(op.parts[body.casts])
+            if not ballot.list_votes() >= set(casts) or not self._ask.past_holds(op.deps, casts):
                 return Refusal(
                     "seen-casts", "the receipt lists an operation that is not a vote of this ballot among its deps."
                 )
-            ballot.add_seen(paper.id, who, casts)
+            ballot.add_seen(op.id, teller, casts)
             return None
         if isinstance(body, HeedEarly):
-            if not ballot.early & set(paper.deps):
+            if not ballot.early & set(op.deps):
                 return Refusal("early-opener", "the choice of the person who opened the ballot is not among its deps.")
-            ballot.heeding[paper.id] = who
+            ballot.heeding[op.id] = teller
             return None
         if isinstance(body, Decline):
-            ballot.add_decline(paper.id, who, body)
+            ballot.add_decline(op.id, teller, body)
             return None
         assert isinstance(body, Accept)
-        ballot.add_accept(paper.id, who, body, paper.epoch)
+        ballot.add_accept(op.id, teller, body, op.epoch)
         return BallotAcceptance(ballot.id, ballot.epoch, ballot.profile.q)
 
-    def _apply_close(self, ballot: Ballot, paper: BallotOperation, body: CloseBody) -> Refusal | None:
+    def _apply_close(self, ballot: Ballot, op: BallotOperation, body: CloseBody) -> Refusal | None:
         proxies = ballot.proxies.kept.keys() if isinstance(ballot, ItemBallot) else None
-        casts, people, gives = unpack_lists(
-            paper.parts[body.casts], prompt=ballot.charter.prompt, proxies=proxies is not None
+        casts, people, appointments = unpack_lists(
+            op.parts[body.casts], prompt=ballot.charter.prompt, proxies=proxies is not None
         )
-        refusal = ballot.judge_close(paper.author, body, casts, paper.deps)
-        if refusal is None and proxies is not None and not proxies >= set(gives):
+        refusal = ballot.judge_close(op.author, body, casts, op.deps)
+        if refusal is None and proxies is not None and not proxies >= set(appointments):
             refusal = Refusal(
                 "close-gives", "the teller's list says of something that it names who may vote for others."
             )
-        if refusal is None and not self._ask.past_holds(paper.deps, [*casts, *gives]):
+        if refusal is None and not self._ask.past_holds(op.deps, [*casts, *appointments]):
             refusal = Refusal("close-casts", "the teller's list of votes has votes on which it does not build.")
-        if refusal is None and people and not ballot.moved(people, self._ask.link(paper.epoch)):
+        if refusal is None and people and not ballot.moved(people, self._ask.link(op.epoch)):
             refusal = Refusal(
                 "close-people", "the teller's list of votes says that someone joined or left, which is wrong."
             )
         if refusal is None:
-            openings = [] if body.openings is None else unpack_openings(paper.parts[body.openings])
-            ballot.add_close(paper.id, paper.author, body, [*casts, *gives], openings, people)
+            openings = [] if body.openings is None else unpack_openings(op.parts[body.openings])
+            ballot.add_close(op.id, op.author, body, [*casts, *appointments], openings, people)
         return refusal
 
-    def _apply_certificate(self, ballot: Ballot, paper: BallotOperation, body: Certify) -> Refusal | Decision:
-        record = paper.parts[body.record]
-        round, signatures = unpack_signatures(paper.parts[body.signatures])
+    def _apply_certificate(self, ballot: Ballot, op: BallotOperation, body: Certify) -> Refusal | Decision:
+        record = op.parts[body.record]
+        round, signatures = unpack_signatures(op.parts[body.signatures])
         if round != body.round:
             return Refusal("certify-round", "the certificate's signatures belong to another round than it says.")
         judge = check_opened_result if body.turn else Ballot.judge_certificate
-        refusal = judge(ballot, body, record, signatures, paper.deps)
+        refusal = judge(ballot, body, record, signatures, op.deps)
         if refusal is not None:
             return refusal
-        certified = VerifiedDecision(paper.id, record, round, tuple(signatures), body.turn, paper.time)
+        certified = VerifiedDecision(op.id, record, round, tuple(signatures), body.turn, op.time)
         ballot.add_certificate(body.instance, certified)
         self.results += 1
         self.running.pop(ballot.id, None)
         outcome, effect = get_ballot_outcome(ballot, certified), ballot.effect(certified)
-        # a member who left and returned holds the office under the new membership
+        # A member who left and returned holds the office under the new membership.
         if ballot.comings is not None and isinstance(effect, Office):
-            effect = Office(effect.office, ballot.comings.present(effect.members, self._ask.link(paper.epoch)))
+            effect = Office(effect.office, ballot.comings.present(effect.members, self._ask.link(op.epoch)))
         decision = Decision(ballot.id, ballot.epoch, digest(record), effect, ballot.body.committee, outcome)
         if not isinstance(ballot, ItemBallot):
             return decision

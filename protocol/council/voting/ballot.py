@@ -102,7 +102,7 @@ class Ballot(BallotRoll):
         self.heeding: dict[bytes, bytes] = {}
         """The operation in which a teller agrees to close the ballot as soon as everyone has voted -> the teller."""
         self.lasts = 0
-        """The time for which the ballot is open, by its opener's clock, ms."""
+        """How long the ballot is open, by its opener's clock, ms."""
         self.opened: dict[bytes, object] = {}
         """A vote in a hidden ballot -> the choice that a teller opened and that matches the vote's commitment."""
         self.serving: Callable[[], Set[bytes]] = lambda: frozenset(self.tellers)
@@ -113,7 +113,7 @@ class Ballot(BallotRoll):
         self._declines: dict[bytes, tuple[bytes, str]] = {}  # operation -> (teller, rule)
         self._receipts: dict[bytes, tuple[bytes, list[bytes]]] = {}  # operation -> (teller, votes that it confirms)
         self._revisions: dict[tuple[bytes, int], set[bytes]] = {}  # kept votes, by voter and revision
-        # all votes, also those no longer kept, because a close that lists one refers to it for ever
+        # This includes votes that the log no longer keeps, because a close that lists one refers to it permanently.
         self._all_casts: dict[bytes, CastVote] = {}
         self._counted: dict[tuple[int, bytes], list[CastVote]] = {}
         self._records: dict[tuple[int, bytes, bytes], bytes] = {}
@@ -127,15 +127,15 @@ class Ballot(BallotRoll):
         number: the index of the attempt, from 0.
         deadline: when voting ends for this attempt, ms.
         """
-        order, first = order_proposers(sha256(self.id + number.to_bytes(8, "big")).digest(), self.tellers)
-        outlook = AgreementContext(
-            order, self.profile.f, self.profile.q, first, partial(self._is_precommit_signed, number)
+        order, first_proposer = order_proposers(sha256(self.id + number.to_bytes(8, "big")).digest(), self.tellers)
+        context = AgreementContext(
+            order, self.profile.f, self.profile.q, first_proposer, partial(self._is_precommit_signed, number)
         )
         lasting = self.charter.lasting and not self.endorsing  # in an endorsement, silence would count as a no
         return CloseAttempt(
             number,
             deadline,
-            Agreement(outlook),
+            Agreement(context),
             self.charter.durations,
             secret=self.secret,
             lasting=lasting,
@@ -234,7 +234,8 @@ class Ballot(BallotRoll):
         `opener` is the member who opened it, before anyone else voted. `council` is more than half of its voters.
         """
         return find_withdrawer(
-            [one for one in self.withdrawals.values() if one.first or one.who in self.roll], len(self.roll)
+            [request for request in self.withdrawals.values() if request.first or request.who in self.roll],
+            len(self.roll),
         )
 
     def withdrawn(self) -> bool:
@@ -246,12 +247,14 @@ class Ballot(BallotRoll):
         if not self.withdrawals:
             return False
         if self.final is None:
-            said, votes = self.withdrawals.values(), self.votes
-            return votes is not None and is_left_sealed(said, self.roll, self.instances, self.profile.f, votes.quorums)
+            requests, votes = self.withdrawals.values(), self.votes
+            return votes is not None and is_left_sealed(
+                requests, self.roll, self.instances, self.profile.f, votes.quorums
+            )
         record = read_decision(self.final.record)
         instance = self.instances[record["instance"]]
-        early = [close for close in instance.closes_of(record["value"]) if instance.is_cut_short(close)]
-        return len(early) > self.profile.f and record["outcome"] != "decided"
+        early_closes = [close for close in instance.closes_of(record["value"]) if instance.is_cut_short(close)]
+        return len(early_closes) > self.profile.f and record["outcome"] != "decided"
 
     # --- operations by members ------------------------------------------------------------------
 
@@ -280,8 +283,8 @@ class Ballot(BallotRoll):
         if body.revision >= self.share:
             return Refusal("cast-revision", f"in this ballot, a vote can only be changed {self.share - 1} times.")
         earlier = self.casts.get(body.replaces or b"")
-        mine = earlier if earlier is not None and earlier.voter == voter else None
-        return judge_revision(body, mine, deps) or self.judge_choice(body)
+        replaced = earlier if earlier is not None and earlier.voter == voter else None
+        return judge_revision(body, replaced, deps) or self.judge_choice(body)
 
     def judge_choice(self, body: CastBody) -> Refusal | None:
         """Return why a vote's choice is invalid, or None.
@@ -290,9 +293,9 @@ class Ballot(BallotRoll):
         yet, so this only checks that the vote has the fields for a concealed choice, and no readable one.
         """
         secret = self.votes is not None
-        misfit = check_cast_form(body, hidden=self.body.hidden, secret=secret)
-        if misfit is not None or self.body.hidden or secret:
-            return misfit
+        form_fault = check_cast_form(body, hidden=self.body.hidden, secret=secret)
+        if form_fault is not None or self.body.hidden or secret:
+            return form_fault
         if isinstance(body.choice, str) and body.choice in self._answers:
             return None
         fault = check_choice(self.body.question, body.choice)
@@ -301,18 +304,18 @@ class Ballot(BallotRoll):
         return fault
 
     def judge_sealed(self, part: bytes) -> Refusal | None:
-        """Return why the sealed vote in an attachment (`part`) cannot be valid, or None. Its proof is only checked when
-        the votes are counted.
+        """Return why the encrypted vote in an attachment (`part`) cannot be valid, or None.
+
+        Its proof is only checked when the votes are counted.
         """
         if self.votes is None or len(part) != self.votes.size:
             return Refusal("cast-secret", "the sealed vote does not have the size of this ballot's votes.")
         return None
 
     def judge_boxes(self, part: bytes) -> Refusal | None:
-        """Return why the attachment of a hidden vote cannot be valid, or None. It has the choice in boxes, each of
-        which is sealed for one teller.
+        """Return why the attachment of a hidden vote cannot be valid, or None.
 
-        The tellers find out whether the boxes can be opened.
+        The attachment has the choice in boxes, each encrypted for one teller. Only the tellers can check their contents.
         """
         boxes = unpack_boxes(part)
         if not set(boxes) <= set(self.tellers) or any(len(box) != BOX_SIZE for box in boxes.values()):
@@ -390,30 +393,34 @@ class Ballot(BallotRoll):
 
         There is usually one. If the same device signed two of them, they contradict each other.
         """
-        mine = [cast for cast in self.casts.values() if cast.voter == voter]
-        top = max((cast.revision for cast in mine), default=0)
-        return sorted([cast for cast in mine if cast.revision == top], key=lambda cast: cast.id)
+        casts = [cast for cast in self.casts.values() if cast.voter == voter]
+        revision = max((cast.revision for cast in casts), default=0)
+        return sorted([cast for cast in casts if cast.revision == revision], key=lambda cast: cast.id)
 
     def own(self, who: Membership) -> list[CastVote]:
-        """Return a member's votes, given any of her memberships. If she left and returned, these are the votes of the
-        latest membership under which she voted.
+        """Return a member's votes, given any of her memberships.
+
+        If she left and returned, these are the votes of the latest membership under which she voted.
         """
-        every = [who] if self.comings is None else self.comings.memberships(who)
-        return next(filter(None, ([cast for cast in self.casts.values() if cast.voter == one] for one in every)), [])
+        memberships = [who] if self.comings is None else self.comings.memberships(who)
+        return next(
+            filter(None, ([cast for cast in self.casts.values() if cast.voter == member] for member in memberships)), []
+        )
 
     def equivocations(self) -> dict[tuple[bytes, int], tuple[bytes, ...]]:
         """Map `(device key, revision number)` to the ids of conflicting votes that were signed with both.
 
         An honest device signs only one vote for each revision number.
         """
-        said: dict[tuple[bytes, int], list[bytes]] = {}
+        by_revision: dict[tuple[bytes, int], list[bytes]] = {}
         for id, cast in sorted(self.casts.items()):
-            said.setdefault((cast.device, cast.revision), []).append(id)
-        return {place: tuple(ids) for place, ids in sorted(said.items()) if len(ids) > 1}
+            by_revision.setdefault((cast.device, cast.revision), []).append(id)
+        return {key: tuple(ids) for key, ids in sorted(by_revision.items()) if len(ids) > 1}
 
     def discard(self, operation: bytes) -> None:
-        """Remove a vote, a signed result or another operation of this ballot that the log no longer keeps, with
-        everything that follows from it. The operations that build on it have to be removed first.
+        """Remove an operation of this ballot that the log no longer keeps, with everything that follows from it.
+
+        The operations that build on it have to be removed first.
         """
         cast = self.casts.pop(operation, None)
         if cast is not None:
@@ -429,16 +436,16 @@ class Ballot(BallotRoll):
         if self._receipts.pop(operation, None) is not None:
             self.seen.clear()
             for teller, casts in self._receipts.values():
-                self._confirm(teller, casts)
+                self._mark_seen(teller, casts)
         if self.votes is not None:
             self.votes.discard(operation)
         if self.certificates.pop(operation, None) is not None:
             self._update_final()
         if any(instance.discard(operation) for instance in self.instances):
-            extended = list(takewhile(lambda one: isinstance(one.decided(), ExtendedBallot), self.instances))
+            extended = list(takewhile(lambda attempt: isinstance(attempt.decided(), ExtendedBallot), self.instances))
             del self.instances[len(extended) + 1 :]
-            shown = {cast for one in self.instances for close in one.closes.values() for cast in close.casts}
-            self.opened = {cast: choice for cast, choice in self.opened.items() if cast in shown}
+            listed = {cast for attempt in self.instances for close in attempt.closes.values() for cast in close.casts}
+            self.opened = {cast: choice for cast, choice in self.opened.items() if cast in listed}
 
     # --- operations by tellers ------------------------------------------------------------------
 
@@ -466,9 +473,9 @@ class Ballot(BallotRoll):
         casts: the ids of the votes.
         """
         self._receipts[operation] = (teller, casts)
-        self._confirm(teller, casts)
+        self._mark_seen(teller, casts)
 
-    def _confirm(self, teller: bytes, casts: list[bytes]) -> None:
+    def _mark_seen(self, teller: bytes, casts: list[bytes]) -> None:
         for cast in casts:
             self.seen.setdefault(cast, set()).add(teller)
 
@@ -525,11 +532,11 @@ class Ballot(BallotRoll):
         """
         listed = self.standpoints.named(casts)
         if self.body.hidden:
-            fitting = {
+            choices = {
                 cast: choice for cast, salt, choice in openings if cast in listed and self.fits(cast, salt, choice)
             }
-            self.opened |= fitting
-            listed = frozenset(fitting)
+            self.opened |= choices
+            listed = frozenset(choices)
         close = TellerClose(operation, teller, listed, body.nonce, body.at, body.attended, frozenset(people))
         self.instances[body.instance].closes[operation] = close
 
@@ -538,12 +545,13 @@ class Ballot(BallotRoll):
 
         cast: the id of the vote.
         """
-        said = self._all_casts[cast].choice
-        return said == compute_commitment(salt, choice) and check_choice(self.body.question, choice) is None
+        commitment = self._all_casts[cast].choice
+        return commitment == compute_commitment(salt, choice) and check_choice(self.body.question, choice) is None
 
     def add_propose(self, operation: bytes, teller: bytes, body: Propose, deps: tuple[bytes, ...]) -> Refusal | None:
-        """Add a teller's proposal of which closes (lists of votes) to count, or return why it has no effect. The
-        proposal has to name one valid close each from at least a quorum of tellers.
+        """Add a teller's proposal of which closes (lists of votes) to count, or return why it has no effect.
+
+        The proposal has to name one valid close each from at least a quorum of tellers.
 
         deps: the ids of the operations on which it directly builds.
         """
@@ -563,9 +571,9 @@ class Ballot(BallotRoll):
         instance = self._find_instance(body.instance)
         refusal = NO_VOTE if instance is None else instance.vote(operation, teller, body, deps)
         if refusal is None and instance is self.current:
-            what = instance.decided()
-            if isinstance(what, ExtendedBallot):
-                self.instances.append(self.begin_instance(instance.number + 1, what.deadline))
+            outcome = instance.decided()
+            if isinstance(outcome, ExtendedBallot):
+                self.instances.append(self.begin_instance(instance.number + 1, outcome.deadline))
         return refusal
 
     def _find_instance(self, number: int) -> CloseAttempt | None:
@@ -582,16 +590,16 @@ class Ballot(BallotRoll):
         instance: the attempt to close the ballot.
         value: the hash of the agreed lists.
         """
-        place = (instance.number, value)
-        if place not in self._counted:
-            what = instance.outcome(value)
-            listed = what.casts if isinstance(what, CountedCasts) else frozenset()
+        key = (instance.number, value)
+        if key not in self._counted:
+            outcome = instance.outcome(value)
+            listed = outcome.casts if isinstance(outcome, CountedCasts) else frozenset()
             holds = None if self.votes is None else self.votes.holds
             casts = self.choose(listed, self.terms(instance, value).roll, holds)
             if self.body.hidden:
                 casts = [replace(cast, choice=self.opened[cast.id]) for cast in casts]
-            self._counted[place] = casts
-        return self._counted[place]
+            self._counted[key] = casts
+        return self._counted[key]
 
     def choose(
         self, listed: Set[bytes], asked: Mapping[Membership, Member], holds: Callable[[bytes], bool] | None
@@ -636,8 +644,8 @@ class Ballot(BallotRoll):
         if self.final is None:
             return None
         record = read_decision(self.final.record)
-        what = self.instances[record["instance"]].outcome(record["value"])
-        return what.casts if isinstance(what, CountedCasts) else None
+        outcome = self.instances[record["instance"]].outcome(record["value"])
+        return outcome.casts if isinstance(outcome, CountedCasts) else None
 
     def record(self, instance: CloseAttempt, value: bytes, turn: bytes = b"") -> bytes:
         """Return the canonical record of the result, whose bytes are the same on every node.
@@ -647,16 +655,16 @@ class Ballot(BallotRoll):
         turn: for a secret ballot, the operation by which a quorum finished opening the votes. Without it the record
             says that the votes are sealed.
         """
-        place = (instance.number, value, turn)
-        if place not in self._records:
+        key = (instance.number, value, turn)
+        if key not in self._records:
             casts = self.counted(instance, value)
             votes = self.votes.opened(turn, [cast.id for cast in casts]) if turn and self.votes is not None else None
-            what, closes = instance.outcome(value), instance.closes_of(value)
+            outcome, closes = instance.outcome(value), instance.closes_of(value)
             terms = self.terms(instance, value)
-            self._records[place] = encode_decision_record(
-                terms, instance.number, value, closes, what, casts, votes, self.count_signers(casts)
+            self._records[key] = encode_decision_record(
+                terms, instance.number, value, closes, outcome, casts, votes, self.count_signers(casts)
             )
-        return self._records[place]
+        return self._records[key]
 
     def sealed(self, instance: CloseAttempt, value: bytes) -> bool:
         """Return whether this is a secret ballot whose votes the tellers have to decrypt to get a result.
@@ -678,8 +686,8 @@ class Ballot(BallotRoll):
         """
         instance = self._find_instance(body.instance)
         # Count only the values that the record names, since a dishonest teller can propose any number of values.
-        named = [] if instance is None else [(instance, value) for value in instance.values if value in record]
-        values = [value for within, value in named if self.record(within, value) == record]
+        candidates = [] if instance is None else [(instance, value) for value in instance.values if value in record]
+        values = [value for attempt, value in candidates if self.record(attempt, value) == record]
         if instance is None or not values:
             return Refusal("certify-record", "the record does not follow from the tellers' lists of votes.")
         voters = instance.agreement.precommits.get(body.round, {}).get(values[0], {})
@@ -698,10 +706,10 @@ class Ballot(BallotRoll):
         signatures: pairs of a teller's key and its signature.
         """
         message = decision_message(record, round)
-        good = all(
+        all_valid = all(
             key in self.tellers and verify(key, DECISION_DOMAIN, message, signature) for key, signature in signatures
         )
-        return good and len(signatures) >= self.profile.q
+        return all_valid and len(signatures) >= self.profile.q
 
     def add_certificate(self, instance: int, certified: VerifiedDecision) -> None:
         """Store a result that the tellers have signed (`certified`), and drop the encrypted copies of hidden votes.
@@ -713,7 +721,7 @@ class Ballot(BallotRoll):
         self.boxes.clear()
 
     def _update_final(self) -> None:
-        last = min(self.certificates.items(), key=lambda one: (-one[1][0], one[0]), default=None)
+        last = min(self.certificates.items(), key=lambda item: (-item[1][0], item[0]), default=None)
         self.final = None if last is None else last[1][1]
 
     def choices(self, certified: VerifiedDecision) -> list[Any] | None:
@@ -731,8 +739,7 @@ class Ballot(BallotRoll):
         return None if votes is None else [decode_secret_choice(self.body.question, vote) for vote in votes]
 
     def effect(self, certified: VerifiedDecision) -> Effect | EndorsementResult | EndorsementReply | None:
-        """Return the effect (a change in the council, such as an admission) that follows from a ballot's signed result,
-        or None.
+        """Return the change in the council, such as an admission, that follows from the ballot's signed result, or None.
 
         certified: that result.
         """

@@ -35,7 +35,7 @@ class BallotKeyRegister:
         """
         if not charter.secret:
             return NO_SECRET_BALLOTS
-        if teller not in {one.key for one in link.tellers}:
+        if teller not in {other.key for other in link.tellers}:
             return Refusal("teller", "only a teller can publish a key for secret ballots.")
         self.all[operation] = (teller, verify_ballot_key(body.key + body.proof, council + teller))
         return None
@@ -48,14 +48,14 @@ class BallotKeyRegister:
         """
         if not charter.secret:
             return NO_SECRET_BALLOTS
-        found = [self.all[id] for id in body.secret if id in deps and id in self.all]
-        tellers = {teller for teller, _ in found} & {one.key for one in link.tellers}
-        if not len(tellers) == len(found) == len(body.secret):
+        keys = [self.all[id] for id in body.secret if id in deps and id in self.all]
+        tellers = {teller for teller, _ in keys} & {teller.key for teller in link.tellers}
+        if not len(tellers) == len(keys) == len(body.secret):
             return Refusal("ballot-keys", "the ballot does not name exactly one key of each teller among its deps.")
         q = charter.profile().q
-        if len(found) < q or comb(len(found), q) > MAX_QUORUMS:
+        if len(keys) < q or comb(len(keys), q) > MAX_QUORUMS:
             return Refusal("ballot-keys", "the ballot names the keys of too few tellers, or of too many.")
-        compute_quorum_keys([key for _, key in sorted(found)], q)
+        compute_quorum_keys([key for _, key in sorted(keys)], q)
         return None
 
     def named(self, body: OpenBallot) -> Mapping[bytes, bytes]:
@@ -84,8 +84,8 @@ class BallotKeyRegister:
         a teller that lost its disk can only decrypt with the keys that it has published since.
         """
         latest: dict[bytes, tuple[bool, int, bytes]] = {}
-        for place, (operation, (teller, key)) in enumerate(self.all.items()):
-            rank = (key not in self._used, place, operation)
+        for index, (operation, (teller, key)) in enumerate(self.all.items()):
+            rank = (key not in self._used, index, operation)
             if teller in tellers:
                 latest[teller] = max(rank, latest.get(teller, rank))
         return [operation for _, (_, _, operation) in sorted(latest.items())]

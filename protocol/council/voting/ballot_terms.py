@@ -106,9 +106,9 @@ class BallotTerms:
         if self.classes is not None and self.classes.by == "shares" and not self.drawn and all(self.division.values()):
             self.weights = compute_class_weights(self.classes, self.division)
         if self.endorsing:
-            # The weight that a council states for itself. The record has one for each council, even if the votes are
-            # the same.
-            self.weights = {who: Fraction(m.seat.people or 1) for who, m in self.roll.items() if m.seat is not None}
+            # A council's weight is the number of people that it reports. The record lists a weight for each council,
+            # even if they are all equal.
+            self.weights = {id: Fraction(m.seat.people or 1) for id, m in self.roll.items() if m.seat is not None}
         self.of: Counted = body.of if isinstance(body, OpenItem) else "heads"
         """What the majority of a vote in an assembly counts."""
         if self.of != "heads":
@@ -150,8 +150,8 @@ class BallotTerms:
 
         A ballot that repeats one that missed its quorum has rules of its own (`SecondCall`).
         """
-        again = isinstance(self.body, OpenItem) and self.body.again is not None
-        return self.assembly.second if again and self.assembly is not None else self.assembly
+        is_repeat = isinstance(self.body, OpenItem) and self.body.again is not None
+        return self.assembly.second if is_repeat and self.assembly is not None else self.assembly
 
     @property
     def quorum(self) -> Threshold:
@@ -163,8 +163,8 @@ class BallotTerms:
 
         People who joined after it was opened have the default number in the charter.
         """
-        usual = self.charter.shares or 0
-        return {who: Fraction(self.whole[who].shares if who in self.whole else usual) for who in self.roll}
+        default = self.charter.shares or 0
+        return {who: Fraction(self.whole[who].shares if who in self.whole else default) for who in self.roll}
 
     def quorate(self, voters: Collection[bytes]) -> bool:
         """Return whether the ballot's turnout meets its quorum, in people, voting shares or both, as the charter says.
@@ -176,19 +176,17 @@ class BallotTerms:
         # An endorsement's threshold refers to everyone asked, so it needs no separate quorum.
         if self.drawn or self.endorsing:
             return True
-        of = "heads" if self.quorum_rules is None else self.quorum_rules.of
-        if of in ("shares", "both"):
+        basis = "heads" if self.quorum_rules is None else self.quorum_rules.of
+        if basis in ("shares", "both"):
             shares = self.list_shares()
             voted = sum((shares[Membership(who)] for who in voters), Fraction(0))
             if not self.quorum.met(int(voted), int(sum(shares.values()))):
                 return False
-        return of == "shares" or self.quorum.met(len(voters), len(self.roll))
+        return basis == "shares" or self.quorum.met(len(voters), len(self.roll))
 
     @property
     def each(self) -> bool:
-        """True if the question needs a majority in every class of members, in addition to one of all voters
-        together.
-        """
+        """Whether the question needs a majority in every class of members, as well as among all voters together."""
         return (
             self.classes is not None and self.classes.by == "each" and _get_election_type(self.rule) is QuestionElection
         )
@@ -204,8 +202,8 @@ class BallotTerms:
         if self.assembly is not None:
             return self.assembly.vote // 2
         if self.endorsing and self.charter.endorsement is not None:
-            again = self.charter.check.stay if self.again and self.charter.check is not None else 0
-            return max(self.charter.endorsement.notice, again)
+            stay_period = self.charter.check.stay if self.again and self.charter.check is not None else 0
+            return max(self.charter.endorsement.notice, stay_period)
         return get_notice_period(read_effect(self.body.effect), self.charter)
 
     def weight(self, voter: Membership) -> Fraction:
@@ -294,8 +292,8 @@ def get_notice_period(effect: object, charter: Charter) -> int:
 _ELECTION_TYPES: Final = (RankedElection, ApprovalElection, ScoreElection, Pool)
 
 
-def _is_majority(sort: str, a: int, b: int) -> bool:
-    return a * 2 > b or (a * 2 == b and sort == "more_than")
+def _is_majority(comparison: str, a: int, b: int) -> bool:
+    return a * 2 > b or (a * 2 == b and comparison == "more_than")
 
 
 def check_opening(
@@ -319,19 +317,19 @@ def check_opening(
         return Refusal(
             "ballot-committee", "a committee's decisions cannot change the council. Open the ballot without an effect."
         )
-    takes = _get_election_type(find_rule(body.question.rule))
-    fault = _check_effect(body, takes, whole)
+    election_type = _get_election_type(find_rule(body.question.rule))
+    fault = _check_effect(body, election_type, whole)
     if fault is not None:
         return fault
-    weighed = [membership for membership, _, _ in body.weights]
-    if len(set(weighed)) != len(weighed) or not set(weighed) <= roll.keys():
+    weighted = [membership for membership, _, _ in body.weights]
+    if len(set(weighted)) != len(weighted) or not set(weighted) <= roll.keys():
         return Refusal(
             "ballot-weights", "the ballot sets a weight for someone twice, or for someone who is not a member."
         )
-    fault = _check_division(body, takes, roll, _get_charter_classes(charter, voters), in_turn=charter.in_turn)
+    fault = _check_division(body, election_type, roll, _get_charter_classes(charter, voters), in_turn=charter.in_turn)
     if fault is not None:
         return fault
-    if takes is Pool and (body.hidden or body.weights or body.classes is not None):
+    if election_type is Pool and (body.hidden or body.weights or body.classes is not None):
         return Refusal("ballot-lot", "this ballot draws lots, so there are no votes to hide or to weigh.")
     if not compute_cast_limit(len(roll), body.hidden):
         return Refusal(
@@ -365,7 +363,7 @@ def _check_secret(
     return None
 
 
-def _check_effect(body: OpenBallot, takes: type | None, roll: Mapping[Membership, Member]) -> Refusal | None:
+def _check_effect(body: OpenBallot, election_type: type | None, roll: Mapping[Membership, Member]) -> Refusal | None:
     if body.effect is None:
         return None
     effect = read_effect(body.effect)
@@ -374,10 +372,10 @@ def _check_effect(body: OpenBallot, takes: type | None, roll: Mapping[Membership
     if isinstance(effect, Mandated | ElectDelegates) and effect.since > body.deadline:
         return Refusal("ballot-mandate", "the mandate would begin after the end of the ballot.")
     if isinstance(effect, Elect):
-        return _check_election(effect, body, takes, roll)
+        return _check_election(effect, body, election_type, roll)
     if isinstance(effect, ElectDelegates):
-        return _check_delegates(effect, body, takes)
-    if takes is not QuestionElection:
+        return _check_delegates(effect, body, election_type)
+    if election_type is not QuestionElection:
         return Refusal("ballot-effect", "only a yes-or-no question can have this effect.")
     if "threshold" in body.question.settings and not _is_majority(*body.question.settings["threshold"]):
         return Refusal("ballot-effect", "a ballot with an effect needs more than half. This threshold is too low.")
@@ -385,10 +383,10 @@ def _check_effect(body: OpenBallot, takes: type | None, roll: Mapping[Membership
 
 
 def _check_election(
-    effect: Elect, body: OpenBallot, takes: type | None, roll: Mapping[Membership, Member]
+    effect: Elect, body: OpenBallot, election_type: type | None, roll: Mapping[Membership, Member]
 ) -> Refusal | None:
     people = [membership for membership in effect.candidates if membership is not None]
-    if takes not in _ELECTION_TYPES or len(effect.candidates) != len(body.question.options):
+    if election_type not in _ELECTION_TYPES or len(effect.candidates) != len(body.question.options):
         return Refusal(
             "ballot-election", "an election needs a counting rule for several options, and a candidate for each option."
         )
@@ -399,9 +397,9 @@ def _check_election(
     return None
 
 
-def _check_delegates(effect: ElectDelegates, body: OpenBallot, takes: type | None) -> Refusal | None:
-    persons = [one.person for one in effect.candidates if one is not None]
-    if takes not in _ELECTION_TYPES or len(effect.candidates) != len(body.question.options):
+def _check_delegates(effect: ElectDelegates, body: OpenBallot, election_type: type | None) -> Refusal | None:
+    persons = [delegate.person for delegate in effect.candidates if delegate is not None]
+    if election_type not in _ELECTION_TYPES or len(effect.candidates) != len(body.question.options):
         return Refusal(
             "ballot-election", "an election needs a counting rule for several options, and a candidate for each option."
         )
@@ -411,11 +409,16 @@ def _check_delegates(effect: ElectDelegates, body: OpenBallot, takes: type | Non
 
 
 def _check_division(
-    body: OpenBallot, takes: type | None, roll: Mapping[Membership, Member], ruled: Classes | None, *, in_turn: bool
+    body: OpenBallot,
+    election_type: type | None,
+    roll: Mapping[Membership, Member],
+    charter_classes: Classes | None,
+    *,
+    in_turn: bool,
 ) -> Refusal | None:
     classes = body.classes
     if classes is not None:
-        if ruled is not None:
+        if charter_classes is not None:
             return Refusal(
                 "ballot-classes", "the charter already divides the members into classes, so a ballot cannot."
             )
@@ -423,14 +426,14 @@ def _check_division(
             check_classes(classes)
         except Malformed as fault:
             return Refusal("ballot-classes", fault.message)
-        if classes.by == "each" and takes is not QuestionElection:
+        if classes.by == "each" and election_type is not QuestionElection:
             return Refusal("ballot-classes", "only a yes-or-no question can require a majority in each class.")
-    divided = ruled or classes
-    if divided is None or takes is Pool:
+    effective = charter_classes or classes
+    if effective is None or election_type is Pool:
         return None
     if body.weights:
         return Refusal("ballot-weights", "the members vote by class, so single members cannot have weights.")
-    empty = [name for name, members in divide_roll(divided, roll).items() if not members]
-    if empty and not (in_turn and divided.by == "each"):  # under newer rules a class without members has no say
+    empty = [name for name, members in divide_roll(effective, roll).items() if not members]
+    if empty and not (in_turn and effective.by == "each"):  # under newer rules a class without members has no say
         return Refusal("ballot-classes", f"no member is in the class {empty[0]!r}. Choose other classes.")
     return None

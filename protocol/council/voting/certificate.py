@@ -48,9 +48,9 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class CertificateFindings:
-    """The findings of checking a certificate, the file that proves a ballot's result, in sentences: the facts that it
-    proved, and those that it could not prove.
+    """The result of checking a certificate (the file that proves a ballot's result).
 
+    proved, unproved: sentences that state what the check did and did not prove.
     refusal: why the check fails, or None.
     """
 
@@ -74,29 +74,29 @@ def build_certificate(
     record = read_decision(certified.record)
     instance = ballot.instances[record["instance"]]
     terms = ballot.terms(instance, record["value"])
-    roll = closes = counted = devices = votes = keys = turns = back = None
+    roll = closes = counted = devices = votes = keys = turns = returned = None
     proxies = ballot.proxies.all.keys() if isinstance(ballot, ItemBallot) else set[bytes]()
     listed: list[bytes] = []
     if casts and ballot.secret:
         keys = [load(id).bare().encode() for id in ballot.body.secret]
     if certified.turn and ballot.votes is not None:
-        counts = ballot.counted(instance, record["value"])
-        votes = ballot.votes.opened(certified.turn, [cast.id for cast in counts])
+        counted_votes = ballot.counted(instance, record["value"])
+        votes = ballot.votes.opened(certified.turn, [cast.id for cast in counted_votes])
         if casts:
-            said = [turn.id for turn in ballot.votes.chain(certified.turn)]
-            turns = [load(id).bare().encode() for id in reversed(said)]
+            turn_ids = [turn.id for turn in ballot.votes.chain(certified.turn)]
+            turns = [load(id).bare().encode() for id in reversed(turn_ids)]
     if casts and not any(member.seat is not None for member in ballot.whole.values()):
         # The votes of seats are proven by their own councils' epochs, which are not in this file.
         roll = msgspec.convert([member.data() for _, member in sorted(ballot.whole.items())], list[RollRow])
-        closed = [load(id) for id in instance.values[record["value"]]]
-        closes = [envelope.bare().encode() for envelope in closed]
+        close_envelopes = [load(id) for id in instance.values[record["value"]]]
+        closes = [envelope.bare().encode() for envelope in close_envelopes]
         # Include revised votes and those that dishonest tellers opened wrongly, so that a recount shows that none is
         # missing.
-        what = instance.outcome(record["value"])
-        listed = sorted(list_supported_casts(ballot, closed)) if isinstance(what, CountedCasts) else []
+        outcome = instance.outcome(record["value"])
+        listed = sorted(list_supported_casts(ballot, close_envelopes)) if isinstance(outcome, CountedCasts) else []
         counted = [load(cast).bare().encode() for cast in listed if cast not in proxies]
         devices = _list_later_devices(ballot, terms, listed, load)
-        back = ballot.returned(listed) or None
+        returned = ballot.returned(listed) or None
     return Certificate(
         1,
         CERTIFICATE_FORMAT,
@@ -114,8 +114,10 @@ def build_certificate(
         votes,
         keys,
         turns,
-        back,
-        None if ballot.charter.shares is None else [(who, one.shares) for who, one in sorted(ballot.whole.items())],
+        returned,
+        None
+        if ballot.charter.shares is None
+        else [(who, member.shares) for who, member in sorted(ballot.whole.items())],
         build_evidence(ballot, load, proxies & set(listed) if casts else None)
         if isinstance(ballot, ItemBallot)
         else None,
@@ -129,17 +131,17 @@ def _list_later_devices(
     signers = add_members_without_vote(ballot.whole, terms.roll)
     for id in casts:
         cast = ballot.cast(id)
-        asked = ballot.electorate is None or ballot.electorate.place(Membership(cast.voter)) in signers
+        is_asked = ballot.electorate is None or ballot.electorate.place(Membership(cast.voter)) in signers
         member = ballot.whole.get(Membership(cast.voter))
-        if asked and (member is None or cast.device not in member.devices):
+        if is_asked and (member is None or cast.device not in member.devices):
             enrolments[cast.device, cast.voter] = ballot.find_enrolment(id)
-    out: list[tuple[bytes, bytes, bytes | None]] = []
+    devices: list[tuple[bytes, bytes, bytes | None]] = []
     for (device, voter), enrolment in sorted(enrolments.items()):
         grants = [] if enrolment is None else [load(enrolment)]
         member = signers.get(Membership(voter))
-        good = [grant for grant in grants if member is not None and is_enrolment_of(grant, device, member)]
-        out.append((device, voter, good[0].bare().encode() if good else None))
-    return out
+        valid = [grant for grant in grants if member is not None and is_enrolment_of(grant, device, member)]
+        devices.append((device, voter, valid[0].bare().encode() if valid else None))
+    return devices
 
 
 # --- verifying --------------------------------------------------------------------------------
@@ -160,9 +162,9 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
     fields = certificate.fields()
     profile = str(certificate.charter.get("tellers"))
     if profile not in TELLER_PROFILES:
-        words = f"the certificate's charter needs rules that this program does not support ({charter}). Install the latest version."
-        return CertificateFindings((), (), Refusal("certificate-rules", words))
-    refusal = _check_pinned(certificate, profile, fields) or _check_signatures(certificate, TELLER_PROFILES[profile])
+        message = f"the certificate's charter needs rules that this program does not support ({charter}). Install the latest version."
+        return CertificateFindings((), (), Refusal("certificate-rules", message))
+    refusal = _check_digests(certificate, profile, fields) or _check_signatures(certificate, TELLER_PROFILES[profile])
     if refusal is None and known is not None and known != frozenset(certificate.tellers):
         refusal = Refusal("certificate-tellers", "the counting computers are not those whose keys you gave.")
     opening = decode_envelope(certificate.opening)
@@ -177,9 +179,9 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         refusal = Refusal("certificate-opening", "the ballot in the certificate is not the one that was decided.")
     if refusal is not None:
         return CertificateFindings((), (), refusal)
-    good = len(certificate.signatures)
-    several = f"{good} of the {len(certificate.tellers)} counting computers"
-    proved = [f"{'The counting computer' if len(certificate.tellers) == 1 else several} signed this result."]
+    signature_count = len(certificate.signatures)
+    signers = f"{signature_count} of the {len(certificate.tellers)} counting computers"
+    proved = [f"{'The counting computer' if len(certificate.tellers) == 1 else signers} signed this result."]
     if "committee" in fields:
         name, remit = fields["committee"]
         proved.append(f"The committee '{name}' decided this, not the council. Its remit: {' '.join(remit.split())}")
@@ -191,10 +193,10 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         proved.append(
             f"The {len(certificate.votes)} votes in the file are those that were opened together, without names."
         )
-    whose = "That the computers that signed this result belong to this council. Ask a member whom you trust."
+    tellers_caveat = "That the computers that signed this result belong to this council. Ask a member whom you trust."
     if isinstance(charter, UnknownRules):
-        unknown = f"That the votes add up to this result: they follow rules that this program does not support ({charter}). Install the latest version to count them again."
-        return CertificateFindings(tuple(proved), (*([whose] if known is None else []), unknown))
+        rules_caveat = f"That the votes add up to this result: they follow rules that this program does not support ({charter}). Install the latest version to count them again."
+        return CertificateFindings(tuple(proved), (*([tellers_caveat] if known is None else []), rules_caveat))
     assert isinstance(body, OpenBallot)
     if isinstance(body, OpenItem) is (certificate.assembly is None):
         refusal = Refusal(
@@ -203,16 +205,16 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         return CertificateFindings((), (), refusal)
     unproved: list[str] = []
     if isinstance(body, OpenItem) and certificate.assembly is not None:
-        announced = check_evidence(certificate.assembly, opening, body, charter, certificate.tellers)
-        if isinstance(announced, Refusal):
-            return CertificateFindings((), (), announced)
-        proved += announced.proved
-        unproved += announced.unproved
+        findings = check_evidence(certificate.assembly, opening, body, charter, certificate.tellers)
+        if isinstance(findings, Refusal):
+            return CertificateFindings((), (), findings)
+        proved += findings.proved
+        unproved += findings.unproved
     if known is None:
-        unproved.append(whose)
+        unproved.append(tellers_caveat)
     # Earlier versions left the keys out if nothing was opened. Without them no one can tell which votes are valid.
-    keyless = bool(body.secret) and certificate.keys is None and "votes" not in fields
-    if certificate.casts is None or certificate.closes is None or certificate.roll is None or keyless:
+    lacks_keys = bool(body.secret) and certificate.keys is None and "votes" not in fields
+    if certificate.casts is None or certificate.closes is None or certificate.roll is None or lacks_keys:
         unproved.append("That the votes add up to this result, because they are not in the file.")
         return CertificateFindings(tuple(proved), tuple(unproved))
     refusal = count_again(certificate, charter, body, opening)
@@ -234,15 +236,15 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
     if certificate.voters is not None:
         asked = f"{fields['people']} of the {len(certificate.roll)} members"
         unproved.append(f"That this vote was for {asked}, and for no one else: the council's log shows why.")
-    given = sum(1 for _, _, grant in certificate.devices or [] if grant is None)
-    if given:
+    rekeyed_count = sum(1 for _, _, grant in certificate.devices or [] if grant is None)
+    if rekeyed_count:
         unproved.append(
-            f"That {given} of the keys belong to their voters: the council gave these people new keys, as its log shows."
+            f"That {rekeyed_count} of the keys belong to their voters: the council gave these people new keys, as its log shows."
         )
     return CertificateFindings(tuple(proved), tuple(unproved))
 
 
-def _check_pinned(certificate: Certificate, profile: str, result: dict[str, Any]) -> Refusal | None:
+def _check_digests(certificate: Certificate, profile: str, result: dict[str, Any]) -> Refusal | None:
     """Return why a certificate file does not match the signed result in it, or None.
 
     Its tellers, charter, voters and shares must be those that the result names.
@@ -253,11 +255,11 @@ def _check_pinned(certificate: Certificate, profile: str, result: dict[str, Any]
         return Refusal("certificate-tellers", "the counting computers in the file are not those in the decision.")
     if digest(encode(certificate.charter)) != result["charter"]:
         return Refusal("certificate-charter", "the vote was held under other rules than those in the file.")
-    named = None if certificate.voters is None else compute_voters_digest(certificate.voters)
-    if named != result.get("voters"):
+    voters_digest = None if certificate.voters is None else compute_voters_digest(certificate.voters)
+    if voters_digest != result.get("voters"):
         return Refusal("certificate-voters", "the voters in the file are not those in the decision.")
-    held = None if certificate.shares is None else digest(encode(convert_tuples(certificate.shares)))
-    if held != result.get("shares", [None])[0]:
+    shares_digest = None if certificate.shares is None else digest(encode(convert_tuples(certificate.shares)))
+    if shares_digest != result.get("shares", [None])[0]:
         return Refusal("certificate-shares", "the members' shares in the file are not those in the decision.")
     if result["outcome"] in ("extended", "sealed"):
         return Refusal("certificate-extended", "the vote was only extended, so nothing is decided yet.")

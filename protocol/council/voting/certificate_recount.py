@@ -41,41 +41,41 @@ def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, op
         return Refusal("certificate-roll", "the roll in the certificate is not the one that was voted on.")
     if fields["instance"] > charter.durations.extensions:
         return Refusal("certificate-instance", "the ballot was extended more often than its rules allow.")
-    whole = _build_roll(certificate.roll or [], dict(certificate.shares or ()))
-    named = frozenset(map(Membership, certificate.voters or ()))
+    full_roll = _build_roll(certificate.roll or [], dict(certificate.shares or ()))
+    listed_voters = frozenset(map(Membership, certificate.voters or ()))
     # Under newer rules the closes list the people who were admitted or left, but not whom a committee's ballot asked.
-    part = certificate.voters is not None and (body.committee is not None or not charter.prompt)
-    voters = named if part else None
-    if check_opening(body, whole, charter, voters or None) is not None:
+    is_subset = certificate.voters is not None and (body.committee is not None or not charter.prompt)
+    voters = listed_voters if is_subset else None
+    if check_opening(body, full_roll, charter, voters or None) is not None:
         return Refusal("certificate-opening", "the ballot in the certificate breaks the rules for ballots.")
     tellers = tuple(Teller(key, key) for key in certificate.tellers)
     opener = Membership(b"")
-    terms = (body, fields["epoch"], charter, whole, tellers, voters)
+    terms = (body, fields["epoch"], charter, full_roll, tellers, voters)
     _, remit = fields.get("committee", ("", ""))
-    tied = (certificate.keys or [], fields["council"], body.secret, certificate.tellers)
-    keys = read_ballot_keys(*tied) if body.secret else None
-    place = (opening.operation.id, fields["council"], opener)
+    key_args = (certificate.keys or [], fields["council"], body.secret, certificate.tellers)
+    keys = read_ballot_keys(*key_args) if body.secret else None
+    identity = (opening.operation.id, fields["council"], opener)
     ballot = (
-        ItemBallot(Proxies(), *place, *terms, keys=keys)
+        ItemBallot(Proxies(), *identity, *terms, keys=keys)
         if isinstance(body, OpenItem)
-        else Ballot(*place, *terms, remit, keys=keys)
+        else Ballot(*identity, *terms, remit, keys=keys)
     )
-    roll, others = add_members_without_vote(whole, ballot.roll), frozenset[bytes]()
+    roll, later_members = add_members_without_vote(full_roll, ballot.roll), frozenset[bytes]()
     if charter.prompt:
-        others = named | {who for who, _ in certificate.back or []}
-        ballot.electorate = Electorate(0, whole, ballot.roll, _read_persons(certificate.back or []))
+        later_members = listed_voters | {who for who, _ in certificate.back or []}
+        ballot.electorate = Electorate(0, full_roll, ballot.roll, _read_persons(certificate.back or []))
     devices = {device: membership for membership, member in roll.items() for device in member.devices}
     for device, membership, grant in certificate.devices or []:
         member = roll.get(Membership(membership))
-        if member is None and membership in others and grant is None:
+        if member is None and membership in later_members and grant is None:
             devices[device] = Membership(membership)
             continue
         if member is None or (grant is not None and not is_enrolment_of(decode_envelope(grant), device, member)):
             return Refusal("certificate-device", "a device in the certificate was not enrolled by its voter.")
         devices[device] = member.membership
-    passed = set[bytes]()  # under newer rules, votes of people who were not asked, or had left, may be listed
+    skipped = set[bytes]()  # under newer rules, votes of people who were not asked, or had left, may be listed
     if isinstance(ballot, ItemBallot) and certificate.assembly is not None:
-        passed |= add_proxies(ballot, certificate.assembly.gives or [], devices)
+        skipped |= add_proxies(ballot, certificate.assembly.gives or [], devices)
     for data in certificate.casts or []:
         envelope = decode_envelope(data)
         operation, cast = envelope.operation, parse_body(envelope.operation)
@@ -83,7 +83,7 @@ def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, op
         if not isinstance(cast, CastBody) or cast.ballot != ballot.id or not operation.signed():
             return Refusal("certificate-cast", "a vote in the certificate belongs to another ballot, or is not signed.")
         if voter is None and charter.prompt:
-            passed.add(operation.id)
+            skipped.add(operation.id)
             continue
         if voter is None:
             return Refusal("certificate-device", "a vote was signed by a device that belonged to no member.")
@@ -96,31 +96,31 @@ def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, op
             ballot.add_cast(operation.id, cast, voter, operation.author, operation.time, sealed)
     while len(ballot.instances) <= fields["instance"]:
         ballot.instances.append(ballot.begin_instance(len(ballot.instances), 0))
-    refusal = _check_closes(certificate, ballot, fields, passed)
+    refusal = _check_closes(certificate, ballot, fields, skipped)
     if refusal is not None:
         return refusal
-    last = replay_turns(ballot, fields["instance"], fields["value"], certificate.turns or [])
-    if ballot.record(ballot.instances[fields["instance"]], fields["value"], last) != certificate.record:
+    last_turn = replay_turns(ballot, fields["instance"], fields["value"], certificate.turns or [])
+    if ballot.record(ballot.instances[fields["instance"]], fields["value"], last_turn) != certificate.record:
         return Refusal(
             "certificate-recount", "counting the votes again gives another result than the one that was signed."
         )
     return None
 
 
-def _read_persons(back: Iterable[tuple[bytes, bytes]]) -> Persons:
+def _read_persons(returned: Iterable[tuple[bytes, bytes]]) -> Persons:
     """Return which memberships belong to the same person, according to a ballot's certificate.
 
-    back: `(new membership, original membership)` for each voter who left the council and joined again.
+    returned: `(new membership, original membership)` for each voter who left the council and joined again.
     """
     persons = Persons()
-    for who, asked in back:
-        persons.add(Membership(asked), Membership(asked))
-        persons.add(Membership(who), Membership(asked))
+    for later, original in returned:
+        persons.add(Membership(original), Membership(original))
+        persons.add(Membership(later), Membership(original))
     return persons
 
 
 def _check_closes(
-    certificate: Certificate, ballot: Ballot, fields: dict[str, Any], passed: set[bytes]
+    certificate: Certificate, ballot: Ballot, fields: dict[str, Any], skipped: set[bytes]
 ) -> Refusal | None:
     instance = ballot.instances[fields["instance"]]
     known = ballot.list_votes() | (ballot.proxies.kept.keys() if isinstance(ballot, ItemBallot) else set())
@@ -149,9 +149,9 @@ def _check_closes(
             "the lists of votes in the certificate are not those on which the counting computers agreed.",
         )
     instance.values[fields["value"]] = tuple(sorted(ids))
-    what = instance.outcome(fields["value"])
-    counting = list_supported_casts(ballot, closes)
-    if known | passed != (counting if isinstance(what, CountedCasts) else set()):
+    outcome = instance.outcome(fields["value"])
+    supported = list_supported_casts(ballot, closes)
+    if known | skipped != (supported if isinstance(outcome, CountedCasts) else set()):
         return Refusal("certificate-missing", "the certificate does not contain exactly the votes that count.")
     return None
 
@@ -199,12 +199,14 @@ def _unpack_close(ballot: Ballot, part: bytes) -> tuple[list[bytes], list[bytes]
     Return the ids of the votes and proxy appointments, and the memberships of the people who were admitted or left
     while the ballot ran.
     """
-    casts, people, gives = unpack_lists(part, prompt=ballot.charter.prompt, proxies=isinstance(ballot, ItemBallot))
-    return [*casts, *gives], people
+    casts, people, appointments = unpack_lists(
+        part, prompt=ballot.charter.prompt, proxies=isinstance(ballot, ItemBallot)
+    )
+    return [*casts, *appointments], people
 
 
 def _list_contents(envelope: Envelope) -> dict[int, bytes]:
-    return {place: content.data for place, content in enumerate(envelope.contents) if content is not None}
+    return {index: content.data for index, content in enumerate(envelope.contents) if content is not None}
 
 
 def add_members_without_vote(

@@ -91,10 +91,10 @@ class CloseAttempt:
         value: the hash of a set of closes, which are the tellers' lists of votes.
         """
         if value not in self._outcomes:
-            f, most, closes = self.agreement.outlook.f, self.durations.extensions, self.closes_of(value)
+            f, max_extensions, closes = self.agreement.outlook.f, self.durations.extensions, self.closes_of(value)
             extension = self._get_extension(closes, f)
             self._outcomes[value] = determine_outcome(
-                closes, f, self.number, extension * 1000, most, secret=self.secret, lasting=self.lasting
+                closes, f, self.number, extension * 1000, max_extensions, secret=self.secret, lasting=self.lasting
             )
         return self._outcomes[value]
 
@@ -107,20 +107,21 @@ class CloseAttempt:
         closes: the tellers' lists of votes, each with the time at which that teller closed the ballot.
         f: how many tellers may be dishonest.
         """
-        late = sum(close.at > self.deadline + _LONGEST_BREAK for close in closes)
-        return self.durations.extension if self.short_extension is None or late > f else self.short_extension
+        late_count = sum(close.at > self.deadline + _LONGEST_BREAK for close in closes)
+        return self.durations.extension if self.short_extension is None or late_count > f else self.short_extension
 
     def propose(self, operation: bytes, teller: bytes, body: Propose, deps: tuple[bytes, ...]) -> Refusal | None:
-        """Add a teller's proposal of which closes (lists of votes) to count, or return why it has no effect. The
-        proposal has to name one valid close each from at least a quorum of tellers.
+        """Add a teller's proposal of which closes (lists of votes) to count, or return why it has no effect.
+
+        The proposal has to name one valid close each from at least a quorum of tellers.
 
         deps: the ids of the operations on which it directly builds.
         """
         closes = [self.closes.get(id) for id in body.closes]
-        makers = {close.teller for close in closes if close is not None}
+        tellers = {close.teller for close in closes if close is not None}
         if not set(body.closes) <= set(deps) or body.closes != sorted(set(body.closes)):
             return NO_CLOSE
-        if len(makers) != len(closes) or len(makers) < self.agreement.outlook.q:
+        if len(tellers) != len(closes) or len(tellers) < self.agreement.outlook.q:
             return Refusal(
                 "propose-closes", "the proposal does not name one list of votes from each teller of a quorum."
             )
@@ -142,15 +143,16 @@ class CloseAttempt:
         """
         if self.closes.keys().isdisjoint(deps):
             return NO_VOTE
-        sort: MessageType = "prevote" if isinstance(body, Prevote) else "precommit"
+        kind: MessageType = "prevote" if isinstance(body, Prevote) else "precommit"
         signature = (body.signature or b"") if isinstance(body, Precommit) else b""
         return self.agreement.add(
-            AgreementMessage(operation, teller, sort, body.round, body.value, -1, frozenset(deps), signature)
+            AgreementMessage(operation, teller, kind, body.round, body.value, -1, frozenset(deps), signature)
         )
 
     def discard(self, operation: bytes) -> bool:
-        """Remove a close (list of votes) or another message of a teller that the log no longer keeps. Return whether it
-        belonged to this attempt to close the ballot.
+        """Remove a close (list of votes) or another message of a teller that the log no longer keeps.
+
+        Return whether it belonged to this attempt to close the ballot.
         """
         if self.closes.pop(operation, None) is not None:
             return True
@@ -174,7 +176,7 @@ class CloseAttempt:
         agreement = self.agreement
         for votes in agreement.precommits.values():
             for value, voters in votes.items():
-                named = sum(1 for ids in voters.values() if not deps.isdisjoint(ids))
-                if value != NIL_VALUE and named >= agreement.outlook.q:
+                count = sum(1 for ids in voters.values() if not deps.isdisjoint(ids))
+                if value != NIL_VALUE and count >= agreement.outlook.q:
                     return isinstance(self.outcome(value), ExtendedBallot)
         return False

@@ -63,10 +63,15 @@ def get_ballot_outcome(ballot: Ballot, certified: VerifiedDecision) -> BallotOut
         choices = ballot.choices(certified) or []
         if sum(choice in _AGAINST for choice in choices) > sum(choice in _FOR for choice in choices):
             against = voters
-    unwanted = read_effect(ballot.body.effect) if against else None
+    opposed_effect = read_effect(ballot.body.effect) if against else None
     asked = frozenset(ballot.terms(instance, record["value"]).roll)
     return BallotOutcome(
-        asked, voters, unwanted, against, find_failed_election(ballot.body, record), ballot.lasts <= MAX_TEXT_PINNING
+        asked,
+        voters,
+        opposed_effect,
+        against,
+        find_failed_election(ballot.body, record),
+        ballot.lasts <= MAX_TEXT_PINNING,
     )
 
 
@@ -92,8 +97,8 @@ def find_proposed_text(ballot: Ballot) -> bytes | None:
     than `MAX_TEXT_PINNING` protects no text.
     """
     effect = read_effect(ballot.body.effect)
-    lasting = ballot.charter.in_turn and ballot.lasts <= MAX_TEXT_PINNING
-    return effect.version if lasting and isinstance(effect, Adopt) else None
+    protects_text = ballot.charter.in_turn and ballot.lasts <= MAX_TEXT_PINNING
+    return effect.version if protects_text and isinstance(effect, Adopt) else None
 
 
 def can_still_adopt(ballot: Ballot) -> bool:

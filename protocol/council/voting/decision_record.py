@@ -191,8 +191,8 @@ def encode_decision_record(
         return encode({**fields, "outcome": "extended", "deadline": what.deadline})
     if isinstance(what, LapsedBallot):
         return encode({**fields, "outcome": "lapsed"})
-    signed = len(casts) if signers is None else signers
-    if not terms.quorate([cast.voter for cast in casts]) or (terms.secret and signed < MIN_VOTES):
+    signer_count = len(casts) if signers is None else signers
+    if not terms.quorate([cast.voter for cast in casts]) or (terms.secret and signer_count < MIN_VOTES):
         return encode({**fields, "outcome": "no quorum"})
     if terms.secret:
         if votes is None:
@@ -221,21 +221,21 @@ def _count_results(terms: BallotTerms, casts: list[CastVote], seed: bytes) -> di
     seed: determines how lots are drawn.
     """
     question, people = terms.body.question, len(terms.roll)
-    even = [vote for cast in casts for vote in list_weighted_votes(cast, 1)]
-    equal = tally_votes(question, even, people, max(people, len(even)), seed)
+    unweighted = [vote for cast in casts for vote in list_weighted_votes(cast, 1)]
+    equal = tally_votes(question, unweighted, people, max(people, len(unweighted)), seed)
     if terms.each:
         return {"result": _convert_refusal(equal), "classes": _count_classes(terms, casts, seed)}
     if not terms.weights or terms.drawn:
         return {"result": _convert_refusal(equal)}
-    roll = sum((terms.weight(voter) for voter in terms.roll), Fraction(0))
+    total_weight = sum((terms.weight(voter) for voter in terms.roll), Fraction(0))
     votes = [vote for cast in casts for vote in list_weighted_votes(cast, terms.weight(Membership(cast.voter)))]
-    people = max(people, len(votes))  # a split seat votes more than once, with one weight
+    people = max(people, len(votes))  # a council that splits its weight casts several votes
     results = {
-        "result": _convert_refusal(tally_votes(question, votes, roll, people, seed)),
+        "result": _convert_refusal(tally_votes(question, votes, total_weight, people, seed)),
         "equal": _convert_refusal(equal),
     }
     if not terms.division:
-        return results  # the opening names the weights
+        return results  # the operation that opened the ballot states the weights
     # Without the roll, readers of the record could not compute the weights.
     weights = [
         [name, len(members), to_plain_data(terms.weight(min(members)))] for name, members in terms.division.items()
@@ -244,15 +244,15 @@ def _count_results(terms: BallotTerms, casts: list[CastVote], seed: bytes) -> di
 
 
 def _count_classes(terms: BallotTerms, casts: list[CastVote], seed: bytes) -> list[Any]:
-    out: list[Any] = []
+    rows: list[Any] = []
     for name, members in terms.division.items():
         if not members:
             continue
-        mine = [cast for cast in casts if cast.voter in members]
-        votes = [vote for cast in mine for vote in list_weighted_votes(cast, 1)]
+        class_casts = [cast for cast in casts if cast.voter in members]
+        votes = [vote for cast in class_casts for vote in list_weighted_votes(cast, 1)]
         result = tally_votes(terms.body.question, votes, len(members), max(len(members), len(votes)), seed)
-        out.append([name, len(members), len(mine), _convert_refusal(result)])
-    return out
+        rows.append([name, len(members), len(class_casts), _convert_refusal(result)])
+    return rows
 
 
 def is_decision_adopted(record: dict[str, Any]) -> bool:
@@ -304,28 +304,28 @@ def find_due_effect(terms: BallotTerms, record: dict[str, Any], casts: list[Cast
     effect = None if terms.body.effect is None else read_effect(terms.body.effect)
     if effect is None or not is_decision_adopted(record):
         return None
-    beside = record["equal"] if terms.stated else record["result"]
+    cross_check = record["equal"] if terms.stated else record["result"]
     if isinstance(effect, ElectDelegates):
         # The order of delegates decides who votes and who substitutes, so it has to be the same with equal weights.
-        if beside["elected"] != record["result"]["elected"]:
+        if cross_check["elected"] != record["result"]["elected"]:
             return None
         elected = [effect.candidates[option] for option in record["result"]["elected"]]
-        delegates = [one for one in elected if one is not None][:MAX_DELEGATES]
+        delegates = [delegate for delegate in elected if delegate is not None][:MAX_DELEGATES]
         return Mandated(effect.parent, delegates, effect.since, effect.until) if delegates else None
     if isinstance(effect, Elect):
-        if sorted(beside["elected"]) != sorted(record["result"]["elected"]):
+        if sorted(cross_check["elected"]) != sorted(record["result"]["elected"]):
             return None
-        named = [effect.candidates[option] for option in record["result"]["elected"]]
-        chosen = [membership for membership in named if membership is not None]
+        winners = [effect.candidates[option] for option in record["result"]["elected"]]
+        chosen = [membership for membership in winners if membership is not None]
         return Office(effect.office, chosen) if chosen else None
-    if not is_result_adopted(beside):
+    if not is_result_adopted(cross_check):
         return None
     matter = get_matter(effect)
     if matter in MAJORITY_MATTERS or (matter == "admission" and terms.profile.f == 0):
-        yes = sum(1 for cast in casts if cast.choice in _IN_FAVOUR)
+        in_favour = sum(1 for cast in casts if cast.choice in _IN_FAVOUR)
         people, needed = len(terms.roll), terms.charter.thresholds[matter].needed(len(terms.roll))
         if terms.charter.prompt and isinstance(effect, Remove):
             needed = max(compute_removal_threshold(terms.charter, people), people // 2 + 1)
-        if yes < needed:
+        if in_favour < needed:
             return None
     return effect

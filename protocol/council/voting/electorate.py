@@ -40,10 +40,10 @@ class Electorate:
 
         who: any membership of hers.
         """
-        held = self._memberships_by_person.get(self._persons.first(who))
-        if held is not None:
-            return held
-        later = (one for one in self._persons.all(who) if self._persons.since.get(one, 0) > self._number)
+        at_opening = self._memberships_by_person.get(self._persons.first(who))
+        if at_opening is not None:
+            return at_opening
+        later = (member for member in self._persons.all(who) if self._persons.since.get(member, 0) > self._number)
         return next(later, who)
 
     def memberships(self, who: Membership) -> list[Membership]:
@@ -66,12 +66,12 @@ class Electorate:
         closes: the tellers' agreed lists of votes, which contain these reports.
         f: how many tellers may be dishonest. A change counts if more than `f` tellers report it.
         """
-        told = Counter(who for close in closes for who in close.people)
-        moved = {Membership(who) for who, tellers in told.items() if tellers > f}
-        if not moved:
+        reports = Counter(who for close in closes for who in close.people)
+        changed = {Membership(who) for who, count in reports.items() if count > f}
+        if not changed:
             return self.roll
-        came = {who: self.row(who) for who in sorted(moved - self._whole.keys())}
-        return {who: member for who, member in self.roll.items() if who not in moved} | came
+        joined = {who: self.row(who) for who in sorted(changed - self._whole.keys())}
+        return {who: member for who, member in self.roll.items() if who not in changed} | joined
 
     def chosen(self, casts: Iterable[CastVote], asked: Container[Membership]) -> dict[Membership, CastVote]:
         """Return one vote for each person whom the ballot asks.

@@ -42,7 +42,7 @@ def judge_endorsement(
             "endorsement", "under this council's charter, decisions do not need the consent of the member councils."
         )
     question = build_endorsement_question(charter.endorsement)
-    plain = OpenBallot(
+    expected = OpenBallot(
         body.epoch,
         question,
         body.title,
@@ -52,7 +52,7 @@ def judge_endorsement(
         effect=body.effect,
         endorses=body.endorses,
     )
-    if body != plain:
+    if body != expected:
         return Refusal(
             "endorsement-terms",
             "an endorsement has to use the question and the rules that the charter sets, and open votes.",
@@ -93,11 +93,13 @@ def find_due_endorsement(
     """
     if "result" not in record or terms.body.endorses is None:
         return None
-    given = is_result_adopted(record["result"]) and is_result_adopted(record["equal"])
-    above = None if terms.body.effect is None else read_effect(terms.body.effect)
-    if isinstance(above, Instruct):
-        return EndorsementReply(above.parent, above.ballot, given, "" if given else _find_refusal_reason(terms, said))
-    return EndorsementResult(terms.body.endorses, terms.epoch, given)
+    is_endorsed = is_result_adopted(record["result"]) and is_result_adopted(record["equal"])
+    effect = None if terms.body.effect is None else read_effect(terms.body.effect)
+    if isinstance(effect, Instruct):
+        return EndorsementReply(
+            effect.parent, effect.ballot, is_endorsed, "" if is_endorsed else _find_refusal_reason(terms, said)
+        )
+    return EndorsementResult(terms.body.endorses, terms.epoch, is_endorsed)
 
 
 def _find_refusal_reason(terms: BallotTerms, standpoints: Iterable[Standpoint]) -> str:

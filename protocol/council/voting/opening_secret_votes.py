@@ -33,21 +33,21 @@ def add_opening_operation(
     parts: the contents of its attachments, by index.
     """
     votes = ballot.votes
-    instance = next((one for one in ballot.instances if body.value in one.values), None)
+    instance = next((attempt for attempt in ballot.instances if body.value in attempt.values), None)
     if votes is None or instance is None:
         return Refusal("unseal-value", "there are no sealed votes to open.")
-    before = body.turn if isinstance(body, SignCount) else body.after
-    if before is not None and (before not in deps or before not in votes.turns):
+    previous = body.turn if isinstance(body, SignCount) else body.after
+    if previous is not None and (previous not in deps or previous not in votes.turns):
         return Refusal("unseal-turn", "it does not name the previous turn.")
     if isinstance(body, SignCount):
         votes.add_signature(operation, body.value, teller, body.signature)
         return None
-    if before is None and not (
+    if previous is None and not (
         instance.agreement.precommitted(body.value, deps) and ballot.sealed(instance, body.value)
     ):
         return Refusal("unseal-value", "the first turn does not name a quorum of precommits for votes to open.")
-    place, said = (body.value, body.quorum, before), (parts[body.rows], parts[body.proof])
-    return votes.add_turn(operation, teller, place, said, len(ballot.counted(instance, body.value)))
+    position, shuffle = (body.value, body.quorum, previous), (parts[body.rows], parts[body.proof])
+    return votes.add_turn(operation, teller, position, shuffle, len(ballot.counted(instance, body.value)))
 
 
 def check_opened_result(
@@ -62,10 +62,10 @@ def check_opened_result(
     record, signatures: the result, and the tellers' signatures of it.
     deps: the ids of the operations on which this one directly builds.
     """
-    named = find_named_turn(ballot, body, record, signatures, deps)
-    if isinstance(named, Refusal):
-        return named
-    votes, instance, turn = named
+    lookup = find_named_turn(ballot, body, record, signatures, deps)
+    if isinstance(lookup, Refusal):
+        return lookup
+    votes, instance, turn = lookup
     casts = [cast.id for cast in ballot.counted(instance, turn.value)]
     if votes.opened(turn.id, casts) is None or ballot.record(instance, turn.value, turn.id) != record:
         return Refusal("certify-record", "the record does not follow from the votes that the tellers opened.")
@@ -87,7 +87,9 @@ def find_named_turn(
     """
     votes = ballot.votes
     turn = None if votes is None or body.turn not in deps else votes.turns.get(body.turn)
-    instance = next((one for one in ballot.instances if turn is not None and turn.value in one.values), None)
+    instance = next(
+        (attempt for attempt in ballot.instances if turn is not None and turn.value in attempt.values), None
+    )
     if votes is None or turn is None or instance is None or (instance.number, 0) != (body.instance, body.round):
         return Refusal("certify-turn", "the certificate does not name the turn by which this ballot was opened.")
     if not ballot.signed(record, 0, signatures):
@@ -110,17 +112,17 @@ def read_ballot_keys(
     named: the ids of these operations.
     tellers: the keys of the tellers that may have signed them.
     """
-    out = {}
+    keys = {}
     for data in envelopes:
         operation = decode_envelope(data).operation
-        said = parse_body(operation)
-        if isinstance(said, BallotKey) and operation.id in named and operation.author in tellers and operation.signed():
-            out[operation.author] = verify_ballot_key(said.key + said.proof, council + operation.author)
-    if len(out) != len(named):
+        body = parse_body(operation)
+        if isinstance(body, BallotKey) and operation.id in named and operation.author in tellers and operation.signed():
+            keys[operation.author] = verify_ballot_key(body.key + body.proof, council + operation.author)
+    if len(keys) != len(named):
         raise Malformed(
             "certificate-keys", "the certificate does not contain the keys with which the votes were sealed."
         )
-    return out
+    return keys
 
 
 def replay_turns(ballot: Ballot, instance: int, value: bytes, envelopes: Sequence[bytes]) -> bytes:
@@ -134,17 +136,17 @@ def replay_turns(ballot: Ballot, instance: int, value: bytes, envelopes: Sequenc
     envelopes: the operations with the turns, in order.
     """
     last = b""
-    casts = len(ballot.counted(ballot.instances[instance], value))
+    cast_count = len(ballot.counted(ballot.instances[instance], value))
     for data in envelopes:
         envelope = decode_envelope(data)
         operation, turn = envelope.operation, parse_body(envelope.operation)
-        parts = {place: content.data for place, content in enumerate(envelope.contents) if content is not None}
+        parts = {position: content.data for position, content in enumerate(envelope.contents) if content is not None}
         if ballot.votes is None or not isinstance(turn, Unseal) or turn.value != value or not operation.signed():
             raise Malformed(
                 "certificate-turn", "the certificate contains a step that did not help to open this ballot."
             )
-        place, said = (value, turn.quorum, turn.after), (parts[turn.rows], parts[turn.proof])
-        fault = ballot.votes.add_turn(operation.id, operation.author, place, said, casts)
+        index, shuffle = (value, turn.quorum, turn.after), (parts[turn.rows], parts[turn.proof])
+        fault = ballot.votes.add_turn(operation.id, operation.author, index, shuffle, cast_count)
         if fault is not None:
             raise Malformed(fault.rule, fault.message)
         last = operation.id

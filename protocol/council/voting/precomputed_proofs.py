@@ -28,17 +28,17 @@ def find_unproven_votes(ballot: Ballot, instance: CloseAttempt, value: bytes) ->
     instance: the tellers' attempt to end the ballot and agree on which votes arrived in time.
     value: the hash of the tellers' lists of votes on which they agreed.
     """
-    what = instance.outcome(value)
-    if ballot.votes is None or not isinstance(what, CountedCasts):
+    outcome = instance.outcome(value)
+    if ballot.votes is None or not isinstance(outcome, CountedCasts):
         return None
-    checked, asked = ballot.votes.checked, []
+    checked, needed = ballot.votes.checked, []
 
-    def holds(cast: bytes) -> bool:
-        asked.append(cast)
+    def is_valid(cast: bytes) -> bool:
+        needed.append(cast)
         return checked.get(cast, True)  # if a vote turns out to be invalid, the voter's next one is checked after that
 
-    ballot.choose(what.casts, ballot.terms(instance, value).roll, holds)
-    return ballot.votes.unproven(asked)
+    ballot.choose(outcome.casts, ballot.terms(instance, value).roll, is_valid)
+    return ballot.votes.unproven(needed)
 
 
 def find_needed_proof(ballots: Mapping[bytes, Ballot], envelope: Envelope) -> DeferredWork | None:
@@ -66,22 +66,22 @@ def _find_needed_proof(ballots: Mapping[bytes, Ballot], envelope: Envelope) -> D
     if ballot is None or ballot.votes is None:
         return None
     if isinstance(body, Certify):
-        parts = {place: part.data for place, part in enumerate(envelope.contents) if part is not None and not part.salt}
+        parts = {index: part.data for index, part in enumerate(envelope.contents) if part is not None and not part.salt}
         record, (_, signatures) = parts[body.record], unpack_signatures(parts[body.signatures])
         if body.turn:
-            named = find_named_turn(ballot, body, record, signatures, operation.deps)
-            if isinstance(named, Refusal):
+            lookup = find_named_turn(ballot, body, record, signatures, operation.deps)
+            if isinstance(lookup, Refusal):
                 return None
-            votes, instance, turn = named
+            votes, instance, turn = lookup
             work = find_unproven_votes(ballot, instance, turn.value)
             return work or votes.unopened(turn.id, [cast.id for cast in ballot.counted(instance, turn.value)])
         values = [value for instance in ballot.instances for value in instance.values if value in record]
     else:
         values = [body.value] if operation.author in ballot.counting else []
-    works = [
+    jobs = [
         find_unproven_votes(ballot, instance, v)
         for instance in ballot.instances
         for v in values
         if v in instance.values
     ]
-    return next(filter(None, works), None)
+    return next(filter(None, jobs), None)

@@ -25,8 +25,8 @@ class RollChanges(Electorate):
         self, *known: Any, link: Callable[[int], BranchEpoch], welcome: Callable[[Member, BranchEpoch], bool]
     ) -> None:
         super().__init__(*known)
-        self._link, self._welcome = link, welcome
-        self._seen: tuple[object, Mapping[Membership, Member]] = (None, self.roll)
+        self._link, self._may_vote = link, welcome
+        self._cached_voters: tuple[object, Mapping[Membership, Member]] = (None, self.roll)
 
     def row(self, who: Membership) -> Member:
         """Return a member's entry in the list of members, as of the epoch (a numbered, signed state of the council)
@@ -59,8 +59,8 @@ class RollChanges(Electorate):
 
         members: the council's present members.
         """
-        here = {self._persons.first(member) for member in members}
-        return {member for member in self.roll if self._persons.first(member) not in here}
+        current = {self._persons.first(member) for member in members}
+        return {member for member in self.roll if self._persons.first(member) not in current}
 
     def fits(self, people: Iterable[Membership], link: BranchEpoch) -> bool:
         """Return whether each of `people` had joined or left the council during the ballot, as of the epoch `link`.
@@ -81,7 +81,7 @@ class RollChanges(Electorate):
         return self._persons.first(member) not in self._memberships_by_person
 
     def _may_join(self, member: Membership) -> bool:
-        return self._welcome(self.row(member), self._link(self._persons.since[member]))
+        return self._may_vote(self.row(member), self._link(self._persons.since[member]))
 
     def present(self, people: Iterable[bytes], link: BranchEpoch) -> list[bytes]:
         """Translate the membership ids `people` to those that the same people have in the signed council state `link`.
@@ -89,8 +89,8 @@ class RollChanges(Electorate):
         A person gets a new id by leaving and joining again. The ids of people who are not members in `link` stay
         unchanged. Duplicates are removed.
         """
-        here = {self._persons.first(member): member for member in link.members}
-        return list(dict.fromkeys(here.get(self._persons.first(Membership(who)), who) for who in people))
+        current = {self._persons.first(member): member for member in link.members}
+        return list(dict.fromkeys(current.get(self._persons.first(Membership(who)), who) for who in people))
 
     def now(self, begun: int | None) -> Mapping[Membership, Member]:
         """Return the members who would be a ballot's eligible voters if it ended now, by their current membership.
@@ -98,12 +98,12 @@ class RollChanges(Electorate):
         begun: the epoch (a numbered, signed state of the council) on which the ballot began, or None if it has not.
         """
         latest = self._link(-1)
-        if self._seen[0] != (latest.number, begun):
-            came = self.came(latest.members if begun is None else self._link(begun).members)
-            asked = {self._persons.first(who) for who in (*self.roll, *came)}
-            here = {who: member for who, member in latest.members.items() if self._persons.first(who) in asked}
-            self._seen = (latest.number, begun), here
-        return self._seen[1]
+        if self._cached_voters[0] != (latest.number, begun):
+            joined = self.came(latest.members if begun is None else self._link(begun).members)
+            asked = {self._persons.first(who) for who in (*self.roll, *joined)}
+            voters = {who: member for who, member in latest.members.items() if self._persons.first(who) in asked}
+            self._cached_voters = (latest.number, begun), voters
+        return self._cached_voters[1]
 
     def shown(self, asked: Mapping[Membership, Member]) -> Mapping[Membership, Member]:
         """Return a ballot's voters keyed by the latest membership of each, which is new if she left and joined again.
@@ -111,6 +111,9 @@ class RollChanges(Electorate):
         asked: the voters, keyed by the memberships under which the ballot lists them.
         """
         latest = self._link(-1).number
-        if self._seen[0] != (latest, id(asked)):
-            self._seen = (latest, id(asked)), {self._persons.all(who)[-1]: member for who, member in asked.items()}
-        return self._seen[1]
+        if self._cached_voters[0] != (latest, id(asked)):
+            self._cached_voters = (
+                (latest, id(asked)),
+                {self._persons.all(who)[-1]: member for who, member in asked.items()},
+            )
+        return self._cached_voters[1]

@@ -44,8 +44,8 @@ def unpack_lists(part: bytes, *, prompt: bool, proxies: bool = False) -> tuple[l
     value = decode(part, MAX_PARTS)
     if type(value) is not list or len(value) != 2 + proxies:
         raise Malformed("casts", "the part does not consist of a list of votes and one of people.")
-    casts, people, *given = [_check_ids(ids) for ids in value]
-    return casts, people, given[0] if given else []
+    casts, people, *rest = [_check_ids(ids) for ids in value]
+    return casts, people, rest[0] if rest else []
 
 
 def unpack_openings(part: bytes) -> list[tuple[bytes, bytes, Any]]:
@@ -57,11 +57,11 @@ def unpack_openings(part: bytes) -> list[tuple[bytes, bytes, Any]]:
     part: the attachment of `teller.close` that contains the list.
     """
     value = decode(part, MAX_PARTS)
-    out: list[tuple[bytes, bytes, Any]] = []
+    openings: list[tuple[bytes, bytes, Any]] = []
     for item in value if type(value) is list else [value]:
         if type(item) is not list or len(item) != 3 or type(item[0]) is not bytes or type(item[1]) is not bytes:
             raise Malformed("openings", "an opening is not a cast, a salt and a choice.")
-        if len(item[1]) != SALT_SIZE or (out and item[0] <= out[-1][0]):
+        if len(item[1]) != SALT_SIZE or (openings and item[0] <= openings[-1][0]):
             raise Malformed("openings", "the openings are not sorted, or a salt is of another length.")
-        out.append((item[0], item[1], item[2]))
-    return out
+        openings.append((item[0], item[1], item[2]))
+    return openings

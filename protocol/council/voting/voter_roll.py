@@ -43,9 +43,9 @@ class BallotRoll(BallotTerms):
         """The certificate that ends the ballot, from the last attempt to close it. If there are several, it is the one
         with the lowest id.
         """
-        self._given = terms, again
+        self._init_args = terms, again
         self._terms: dict[tuple[int, bytes], BallotTerms] = {}
-        self._proof: tuple[VerifiedDecision | None, BallotTerms] = (None, self)
+        self._final_terms: tuple[VerifiedDecision | None, BallotTerms] = (None, self)
 
     @property
     def roll(self) -> Mapping[Membership, Member]:
@@ -77,10 +77,10 @@ class BallotRoll(BallotTerms):
         """
         if self.final is None:
             return None
-        if self.final is not self._proof[0]:
+        if self.final is not self._final_terms[0]:
             record = read_decision(self.final.record)
-            self._proof = self.final, self.terms(self.instances[record["instance"]], record["value"])
-        return self._proof[1]
+            self._final_terms = self.final, self.terms(self.instances[record["instance"]], record["value"])
+        return self._final_terms[1]
 
     def terms(self, instance: CloseAttempt, value: bytes) -> BallotTerms:
         """Return the question and the final list of voters with which to count a ballot.
@@ -93,23 +93,23 @@ class BallotRoll(BallotTerms):
         """
         if self.electorate is None:
             return self
-        place = (instance.number, value)
-        if place not in self._terms:
-            given, again = self._given
+        key = (instance.number, value)
+        if key not in self._terms:
+            args, again = self._init_args
             people = self.electorate.asked(instance.closes_of(value), self.profile.f)
             changed = None if people is self._opening_roll else people
-            self._terms[place] = BallotTerms(*given, again=again, people=changed)
-        return self._terms[place]
+            self._terms[key] = BallotTerms(*args, again=again, people=changed)
+        return self._terms[key]
 
     def began(self) -> int | None:
         """Return the number of the epoch (a signed state of the council) in which the ballot began, or None if not yet.
 
         A ballot begins once more tellers have accepted it than may be dishonest.
         """
-        first: dict[bytes, int] = {}
+        earliest: dict[bytes, int] = {}
         for accept, (teller, _) in self.accepts.items():
-            first[teller] = min(self.begun[accept], first.get(teller, self.begun[accept]))
-        return sorted(first.values())[self.profile.f] if len(first) > self.profile.f else None
+            earliest[teller] = min(self.begun[accept], earliest.get(teller, self.begun[accept]))
+        return sorted(earliest.values())[self.profile.f] if len(earliest) > self.profile.f else None
 
     def person(self, who: Membership) -> bytes | None:
         """Return the personal public key of a member who is or may become a voter in the ballot, otherwise None."""

@@ -46,9 +46,9 @@ def find_withdrawer(said: Iterable[Withdrawal], people: int) -> Literal["opener"
     people: how many members may vote in it.
     """
     said = list(said)
-    if any(one.first for one in said):
+    if any(request.first for request in said):
         return "opener"
-    return "council" if 2 * len({one.who for one in said}) > people else None
+    return "council" if 2 * len({request.who for request in said}) > people else None
 
 
 def find_withdrawal_time(
@@ -64,14 +64,17 @@ def find_withdrawal_time(
     roll: the members whom the ballot asks.
     received: returns when an operation arrived here.
     """
-    came = [at for at in map(received, votes) if at is not None]
-    heard = {id: at for id in said if (at := received(id)) is not None}
+    vote_times = [at for at in map(received, votes) if at is not None]
+    request_times = {id: at for id in said if (at := received(id)) is not None}
     known: list[Withdrawal] = []
-    for id, at in sorted(heard.items(), key=lambda item: (item[1], item[0])):
+    for id, at in sorted(request_times.items(), key=lambda item: (item[1], item[0])):
         # Once others have voted, the opener's request counts like anyone else's.
-        late = any(vote < at for vote in came)
-        known.append(Withdrawal(said[id].who, said[id].first and not late))
-        if find_withdrawer([one for one in known if one.first or one.who in roll], len(roll)) is not None:
+        after_votes = any(vote < at for vote in vote_times)
+        known.append(Withdrawal(said[id].who, said[id].first and not after_votes))
+        if (
+            find_withdrawer([request for request in known if request.first or request.who in roll], len(roll))
+            is not None
+        ):
             return at
     return None
 
@@ -89,8 +92,8 @@ def is_withdrawn_in_time(said: Iterable[Withdrawal], roll: Mapping[Membership, o
     said: the requests.
     roll: the members who may vote.
     """
-    known = [Withdrawal(one.who, False) for one in said if one.time < deadline and one.who in roll]
-    return find_withdrawer(known, len(roll)) is not None
+    timely = [Withdrawal(request.who, False) for request in said if request.time < deadline and request.who in roll]
+    return find_withdrawer(timely, len(roll)) is not None
 
 
 def list_early_closers(instances: Iterable[CloseAttempt]) -> set[bytes]:
@@ -98,7 +101,7 @@ def list_early_closers(instances: Iterable[CloseAttempt]) -> set[bytes]:
 
     instances: the attempts to close the ballot.
     """
-    return {close.teller for one in instances for close in one.closes.values() if one.is_cut_short(close)}
+    return {close.teller for attempt in instances for close in attempt.closes.values() if attempt.is_cut_short(close)}
 
 
 def is_left_sealed(
@@ -117,8 +120,10 @@ def is_left_sealed(
     quorums: the groups of tellers that can decrypt the votes together. A group will not do so if one of its tellers
         closed the ballot early.
     """
-    early = list_early_closers(instances)
-    if len(early) > f or is_withdrawn_in_time(said, roll, instances[-1].deadline):
+    early_closers = list_early_closers(instances)
+    if len(early_closers) > f or is_withdrawn_in_time(said, roll, instances[-1].deadline):
         return True
-    known = [one for one in said if one.first or one.who in roll]
-    return find_withdrawer(known, len(roll)) is not None and not any(early.isdisjoint(quorum) for quorum in quorums)
+    valid = [request for request in said if request.first or request.who in roll]
+    return find_withdrawer(valid, len(roll)) is not None and not any(
+        early_closers.isdisjoint(quorum) for quorum in quorums
+    )
