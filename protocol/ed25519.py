@@ -12,21 +12,22 @@ from nacl._sodium import ffi, lib  # type: ignore[import-not-found]  # compiled,
 
 __all__ = ["verify", "verify_many"]
 
-lib.sodium_init()  # may be called again, which PyNaCl does
+lib.sodium_init()  # safe to call more than once, and PyNaCl calls it too
 
 _open: Final = lib.crypto_sign_open  # looked up once, since it is called for every operation
-_NOWHERE: Final = ffi.NULL
+_NULL: Final = ffi.NULL
 
 
 def verify(key: bytes, domain: bytes, message: bytes, signature: bytes) -> bool:
-    """Return whether `signature` is a valid signature by `key` over `domain + message`. Also False for wrong
-    lengths.
+    """Return whether `signature` is a valid signature by `key` over `domain + message`.
+
+    A key or signature of the wrong length is invalid.
     """
     if len(key) != 32 or len(signature) != 64:
         return False
-    # PyNaCl's own function makes libsodium copy the message twice. Here it exists already (docs/design.md).
+    # PyNaCl's wrapper would copy the message twice, although the caller already has it (docs/design.md).
     signed = signature + domain + message
-    return not _open(_NOWHERE, _NOWHERE, signed, len(signed), key)
+    return not _open(_NULL, _NULL, signed, len(signed), key)
 
 
 def verify_many(domain: bytes, said: Iterable[tuple[bytes, bytes, bytes]]) -> list[bool]:
@@ -37,6 +38,6 @@ def verify_many(domain: bytes, said: Iterable[tuple[bytes, bytes, bytes]]) -> li
     return [
         len(key) == 32
         and len(signature) == 64
-        and not _open(_NOWHERE, _NOWHERE, signed := signature + domain + message, len(signed), key)
+        and not _open(_NULL, _NULL, signed := signature + domain + message, len(signed), key)
         for key, message, signature in said
     ]

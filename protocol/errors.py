@@ -1,4 +1,4 @@
-"""Errors, by whose fault they are.
+"""The errors of Folkmoot, classified by who is at fault.
 
 FolkmootError
 ├── Misuse       our own caller broke the contract (a fault in this program)
@@ -29,7 +29,7 @@ class Malformed(FolkmootError):
 
     def __init__(self, rule: str, message: str) -> None:
         if not message.isprintable():
-            message = "".join([letter if letter.isprintable() else "\ufffd" for letter in message])
+            message = "".join([char if char.isprintable() else "\ufffd" for char in message])
         super().__init__(rule, message)
         self.rule = rule
         self.message = message
@@ -40,8 +40,10 @@ class Malformed(FolkmootError):
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """A value that says why something was refused, which the caller expects: `rule` names the rule that was broken, and
-    `message` explains it to a person.
+    """The reason for an expected refusal, which is returned instead of raised.
+
+    rule: the short name of the rule that was broken.
+    message: an explanation for a person.
     """
 
     rule: str

@@ -48,7 +48,7 @@ Digest = NewType("Digest", bytes)
 """A SHA-256 of canonical bytes, 32 bytes."""
 
 _ALPHABET = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
-_VALUE = {c: i for i, c in enumerate(_ALPHABET)}
+_LETTER_VALUES = {c: i for i, c in enumerate(_ALPHABET)}
 _TEN_LETTERS = 58**10
 _CID_HEAD = b"\x01\x71\x12\x20"  # CIDv1, dag-cbor, sha2-256, 32 bytes
 _ED25519_HEAD = b"\xed\x01"  # multicodec ed25519-pub as a varint
@@ -56,9 +56,9 @@ _PEER_HEAD = b"\x00\x24\x08\x01\x12\x20"  # identity multihash of the protobuf p
 _PEER_CID_HEAD = b"\x01\x72"  # CIDv1, libp2p-key
 _MULTIBASES = {"b": "abcdefghijklmnopqrstuvwxyz234567", "k": "0123456789abcdefghijklmnopqrstuvwxyz", "z": _ALPHABET}
 """The first letter of a CID -> the alphabet of its base, in which 40 bytes are one number."""
-_TWO_LETTERS = [one + other for one in _MULTIBASES["b"] for other in _MULTIBASES["b"]]
-_PLACES = range(280, -1, -10)
-_LONGEST_TEXT = 128
+_LETTER_PAIRS = [first + second for first in _MULTIBASES["b"] for second in _MULTIBASES["b"]]
+_SHIFTS = range(280, -1, -10)
+_MAX_TEXT_LENGTH = 128
 _CACHE_SIZE = 1 << 14
 """The number of cached text forms. One response often names the same few people and operations many times."""
 
@@ -71,23 +71,23 @@ def digest(data: bytes) -> Digest:
 def b58encode(data: bytes) -> str:
     """Return `data` in base58 (Bitcoin alphabet), with leading zero bytes as leading `1`s."""
     number = int.from_bytes(data, "big")
-    out = []
+    letters = []
     while number:
         # Dividing a long number is slow, so get ten letters at once.
-        number, ten = divmod(number, _TEN_LETTERS)
+        number, chunk = divmod(number, _TEN_LETTERS)
         for _ in range(10):
-            ten, rest = divmod(ten, 58)
-            out.append(_ALPHABET[rest])
-    return "1" * (len(data) - len(data.lstrip(b"\0"))) + "".join(reversed(out)).lstrip("1")
+            chunk, digit = divmod(chunk, 58)
+            letters.append(_ALPHABET[digit])
+    return "1" * (len(data) - len(data.lstrip(b"\0"))) + "".join(reversed(letters)).lstrip("1")
 
 
 def b58decode(text: str) -> bytes:
     """Return the bytes of a text in base58. Raises `Malformed` for a letter that base58 does not have."""
     number = 0
     for letter in text:
-        if letter not in _VALUE:
+        if letter not in _LETTER_VALUES:
             raise Malformed("base58", f"{letter!r} cannot be part of an id or a key. Copy the text again.")
-        number = number * 58 + _VALUE[letter]
+        number = number * 58 + _LETTER_VALUES[letter]
     zeros = len(text) - len(text.lstrip("1"))
     return b"\0" * zeros + number.to_bytes((number.bit_length() + 7) // 8, "big")
 
@@ -99,10 +99,10 @@ def format_operation_id(operation: bytes) -> str:
 
 @lru_cache(_CACHE_SIZE)
 def _encode_operation_id(operation: bytes) -> str:
-    # 36 bytes are 288 bits, and 58 letters 290. Two letters at once take less than half the time of `base64`, and long
-    # lists have thousands of ids.
+    # The 288 bits of 36 bytes are padded to the 290 bits of 58 letters. Looking up two letters at once takes less than
+    # half the time of `base64`, which matters for lists with thousands of ids.
     number = int.from_bytes(_CID_HEAD + operation, "big") << 2
-    return "b" + "".join([_TWO_LETTERS[number >> place & 1023] for place in _PLACES])
+    return "b" + "".join([_LETTER_PAIRS[number >> shift & 1023] for shift in _SHIFTS])
 
 
 def parse_operation_id(text: str) -> OperationId:
@@ -133,7 +133,7 @@ def format_did_key(key: bytes) -> str:
 def parse_did_key(text: str) -> PersonKey:
     """Return the key that `format_did_key` turned into this text. Raises `Malformed` if it is not one."""
     raw = b""
-    if text.startswith("did:key:z") and len(text) <= _LONGEST_TEXT:
+    if text.startswith("did:key:z") and len(text) <= _MAX_TEXT_LENGTH:
         raw = b58decode(text[9:])
     if raw[:2] != _ED25519_HEAD or len(raw) != 34 or format_did_key(raw[2:]) != text:
         raise Malformed("person-text", f"{text[:70]!r} is not a person's key. These keys start with 'did:key:z6Mk'.")
@@ -151,13 +151,14 @@ def _encode_key(key: bytes) -> str:
 
 
 def parse_node_key(text: str) -> NodeKey:
-    """Return the key in a PeerId, as `format_node_key` returns it or as a CIDv1. Raises `Malformed` if it is not an
-    Ed25519 PeerId.
+    """Return the key in a PeerId, which is written as `format_node_key` returns it or as a CIDv1.
 
     Both forms are in use: https://github.com/libp2p/specs/blob/master/peer-ids/peer-ids.md
+
+    Raises `Malformed` if it is not an Ed25519 PeerId.
     """
     raw = b""
-    if len(text) <= _LONGEST_TEXT:
+    if len(text) <= _MAX_TEXT_LENGTH:
         raw = _decode_peer_cid(text) if text[:1] in _MULTIBASES else b58decode(text)
     if raw[:6] != _PEER_HEAD or len(raw) != 38:
         raise Malformed("peer-text", f"{text[:70]!r} is not a node's PeerId. PeerIds start with '12D3KooW'.")
@@ -171,10 +172,10 @@ def _decode_peer_cid(text: str) -> bytes:
 
     text: must begin with a letter in `_MULTIBASES`, which names its alphabet.
     """
-    letters, number = _MULTIBASES[text[0]], 0
+    alphabet, number = _MULTIBASES[text[0]], 0
     for letter in text[1:]:
-        if letter not in letters:
+        if letter not in alphabet:
             return b""
-        number = number * len(letters) + letters.index(letter)
+        number = number * len(alphabet) + alphabet.index(letter)
     raw = number.to_bytes((number.bit_length() + 7) // 8, "big")
     return raw[2:] if raw[:2] == _PEER_CID_HEAD else b""

@@ -58,10 +58,11 @@ def consent(
 ) -> Result[ConsentRound]:
     """Count a question by ``consent/1``: it is adopted if enough voters agree and no block prevents it.
 
-    ``block`` is the effect of a block: it stops the proposal (``stops``), stops it if enough voters block (``share``),
-    sends it back (``refers``), or weighs like a disagreement (``disagrees``). ``block_threshold`` is required for
-    ``share``, and not allowed otherwise. ``threshold`` is the share that has to agree of those who agree, disagree or
-    block. ``quorum``: the share of those entitled to vote that has to take part.
+    block: the effect of a block. It stops the proposal (``stops``), stops it if enough voters block (``share``), sends
+        it back (``refers``), or weighs like a disagreement (``disagrees``).
+    block_threshold: required for ``share``, and not allowed otherwise.
+    threshold: the share that has to agree, among those who agree, disagree or block.
+    quorum: the share of the eligible voters that has to take part.
     """
     if (block == "share") != (block_threshold is not None):
         raise Malformed("consent.block", "Set a threshold for blocks if, and only if, their meaning is `share`.")

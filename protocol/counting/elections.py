@@ -70,13 +70,13 @@ class RankedElection:
         for weight, _ in self.ballots:
             _check_weight(weight)
         for ranking in dict.fromkeys(ranking for _, ranking in self.ballots):
-            named = tuple(chain.from_iterable(ranking))
+            ranked = tuple(chain.from_iterable(ranking))
             if () in ranking:
                 raise Malformed("ballot.empty-tier", "A ranking has an empty place; leave it out.")
-            if len(set(named)) != len(named):
+            if len(set(ranked)) != len(ranked):
                 raise Malformed("ballot.twice", "A ranking names one candidate twice; name each at most once.")
-            if named and not (min(named) >= 0 and max(named) < count):
-                _check_indices("candidate", named, count)
+            if ranked and not (min(ranked) >= 0 and max(ranked) < count):
+                _check_indices("candidate", ranked, count)
 
     @property
     def standing(self) -> tuple[int, ...]:
@@ -88,17 +88,16 @@ class RankedElection:
         everyone = range(len(self.candidates))
         ballots: list[tuple[Weight, Ranking]] = []
         for weight, ranking in self.ballots:
-            named = {c for tier in ranking for c in tier}
-            rest = tuple(c for c in everyone if c not in named)
-            ballots.append((weight, (*ranking, rest) if rest else ranking))
+            ranked = {c for tier in ranking for c in tier}
+            unranked = tuple(c for c in everyone if c not in ranked)
+            ballots.append((weight, (*ranking, unranked) if unranked else ranking))
         return replace(self, ballots=tuple(ballots))
 
     def grouped(self) -> tuple[tuple[Ranking, Weight], ...]:
-        """Return the rankings that occur, each with the total weight of its ballots, in ascending order of ranking.
-        Withdrawn candidates are left out.
+        """Return the distinct rankings in ascending order, each with the total weight of its ballots.
 
-        Within a tier candidates ascend, so that two ballots with the same meaning are one entry. Rankings that end up
-        empty are kept as the empty ranking, because they took part.
+        Withdrawn candidates are left out. Within a tier candidates ascend, so that two ballots with the same meaning
+        are one entry. Rankings that end up empty are kept as the empty ranking, because their voters took part.
         """
         cleaned: dict[tuple[int, ...], tuple[int, ...]] = {}  # the same few tiers appear many times
         groups: dict[Ranking, Weight] = {}
@@ -230,8 +229,8 @@ class BudgetElection:
         ids = tuple(project.id for project in self.projects)
         _check_list("project", ids)
         if len(set(ids)) != len(ids):
-            twice = sorted(id for id in set(ids) if ids.count(id) > 1)
-            raise Malformed("project.twice", f"Two projects have the id {twice[0]}; give each one its own.")
+            duplicates = sorted(id for id in set(ids) if ids.count(id) > 1)
+            raise Malformed("project.twice", f"Two projects have the id {duplicates[0]}; give each one its own.")
         if self.budget < 0:
             raise Malformed("election.budget", f"The budget is {self.budget}; it cannot be negative.")
         for weight, support in self.voters:
@@ -302,9 +301,9 @@ class Result(Generic[RoundT_co]):
     ties: Ties | None = None
 
 
-def _check_list(what: str, names: tuple[str, ...]) -> None:
+def _check_list(noun: str, names: tuple[str, ...]) -> None:
     if not names:
-        raise Malformed("election.empty", f"The election has no {what}s; list at least one.")
+        raise Malformed("election.empty", f"The election has no {noun}s; list at least one.")
 
 
 def _check_seats(seats: int) -> None:
@@ -317,9 +316,9 @@ def _check_weight(weight: Weight) -> None:
         raise Malformed("ballot.weight", f"The weight {weight!r} is not a whole number or fraction of 0 or more.")
 
 
-def _check_indices(what: str, indices: Iterable[int], count: int) -> None:
+def _check_indices(noun: str, indices: Iterable[int], count: int) -> None:
     for index in indices:
         if not 0 <= index < count:
             raise Malformed(
-                "ballot.unknown", f"There is no {what} number {index}; their numbers go from 0 to {count - 1}."
+                "ballot.unknown", f"There is no {noun} number {index}; their numbers go from 0 to {count - 1}."
             )

@@ -201,8 +201,8 @@ def _count_rule(rule: str, purses: VoterBudgets, decider: Decider, all_ties: boo
         spending = BudgetSpending(purses)
         bought = buy_projects(spending, draws)
         elected = tuple(purchase.project for purchase in bought)
-        short = list_shortfalls(purses, spending, elected)
-        return Result(rule, elected, (), (*bought, *short), draws.ties)
+        shortfalls = list_shortfalls(purses, spending, elected)
+        return Result(rule, elected, (), (*bought, *shortfalls), draws.ties)
 
     result = count(decider)
     return add_all_outcomes(count, result) if all_ties else result

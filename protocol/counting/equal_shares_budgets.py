@@ -1,6 +1,6 @@
 """The money that voters have left while equal shares of a budget are being spent, computed exactly and fast.
 
-All arithmetic is on integers. What is in a purse is a whole number of ``1/unit`` of money. A purchase multiplies the
+All arithmetic is on integers. A voter's balance (purse) is a whole multiple of ``1/unit``. A purchase multiplies the
 unit by the part of its price's denominator that the unit lacks.
 """
 
@@ -16,7 +16,7 @@ from .elections import BudgetElection, Weight
 
 __all__ = ["BudgetSpending", "ProjectOffer", "VoterBudgets"]
 
-# bits after the binary point of an approximate price, which only determines which offers to compute first
+# The number of fractional bits in an approximate price, which only determines which offers to compute first.
 _PRECISION = 64
 Utility = Callable[[int, Weight], Weight]
 """A function that returns what a project is worth to a voter, given its number and the points that she gave it."""
@@ -108,8 +108,9 @@ class ProjectOffer:
     parts: int
 
     def against(self, other: ProjectOffer) -> int:
-        """Compare the prices of two projects. Return a negative number if this one is cheaper for what it is worth, 0
-        if both are equal, and a positive number otherwise.
+        """Compare the prices of two projects per unit of utility.
+
+        Return a negative number if this one is cheaper, 0 if both are equal, and a positive number otherwise.
         """
         return self.need * other.parts - other.need * self.parts
 
@@ -171,13 +172,13 @@ class BudgetSpending:
             offer = None if project in self._bought else self.offer(project)
             if offer is None:
                 continue
-            # Rounded down: a lower bound means that an offer is cheaper. An equal one may be cheaper, too.
+            # The bound is rounded down, so an offer with an equal bound may still be cheaper.
             bound = (offer.need << _PRECISION) // offer.parts
             kept.append((bound, project))
-            dearer = offer.against(offers[0]) if offers else -1
-            if dearer < 0:
+            comparison = offer.against(offers[0]) if offers else -1
+            if comparison < 0:
                 offers, lowest = [offer], bound
-            elif dearer == 0:
+            elif comparison == 0:
                 offers.append(offer)
         for entry in kept:
             heappush(self._bounds, entry)
@@ -191,13 +192,15 @@ class BudgetSpending:
         """
         if offers[0].need == 0:
             return offers[:1]
-        left = {offer.project: {g for g in self.purses.supporters[offer.project] if self.money[g]} for offer in offers}
+        unconnected = {
+            offer.project: {g for g in self.purses.supporters[offer.project] if self.money[g]} for offer in offers
+        }
         chain = [offers[0].project]
-        payers = left.pop(chain[0])
-        while near := [project for project, groups in left.items() if not payers.isdisjoint(groups)]:
-            for project in near:
-                payers |= left.pop(project)
-            chain += near
+        payers = unconnected.pop(chain[0])
+        while connected := [project for project, groups in unconnected.items() if not payers.isdisjoint(groups)]:
+            for project in connected:
+                payers |= unconnected.pop(project)
+            chain += connected
         return [offer for offer in offers if offer.project in chain]
 
     def buy(self, offer: ProjectOffer) -> tuple[list[int], list[int]]:
@@ -208,18 +211,18 @@ class BudgetSpending:
         common = gcd(offer.need, offer.many)
         return self._pay(offer.project, offer.need // common, offer.many // common)
 
-    def _pay(self, project: int, need: int, many: int) -> tuple[list[int], list[int]]:
+    def _pay(self, project: int, numerator: int, denominator: int) -> tuple[list[int], list[int]]:
         purses, money = self.purses, self.money
         self._bought.add(project)
-        if many > 1:
-            self.unit *= many
-            self.money = money = [m * many for m in money]
+        if denominator > 1:
+            self.unit *= denominator
+            self.money = money = [m * denominator for m in money]
         paying: list[int] = []
         drained: list[int] = []
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
             before = money[group]
             if before:
-                after = before - need * worth
+                after = before - numerator * worth
                 paying.append(group)
                 if after > 0:
                     money[group] = after
@@ -243,11 +246,11 @@ class BudgetSpending:
                 amounts[amount] = amounts.get(amount, 0) + weights[group]
             poorest = [(amount, 1, weight) for amount, weight in sorted(amounts.items())]
         else:
-            rich: dict[tuple[int, int], int] = {}
+            balances: dict[tuple[int, int], int] = {}
             for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
                 key = (money[group], worth)
-                rich[key] = rich.get(key, 0) + weights[group]
-            poorest = [(amount, worth, weight) for (amount, worth), weight in rich.items()]
+                balances[key] = balances.get(key, 0) + weights[group]
+            poorest = [(amount, worth, weight) for (amount, worth), weight in balances.items()]
             poorest.sort(key=lambda item: item[0] * (spread // item[1]))
         need, many = purses.costs[project] * self.unit, purses.total[project]
         for amount, worth, weight in poorest:

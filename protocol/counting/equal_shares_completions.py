@@ -2,7 +2,7 @@
 
 ``equal-shares-cost-add1/1``               everyone's share is raised by 1 as long as it helps
 ``equal-shares-cost-utilitarian/1``        the projects that are worth most for their money are added
-``equal-shares-cost-add1-utilitarian/1``   first the one, then the other
+``equal-shares-cost-add1-utilitarian/1``   first the raise, then the additions
 ``equal-shares-cardinality-...``           the same, where every project is worth 1
 
 *Add 1*: the method is counted again with one unit of money more for each voter (of weight
@@ -40,7 +40,8 @@ __all__ = [
     "equal_shares_cost_utilitarian",
 ]
 
-_MOST_COUNTS: Final = 1_000  # each of them may consist of a hundred, one for each raise that changes something
+# Each count may itself run the method a hundred times, once for each raise that changes something.
+_MOST_COUNTS: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,23 +80,23 @@ class CompletedRule(Protocol):
 
 
 def _build_rule(
-    name: str, worth: Callable[[BudgetElection], VoterBudgets], *, add_one: bool, utilitarian: bool
+    name: str, build_budgets: Callable[[BudgetElection], VoterBudgets], *, add_one: bool, utilitarian: bool
 ) -> CompletedRule:
     def rule(
         election: BudgetElection, *, decider: Decider = LISTED_ORDER, all_ties: bool = False
     ) -> Result[CompletedRound]:
-        purses = worth(election)
+        purses = build_budgets(election)
 
         def count(decider: Decider) -> Result[CompletedRound]:
-            draws = _Draws(decider) if add_one else Draws(decider)
-            level = _raise_shares(purses, draws) if add_one else _buy_with_raise(purses, draws, 0)
-            added = _add_best_projects(purses, level.elected, draws) if utilitarian else ()
-            elected = level.elected + added
+            draws = _RememberedDraws(decider) if add_one else Draws(decider)
+            run = _raise_shares(purses, draws) if add_one else _buy_with_raise(purses, draws, 0)
+            added = _add_best_projects(purses, run.elected, draws) if utilitarian else ()
+            elected = run.elected + added
             rounds = (
-                *((RaisedShares(level.raised),) if level.raised else ()),
-                *level.bought,
-                *_list_additions(purses, level.elected, added),
-                *list_shortfalls(purses, level.spending, elected),
+                *((RaisedShares(run.raised),) if run.raised else ()),
+                *run.bought,
+                *_list_additions(purses, run.elected, added),
+                *list_shortfalls(purses, run.spending, elected),
             )
             return Result(name, elected, (), rounds, draws.ties)
 
@@ -105,7 +106,7 @@ def _build_rule(
     return rule
 
 
-class _Draws(Draws):
+class _RememberedDraws(Draws):
     """Breaks ties between projects with a `Decider`, for example by lot, and remembers each choice.
 
     The Method of Equal Shares is run repeatedly, with more money for each voter every time. A tie that occurs in
@@ -129,21 +130,21 @@ class _Draws(Draws):
         state: returns everything on which the rest of the count depends.
         """
         tied = tuple(sorted(among))
-        place = (round, purpose, tied)
-        if place not in self._answers:
+        key = (round, purpose, tied)
+        if key not in self._answers:
 
-            def whole() -> Hashable:
+            def full_state() -> Hashable:
                 return state(), frozenset(self._answers.items())
 
-            chosen = super().pick(tied, round=round, purpose=purpose, favours=favours, state=whole)
+            chosen = super().pick(tied, round=round, purpose=purpose, favours=favours, state=full_state)
             if len(tied) == 1:
                 return chosen
-            self._answers[place] = chosen
-        return self._answers[place]
+            self._answers[key] = chosen
+        return self._answers[key]
 
 
 @dataclass(frozen=True, slots=True)
-class _Level:
+class _Run:
     """The result of one run of the Method of Equal Shares: the projects bought, and the money that voters have left.
 
     ``raised``: the money that each voter of weight 1 got in addition to her share of the budget.
@@ -158,21 +159,21 @@ class _Level:
         return tuple(purchase.project for purchase in self.bought)
 
 
-def _buy_with_raise(purses: VoterBudgets, draws: Draws, raised: int) -> _Level:
+def _buy_with_raise(purses: VoterBudgets, draws: Draws, raised: int) -> _Run:
     spending = TrackedSpending(purses, raised)
-    return _Level(raised, tuple(buy_projects(spending, draws)), spending)
+    return _Run(raised, tuple(buy_projects(spending, draws)), spending)
 
 
-def _raise_shares(purses: VoterBudgets, draws: Draws) -> _Level:
+def _raise_shares(purses: VoterBudgets, draws: Draws) -> _Run:
     # Without raised shares, the purchases cannot exceed the budget.
-    level = _buy_with_raise(purses, draws, 0)
-    while _list_affordable(purses, level.elected):
-        steady = level.spending.steady()
-        above = _buy_with_raise(purses, draws, level.raised + steady + 1)
-        if _compute_remainder(purses, above.elected) < 0:
-            return _buy_with_raise(purses, draws, level.raised + steady) if steady else level
-        level = above
-    return level
+    run = _buy_with_raise(purses, draws, 0)
+    while _list_affordable(purses, run.elected):
+        safe_raise = run.spending.steady()
+        next_run = _buy_with_raise(purses, draws, run.raised + safe_raise + 1)
+        if _compute_remainder(purses, next_run.elected) < 0:
+            return _buy_with_raise(purses, draws, run.raised + safe_raise) if safe_raise else run
+        run = next_run
+    return run
 
 
 def _add_best_projects(purses: VoterBudgets, elected: tuple[int, ...], draws: Draws) -> tuple[int, ...]:
@@ -188,11 +189,9 @@ def _compute_remainder(purses: VoterBudgets, elected: Collection[int]) -> int:
 
 
 def _list_affordable(voters: VoterBudgets, elected: Collection[int]) -> list[int]:
-    """Return the projects that have supporters, are not elected, and cost no more than the money that is left after
-    paying for the elected ones.
-    """
-    rest = _compute_remainder(voters, elected)
-    return [p for p, cost in enumerate(voters.costs) if cost <= rest and voters.supporters[p] and p not in elected]
+    """Return the unelected projects that have supporters and fit into what the elected ones leave of the budget."""
+    remainder = _compute_remainder(voters, elected)
+    return [p for p, cost in enumerate(voters.costs) if cost <= remainder and voters.supporters[p] and p not in elected]
 
 
 def _find_best_projects(voters: VoterBudgets, elected: Collection[int]) -> tuple[int, ...]:
@@ -202,18 +201,18 @@ def _find_best_projects(voters: VoterBudgets, elected: Collection[int]) -> tuple
 
     elected: the projects that are bought already.
     """
-    fitting = _list_affordable(voters, elected)
-    values = {p: voters.value(p) for p in fitting}
-    tied = tuple(p for p in fitting if values[p] == max(values.values()))
+    affordable = _list_affordable(voters, elected)
+    values = {p: voters.value(p) for p in affordable}
+    tied = tuple(p for p in affordable if values[p] == max(values.values()))
     return tied[:1] if sum(voters.costs[p] for p in tied) <= _compute_remainder(voters, elected) else tied
 
 
 def _list_additions(purses: VoterBudgets, elected: tuple[int, ...], added: tuple[int, ...]) -> tuple[AddedProject, ...]:
-    rest = _compute_remainder(purses, elected)
+    remainder = _compute_remainder(purses, elected)
     rounds: list[AddedProject] = []
     for project in added:
-        rest -= purses.costs[project]
-        rounds.append(AddedProject(project, purses.value(project), Fraction(rest, purses.scale)))
+        remainder -= purses.costs[project]
+        rounds.append(AddedProject(project, purses.value(project), Fraction(remainder, purses.scale)))
     return tuple(rounds)
 
 

@@ -37,12 +37,12 @@ class TrackedSpending(BudgetSpending):
     Ties must be decided consistently: the same tie always the same way.
     """
 
-    __slots__ = ("_lines", "_offers", "_rises", "_steady")
+    __slots__ = ("_lines", "_offers", "_slopes", "_stable_raise")
 
     def __init__(self, purses: VoterBudgets, raised: int = 0) -> None:
         super().__init__(purses, raised)
-        self._rises = [purses.scale * self.unit // purses.ones] * len(purses.weights)
-        self._steady = (purses.budget + sum(purses.costs)) * purses.ones
+        self._slopes = [purses.scale * self.unit // purses.ones] * len(purses.weights)
+        self._stable_raise = (purses.budget + sum(purses.costs)) * purses.ones
         self._lines = {project: _PriceLine(0, 0, 1) for project, groups in enumerate(purses.supporters) if groups}
         self._offers: dict[int, ProjectOffer | None] = {}
 
@@ -53,7 +53,7 @@ class TrackedSpending(BudgetSpending):
         """
         for project in self._lines:
             self._keep_unaffordable(project)
-        return self._steady
+        return self._stable_raise
 
     def offer(self, project: int) -> ProjectOffer | None:
         """Return the price at which a project's supporters can buy it now, or None if they cannot afford it."""
@@ -68,19 +68,19 @@ class TrackedSpending(BudgetSpending):
         """
         line = self._build_price_line(offer)
         del self._lines[offer.project]
-        if self._steady:
+        if self._stable_raise:
             self._keep_spending_all(offer, line)
             for project in list(self._lines):
                 self._keep_more_expensive(project, line)
         self._offers.clear()
-        if not self._steady:
+        if not self._stable_raise:
             return super().buy(offer)
         common = gcd(offer.need, offer.many, line.gain)
         many, gain = offer.many // common, line.gain // common
         paying, drained = self._pay(offer.project, offer.need // common, many)
-        self._rises = [rise * many for rise in self._rises]
+        self._slopes = [rise * many for rise in self._slopes]
         for group, worth in zip(self.purses.supporters[offer.project], self.purses.worth[offer.project], strict=True):
-            self._rises[group] = self._rises[group] - gain * worth if self.money[group] else 0
+            self._slopes[group] = self._slopes[group] - gain * worth if self.money[group] else 0
         return paying, drained
 
     def _build_price_line(self, offer: ProjectOffer) -> _PriceLine:
@@ -88,43 +88,43 @@ class TrackedSpending(BudgetSpending):
         gain = 0
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
             if self.money[group] * offer.many < offer.need * worth:
-                gain -= self._rises[group] * purses.weights[group]
+                gain -= self._slopes[group] * purses.weights[group]
         return _PriceLine(offer.need, gain, offer.parts)
 
     def _keep_positive(self, value: int, slope: int) -> None:
-        """Lower `_steady`, if necessary, so that ``value + slope * t`` stays above 0 for every ``t`` up to it.
+        """Lower `_stable_raise`, if necessary, so that ``value + slope * t`` stays above 0 for every ``t`` up to it.
 
-        `_steady` is how much each voter's share of the budget could be raised without changing which projects are
+        `_stable_raise` is how much each voter's share of the budget could be raised without changing which projects are
         bought, and ``t`` is such a raise. If ``value`` is 0, no raise is allowed.
         """
         if value == 0:
-            self._steady = 0
-        elif value + slope * self._steady <= 0:
-            self._steady = (value - 1) // -slope
+            self._stable_raise = 0
+        elif value + slope * self._stable_raise <= 0:
+            self._stable_raise = (value - 1) // -slope
 
     def _keep_spending_all(self, offer: ProjectOffer, price: _PriceLine) -> None:
         """Limit the raise of voters' budget shares so that those who spend everything on a project would still do so.
 
-        The limit is kept in `_steady`. Voters who keep some money need no limit: a raise only leaves them more.
+        The limit is kept in `_stable_raise`. Voters who keep some money need no limit: a raise only leaves them more.
 
         offer: the project that is bought.
         price: its price, as a function of the raise.
         """
         purses, project = self.purses, offer.project
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
-            kept = self.money[group] * offer.many - offer.need * worth
-            if kept <= 0 < self.money[group]:
-                self._keep_positive(-kept, price.gain * worth - self._rises[group] * offer.many)
+            surplus = self.money[group] * offer.many - offer.need * worth
+            if surplus <= 0 < self.money[group]:
+                self._keep_positive(-surplus, price.gain * worth - self._slopes[group] * offer.many)
 
     def _keep_more_expensive(self, project: int, bought: _PriceLine) -> None:
         """Limit the raise of voters' budget shares so that ``project`` would not be cheaper than the one just bought.
 
-        The limit is kept in `_steady`. A greater raise could change the order in which projects are bought.
+        The limit is kept in `_stable_raise`. A greater raise could change the order in which projects are bought.
 
         bought: the price of the project just bought, as a function of the raise.
         """
-        now, rise = _compare_prices(self._lines[project], bought)
-        if now > 0 and now + rise * self._steady > 0:
+        gap, slope = _compare_prices(self._lines[project], bought)
+        if gap > 0 and gap + slope * self._stable_raise > 0:
             return
         offer = self.offer(project)
         if offer is None:
@@ -133,21 +133,21 @@ class TrackedSpending(BudgetSpending):
             del self._lines[project]
             return
         self._lines[project] = line = self._build_price_line(offer)
-        now, rise = _compare_prices(line, bought)
-        if now or rise:
-            self._keep_positive(now, rise)
+        gap, slope = _compare_prices(line, bought)
+        if gap or slope:
+            self._keep_positive(gap, slope)
         else:
             self._keep_spending_all(offer, line)
 
     def _keep_unaffordable(self, project: int) -> None:
         """Limit the raise of voters' budget shares so that a project's supporters would still be unable to afford it.
 
-        The limit is kept in `_steady`. A greater raise could change which projects are bought.
+        The limit is kept in `_stable_raise`. A greater raise could change which projects are bought.
         """
         purses, groups = self.purses, self.purses.supporters[project]
-        has = sum(purses.weights[group] * self.money[group] for group in groups)
-        rise = sum(purses.weights[group] * self._rises[group] for group in groups)
-        self._keep_positive(purses.costs[project] * self.unit - has, -rise)
+        funds = sum(purses.weights[group] * self.money[group] for group in groups)
+        slope = sum(purses.weights[group] * self._slopes[group] for group in groups)
+        self._keep_positive(purses.costs[project] * self.unit - funds, -slope)
 
 
 def _compare_prices(line: _PriceLine, other: _PriceLine) -> tuple[int, int]:

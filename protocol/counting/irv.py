@@ -60,36 +60,36 @@ def instant_run_off(
 
 
 def _count(election: RankedElection, ballots: tuple[tuple[Ranking, Weight], ...], draws: Draws) -> Result[RunOffRound]:
-    left = set(election.standing)
+    remaining = set(election.standing)
     rounds: list[RunOffRound] = []
     excluded: list[int] = []
-    while len(left) > 1:
-        votes, exhausted = _tally_round(len(election.candidates), ballots, left)
+    while len(remaining) > 1:
+        votes, exhausted = _tally_round(len(election.candidates), ballots, remaining)
         stages = [*(round.votes for round in rounds), votes]
 
         def state(stages: list[tuple[Weight, ...]] = stages) -> Hashable:
-            return tuple(sorted(left)), list_distinct_stages(stages, left)
+            return tuple(sorted(remaining)), list_distinct_stages(stages, remaining)
 
-        equal = narrow_by_stages(left, stages, highest=False)
-        loser = draws.pick(equal, round=len(rounds), purpose="exclude", favours=False, state=state)
+        tied = narrow_by_stages(remaining, stages, highest=False)
+        loser = draws.pick(tied, round=len(rounds), purpose="exclude", favours=False, state=state)
         rounds.append(RunOffRound(votes, exhausted, loser))
         excluded.append(loser)
-        left.remove(loser)
+        remaining.remove(loser)
     if not rounds:
-        rounds.append(RunOffRound(*_tally_round(len(election.candidates), ballots, left), None))
-    (winner,) = left
+        rounds.append(RunOffRound(*_tally_round(len(election.candidates), ballots, remaining), None))
+    (winner,) = remaining
     ranking = tuple((c,) for c in (winner, *reversed(excluded)))
     return Result("irv/1", (winner,), ranking, tuple(rounds), draws.ties)
 
 
 def _tally_round(
-    size: int, ballots: tuple[tuple[Ranking, Weight], ...], left: set[int]
+    candidate_count: int, ballots: tuple[tuple[Ranking, Weight], ...], remaining: set[int]
 ) -> tuple[tuple[Weight, ...], Weight]:
-    votes: list[Weight] = [0] * size
+    votes: list[Weight] = [0] * candidate_count
     exhausted: Weight = 0
     for ranking, weight in ballots:
         for tier in ranking:
-            best = [c for c in tier if c in left]
+            best = [c for c in tier if c in remaining]
             if best:
                 break
         else:

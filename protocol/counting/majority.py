@@ -57,15 +57,17 @@ class MajorityRound:
 
 
 def simple_majority(election: QuestionElection, *, quorum: Threshold | None = None) -> Result[MajorityRound]:
-    """Count by ``majority-simple/1``: adopted if yes outweighs no. ``quorum``: the share of those entitled to vote that
-    has to take part.
+    """Count by ``majority-simple/1``: adopted if yes outweighs no.
+
+    quorum: the share of the eligible voters that has to take part.
     """
     return _count_majority("majority-simple/1", election, HALF, "decided", quorum)
 
 
 def absolute_majority(election: QuestionElection, *, quorum: Threshold | None = None) -> Result[MajorityRound]:
-    """Count by ``majority-absolute/1``: adopted by more than half of those who may vote (the roll), however many do not
-    vote. ``quorum``: the share of those entitled to vote that has to take part.
+    """Count by ``majority-absolute/1``: adopted if more than half of all eligible voters (the roll) vote yes.
+
+    quorum: the share of the eligible voters that has to take part.
     """
     return _count_majority("majority-absolute/1", election, HALF, "roll", quorum)
 
@@ -75,8 +77,9 @@ def qualified_majority(
 ) -> Result[MajorityRound]:
     """Count by ``majority-qualified/1``: adopted if the share of yes meets ``threshold``.
 
-    ``base``: of what this is the share: yes and no (``decided``), all votes cast (``cast``), or everyone who may vote
-    (``roll``). ``quorum``: the share of those entitled to vote that has to take part.
+    base: the total to which the share refers: yes and no (``decided``), all votes cast (``cast``), or all eligible
+        voters (``roll``).
+    quorum: the share of the eligible voters that has to take part.
     """
     return _count_majority("majority-qualified/1", election, threshold, base, quorum)
 

@@ -57,8 +57,8 @@ def majority_judgement(
             f"Majority judgement takes grades from 0 to {MAX_BEST} at most, but these go up to {election.best}. Count them with score/1.",
         )
     profiles: list[list[Weight]] = [[0] * (int(election.best) + 1) for _ in election.candidates]
-    for weight, given in election.ballots:
-        for candidate, grade in enumerate(given):
+    for weight, grades in election.ballots:
+        for candidate, grade in enumerate(grades):
             if isinstance(grade, Fraction):
                 raise Malformed(
                     "ballot.grade", f"Majority judgement takes only whole grades, not {grade}. Count them with score/1."
@@ -107,13 +107,13 @@ def _list_grade_walks(profiles: Sequence[Sequence[Weight]], cast: Weight) -> lis
     return walks
 
 
-def _find_grade_at(edges: Sequence[Fraction], place: Fraction) -> int:
-    """Return the grade at the position ``place`` when a candidate's ballots are lined up from worst grade to best.
+def _find_grade_at(edges: Sequence[Fraction], position: Fraction) -> int:
+    """Return the grade at the position ``position`` when a candidate's ballots are lined up from worst grade to best.
 
     edges: the total weight of the ballots below each grade, ascending.
-    place: a cumulative weight. It never falls exactly on the border between two grades.
+    position: a cumulative weight. It never falls exactly on the border between two grades.
     """
     grade = 0
-    while edges[grade + 1] < place:
+    while edges[grade + 1] < position:
         grade += 1
     return grade

@@ -11,7 +11,7 @@ from ..errors import Misuse
 
 __all__ = ["PlainData", "to_plain_data"]
 
-_SIMPLE: Final = (bool, int, str, bytes)  # created only once, since most values have one of these types
+_SCALAR_TYPES: Final = (bool, int, str, bytes)  # created only once, since most values have one of these types
 PlainData: TypeAlias = "bool | int | str | bytes | list[PlainData] | dict[str, PlainData] | None"
 
 
@@ -22,7 +22,7 @@ def to_plain_data(value: object) -> PlainData:
     dictionary of its fields in their order, and a set an ascending list. Raises `Misuse` for a float, since no count
     has any.
     """
-    if value is None or isinstance(value, _SIMPLE):
+    if value is None or isinstance(value, _SCALAR_TYPES):
         return value
     if isinstance(value, Fraction):
         return value.numerator if value.denominator == 1 else f"{value.numerator}/{value.denominator}"

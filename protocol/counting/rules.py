@@ -192,8 +192,8 @@ def count_election(name: str, election: object, **settings: object) -> Result[An
     if isinstance(rule, Refusal):
         return rule
     if not isinstance(election, rule.takes):
-        given = type(election).__name__
-        return Refusal("counting.election", f"{name} counts a {rule.takes.__name__}, not a {given}.")
+        type_name = type(election).__name__
+        return Refusal("counting.election", f"{name} counts a {rule.takes.__name__}, not a {type_name}.")
     unknown = sorted(settings.keys() - rule.settings)
     if unknown:
         known = ", ".join(sorted(rule.settings))

@@ -127,24 +127,28 @@ def _count_schulze(
             if c != status_quo and not threshold.met(wins[c][status_quo], wins[c][status_quo] + wins[status_quo][c])
         )
     kept = tuple(c for c in standing if c not in dropped)
-    paths = _strongest_paths(wins, kept, strength)
+    paths = _find_strongest_paths(wins, kept, strength)
     ranking = _rank_in_tiers(paths, kept)
     if dropped:
-        ranking += _rank_in_tiers(_strongest_paths(wins, dropped, strength), dropped)
-    stands = kept if status_quo is None else tuple(c for c in kept if c != status_quo) or (status_quo,)
-    eligible: Ranking = tuple(tier for tier in (tuple(c for c in whole if c in stands) for whole in ranking) if tier)
+        ranking += _rank_in_tiers(_find_strongest_paths(wins, dropped, strength), dropped)
+    electable = kept if status_quo is None else tuple(c for c in kept if c != status_quo) or (status_quo,)
+    eligible: Ranking = tuple(
+        tier for tier in (tuple(c for c in full_tier if c in electable) for full_tier in ranking) if tier
+    )
     elected, ties = fill_seats(eligible, election.seats, round=0, decider=decider, all_ties=all_ties)
     round = SchulzeRound(tuple(map(tuple, wins)), tuple(map(tuple, paths)), status_quo, threshold, dropped)
     return Result(rule, elected, ranking, (round,), ties)
 
 
-def _strongest_paths(
+def _find_strongest_paths(
     wins: Sequence[Sequence[Weight]], among: Sequence[int], strength: Literal["winning", "margins"]
 ) -> list[list[Weight]]:
-    """Return ``[a][b]``: the strength of the strongest chain of majorities from a to b, by the algorithm of Floyd and
-    Warshall. A chain is as strong as its weakest link.
+    """Return ``[a][b]``: the strength of the strongest chain of majorities from a to b (Floyd-Warshall).
 
-    ``wins[a][b]``: the weight of the ballots that rank a above b. ``among``: the candidates to include.
+    A chain is as strong as its weakest link.
+
+    wins: ``wins[a][b]`` is the weight of the ballots that rank a above b.
+    among: the candidates to include.
     """
     size = len(wins)
     paths: list[list[Weight]] = [[0] * size for _ in range(size)]
@@ -168,16 +172,18 @@ def _strongest_paths(
 
 
 def _rank_in_tiers(paths: Sequence[Sequence[Weight]], among: Sequence[int]) -> Ranking:
-    """Return the ranking: first the candidates whom no other one beats, then those whom no other one beats among the
-    rest, and so on.
+    """Rank the candidates in tiers: first the unbeaten ones, then those unbeaten among the rest, and so on.
 
     ``a beats b`` if its chain to b is stronger than the one back. The relation is transitive, so there is always an
-    unbeaten candidate. ``paths``: the strengths of the chains. ``among``: the candidates to rank.
+    unbeaten candidate.
+
+    paths: the strengths of the chains.
+    among: the candidates to rank.
     """
-    left = list(among)
+    remaining = list(among)
     tiers: list[tuple[int, ...]] = []
-    while left:
-        top = tuple(a for a in left if all(paths[a][b] >= paths[b][a] for b in left))
+    while remaining:
+        top = tuple(a for a in remaining if all(paths[a][b] >= paths[b][a] for b in remaining))
         tiers.append(top)
-        left = [c for c in left if c not in top]
+        remaining = [c for c in remaining if c not in top]
     return tuple(tiers)

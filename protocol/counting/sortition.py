@@ -20,8 +20,8 @@ from .ties import RandomStream
 
 __all__ = ["ClassDraw", "Pool", "allocate_seats", "sortition"]
 
-_DRAW: Final = b"folkmoot/sortition/1/draw/"
-_ROUNDING: Final = b"folkmoot/sortition/1/rounding"
+_DRAW_LABEL: Final = b"folkmoot/sortition/1/draw/"
+_ROUNDING_LABEL: Final = b"folkmoot/sortition/1/rounding"
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,18 +85,18 @@ def sortition(pool: Pool, *, seed: bytes) -> Result[ClassDraw]:
     classes = pool.classes or ("",) * len(pool.people)
     draws: list[ClassDraw] = []
     for (name, share), seats in zip(shares, allocate_seats(shares, pool.seats, seed), strict=True):
-        people = [person for person, theirs in enumerate(classes) if theirs == name]
+        people = [person for person, class_name in enumerate(classes) if class_name == name]
         if len(people) < seats:
             raise Malformed(
                 "sortition.class", f"Class {name!r} has {len(people)} people for {seats} seats; change its share."
             )
-        left = sorted(people, key=pool.people.__getitem__)
-        stream = RandomStream(seed, _DRAW + name.encode())
+        remaining = sorted(people, key=pool.people.__getitem__)
+        stream = RandomStream(seed, _DRAW_LABEL + name.encode())
         order: list[int] = []
-        while left:
-            drawn = stream.below(len(left))
-            left[drawn], left[-1] = left[-1], left[drawn]
-            order.append(left.pop())
+        while remaining:
+            drawn = stream.below(len(remaining))
+            remaining[drawn], remaining[-1] = remaining[-1], remaining[drawn]
+            order.append(remaining.pop())
         draws.append(ClassDraw(name, share, seats, tuple(order)))
     elected = tuple(person for draw in draws for person in draw.order[: draw.seats])
     return Result("sortition/1", elected, (), tuple(draws))
@@ -109,13 +109,13 @@ def allocate_seats(shares: list[tuple[str, Fraction]], seats: int, seed: bytes) 
     ``seed``: decides by lot between equal remainders.
     """
     exact = [share * seats for _, share in shares]
-    whole = [int(claim // 1) for claim in exact]
-    stream = RandomStream(seed, _ROUNDING)
-    waiting = list(range(len(shares)))
-    for _ in range(seats - sum(whole)):
-        most = max(exact[i] - whole[i] for i in waiting)
-        equal = [i for i in waiting if exact[i] - whole[i] == most]
-        lucky = equal[stream.below(len(equal))] if len(equal) > 1 else equal[0]
-        waiting.remove(lucky)
-        whole[lucky] += 1
-    return whole
+    allocated = [int(claim // 1) for claim in exact]
+    stream = RandomStream(seed, _ROUNDING_LABEL)
+    remaining = list(range(len(shares)))
+    for _ in range(seats - sum(allocated)):
+        largest = max(exact[i] - allocated[i] for i in remaining)
+        tied = [i for i in remaining if exact[i] - allocated[i] == largest]
+        chosen = tied[stream.below(len(tied))] if len(tied) > 1 else tied[0]
+        remaining.remove(chosen)
+        allocated[chosen] += 1
+    return allocated

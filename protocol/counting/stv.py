@@ -63,9 +63,7 @@ class Stage:
 
 
 def format_votes(units: int) -> str:
-    """Return a number of hundred-thousandths of a vote as a decimal with five places: ``150200000`` is
-    ``1502.00000``.
-    """
+    """Format hundred-thousandths of a vote with five decimals: ``150200000`` is ``1502.00000``."""
     return f"{units // VOTE_UNIT}.{units % VOTE_UNIT:05d}"
 
 
@@ -106,10 +104,10 @@ def _list_preferences(ranking: Ranking, withdrawn: frozenset[int]) -> tuple[int,
         return tuple([candidate for candidate in flat if candidate not in withdrawn]) if withdrawn else flat
     preferences: list[int] = []
     for tier in ranking:
-        left = [candidate for candidate in tier if candidate not in withdrawn]
-        if len(left) > 1:
+        standing = [candidate for candidate in tier if candidate not in withdrawn]
+        if len(standing) > 1:
             break
-        preferences += left
+        preferences += standing
     return tuple(preferences)
 
 
@@ -137,7 +135,7 @@ class _Count:
         self, election: RankedElection, papers: list[tuple[tuple[int, ...], Weight]], decider: Decider
     ) -> None:
         self._papers = papers
-        self._value = [VOTE_UNIT] * len(papers)  # of each paper, as of when its holder received it
+        self._value = [VOTE_UNIT] * len(papers)  # each paper's value when its current holder received it
         self._seats = min(election.seats, len(election.standing))
         self._quota = (int(sum(weight for _, weight in papers) // (election.seats + 1)) + 1) * VOTE_UNIT
         self._continuing = set(election.standing)
@@ -152,19 +150,19 @@ class _Count:
         self._draws = Draws(decider)
 
     def run(self) -> Result[Stage]:
-        transfers = self._hand_out(range(len(self._papers)), sum(weight for _, weight in self._papers) * VOTE_UNIT)
+        transfers = self._distribute(range(len(self._papers)), sum(weight for _, weight in self._papers) * VOTE_UNIT)
         self._end_stage("first preferences", None, transfers)
         while len(self._elected) < self._seats:
             if self._surpluses:
-                self._pass_on_surplus()
+                self._transfer_surplus()
             else:
                 self._exclude()
-        waiting = tuple(sorted(self._continuing))
-        ranking = (*((c,) for c in self._elected), *((waiting,) if waiting else ()))
+        undecided = tuple(sorted(self._continuing))
+        ranking = (*((c,) for c in self._elected), *((undecided,) if undecided else ()))
         ranking += tuple((c,) for c in reversed(self._excluded))
         return Result("stv-scottish/1", tuple(self._elected), ranking, tuple(self._stages), self._draws.ties)
 
-    def _hand_out(self, papers: Iterable[int], released: Weight) -> tuple[tuple[int, int], ...]:
+    def _distribute(self, papers: Iterable[int], released: Weight) -> tuple[tuple[int, int], ...]:
         """Give each ballot paper to its highest-ranked candidate who is neither elected nor excluded.
 
         Return ``(candidate, votes received)`` pairs.
@@ -197,28 +195,28 @@ class _Count:
         votes = tuple(self._votes)
         reached = [c for c in self._continuing if votes[c] >= self._quota]
         history = [stage.votes for stage in self._stages]
-        newly = sorted(reached, key=lambda c: (-votes[c], [-earlier[c] for earlier in reversed(history)], c))
-        self._continuing.difference_update(newly)
-        self._surpluses += [c for c in newly if votes[c] > self._quota]
-        if len(self._elected) + len(newly) + len(self._continuing) <= self._seats:
+        elected = sorted(reached, key=lambda c: (-votes[c], [-earlier[c] for earlier in reversed(history)], c))
+        self._continuing.difference_update(elected)
+        self._surpluses += [c for c in elected if votes[c] > self._quota]
+        if len(self._elected) + len(elected) + len(self._continuing) <= self._seats:
             rest = sorted(
                 self._continuing, key=lambda c: (-votes[c], [-earlier[c] for earlier in reversed(history)], c)
             )
             self._continuing.clear()
-            newly += rest
-        self._elected += newly
+            elected += rest
+        self._elected += elected
         self._stages.append(
-            Stage(action, candidate, transfers, votes, self._exhausted, self._lost, self._quota, tuple(newly))
+            Stage(action, candidate, transfers, votes, self._exhausted, self._lost, self._quota, tuple(elected))
         )
 
-    def _pass_on_surplus(self) -> None:
+    def _transfer_surplus(self) -> None:
         """Transfer an elected candidate's votes above the quota (the surplus) to the voters' next preferences.
 
         The largest surplus goes first (rules 48 and 49 of the Scottish Local Government Elections Order 2007).
         """
         largest = max(self._votes[c] for c in self._surpluses)
-        equal = [c for c in self._surpluses if self._votes[c] == largest]
-        candidate = self._choose_candidate(equal, "surplus", highest=True)
+        tied = [c for c in self._surpluses if self._votes[c] == largest]
+        candidate = self._choose_candidate(tied, "surplus", highest=True)
         self._surpluses.remove(candidate)
         total = self._votes[candidate]
         surplus = total - self._quota
@@ -226,22 +224,24 @@ class _Count:
         for paper in pile:
             self._value[paper] = surplus * self._value[paper] // total
         self._votes[candidate] = self._quota
-        self._end_stage("surplus", candidate, self._hand_out(pile, surplus))
+        self._end_stage("surplus", candidate, self._distribute(pile, surplus))
 
     def _exclude(self) -> None:
         """Exclude the candidate with the fewest votes (rules 50 and 51)."""
         fewest = min(self._votes[c] for c in self._continuing)
-        equal = [c for c in self._continuing if self._votes[c] == fewest]
-        candidate = self._choose_candidate(equal, "exclude", highest=False)
+        tied = [c for c in self._continuing if self._votes[c] == fewest]
+        candidate = self._choose_candidate(tied, "exclude", highest=False)
         self._continuing.remove(candidate)
         self._excluded.append(candidate)
         pile, self._piles[candidate] = self._piles[candidate], []
         released, self._votes[candidate] = self._votes[candidate], 0
-        self._end_stage("exclusion", candidate, self._hand_out(pile, released))
+        self._end_stage("exclusion", candidate, self._distribute(pile, released))
 
-    def _choose_candidate(self, equal: list[int], purpose: str, *, highest: bool) -> int:
-        left = narrow_by_stages(equal, [stage.votes for stage in self._stages], highest=highest)
-        return self._draws.pick(left, round=len(self._stages), purpose=purpose, favours=highest, state=self._state)
+    def _choose_candidate(self, tied: list[int], purpose: str, *, highest: bool) -> int:
+        still_tied = narrow_by_stages(tied, [stage.votes for stage in self._stages], highest=highest)
+        return self._draws.pick(
+            still_tied, round=len(self._stages), purpose=purpose, favours=highest, state=self._state
+        )
 
     def _state(self) -> Hashable:
         undecided = self._continuing | set(self._surpluses)

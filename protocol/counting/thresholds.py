@@ -28,13 +28,13 @@ class Threshold:
 
     def met(self, part: Weight, whole: Weight) -> bool:
         """Return whether the share ``part / whole`` meets the threshold. Always False if ``part`` is 0."""
-        # With whole numbers these are whole too, and fast.
-        given, needed = part * self.share.denominator, whole * self.share.numerator
-        return part > 0 and (given > needed if self.strict else given >= needed)
+        # Cross-multiplying keeps integer weights as integers, which is faster than fractions.
+        actual, needed = part * self.share.denominator, whole * self.share.numerator
+        return part > 0 and (actual > needed if self.strict else actual >= needed)
 
     def __str__(self) -> str:
-        words = "more than" if self.strict else "at least"
-        return f"{words} {self.share.numerator}/{self.share.denominator}"
+        comparison = "more than" if self.strict else "at least"
+        return f"{comparison} {self.share.numerator}/{self.share.denominator}"
 
 
 def at_least(numerator: int, denominator: int) -> Threshold:

@@ -42,8 +42,8 @@ MAX_COUNTS: Final = 10_000
 The list is then marked as incomplete.
 """
 
-_LOT: Final = b"folkmoot/lot/1"
-_SEED: Final = b"folkmoot/lot-seed/1"
+_LOT_LABEL: Final = b"folkmoot/lot/1"
+_SEED_LABEL: Final = b"folkmoot/lot-seed/1"
 
 RoundT = TypeVar("RoundT")
 
@@ -73,8 +73,8 @@ class ByOrder:
 
     def pick(self, among: tuple[int, ...], *, round: int, purpose: str, favours: bool) -> int:
         tiers = [tuple(c for c in among if c in tier) for tier in self.order]
-        named = {c for tier in self.order for c in tier}
-        tiers.append(tuple(c for c in among if c not in named))
+        ranked = {c for tier in self.order for c in tier}
+        tiers.append(tuple(c for c in among if c not in ranked))
         tiers = [tier for tier in tiers if tier]
         best = tiers[0] if favours else tiers[-1]
         if len(best) > 1 and self.then is not None:
@@ -126,7 +126,7 @@ class ByLot:
     seed: bytes
 
     def pick(self, among: tuple[int, ...], *, round: int, purpose: str, favours: bool) -> int:
-        label = b"/".join((_LOT, purpose.encode(), str(round).encode(), ",".join(map(str, among)).encode()))
+        label = b"/".join((_LOT_LABEL, purpose.encode(), str(round).encode(), ",".join(map(str, among)).encode()))
         return among[RandomStream(self.seed, label).below(len(among))]
 
 
@@ -137,7 +137,7 @@ def compute_lot_seed(ballot: bytes, instance: int, nonces: Iterable[bytes]) -> b
     numbers (``nonces``). These are sorted, so that their order makes no difference. The votes are not included, so that
     no one can search for a vote that wins the lot.
     """
-    digest = sha256(_SEED + b"\0")
+    digest = sha256(_SEED_LABEL + b"\0")
     for part in (ballot, instance.to_bytes(8, "big"), *sorted(nonces)):
         digest.update(len(part).to_bytes(8, "big") + part)
     return digest.digest()
@@ -168,7 +168,7 @@ class Draws:
         tied = tuple(sorted(among))
         if len(tied) == 1:
             return tied[0]
-        if isinstance(self._decider, _Path):
+        if isinstance(self._decider, _ReplayDecider):
             self._decider.arrive(state())
         chosen = self._decider.pick(tied, round=round, purpose=purpose, favours=favours)
         self._lots.append(DecidedTie(round, purpose, tied, chosen))
@@ -180,11 +180,11 @@ class Draws:
         return Ties(tuple(self._lots)) if self._lots else None
 
 
-class _Explored(Exception):
+class _AlreadyExplored(Exception):
     """Raised to abort a trial count that reaches a state from which every way of breaking ties was already tried."""
 
 
-class _Path:
+class _ReplayDecider:
     """A tie-breaker that replays given choices, used to explore every way in which a count's ties could be decided.
 
     It records in ``sizes`` how many candidates each tie had.
@@ -202,7 +202,7 @@ class _Path:
         if len(self.sizes) < len(self._answers):
             return  # These states were visited on the way to the point where the last path branched off.
         if state in self._seen:
-            raise _Explored
+            raise _AlreadyExplored
         self._seen.add(state)
 
     def pick(self, among: tuple[int, ...], *, round: int, purpose: str, favours: bool) -> int:
@@ -225,8 +225,8 @@ def add_all_outcomes(
     seen: set[Hashable] = set()
     answers: list[int] = []
     for _ in range(most or MAX_COUNTS):
-        path = _Path(tuple(answers), seen)
-        with suppress(_Explored):
+        path = _ReplayDecider(tuple(answers), seen)
+        with suppress(_AlreadyExplored):
             outcomes.add(tuple(sorted(count(path).elected)))
         answers += [0] * (len(path.sizes) - len(answers))
         while answers and answers[-1] + 1 == path.sizes[len(answers) - 1]:
@@ -252,25 +252,25 @@ def fill_seats(
     """
     elected: list[int] = []
     for tier in ranking:
-        free = seats - len(elected)
-        if len(tier) <= free:
+        open_seats = seats - len(elected)
+        if len(tier) <= open_seats:
             elected.extend(sorted(tier))
             continue
-        if free == 0:
+        if open_seats == 0:
             break
-        safe, left = tuple(elected), sorted(tier)
+        certain, remaining = tuple(elected), sorted(tier)
         lots: list[DecidedTie] = []
-        for _ in range(free):
-            among = tuple(left)
+        for _ in range(open_seats):
+            among = tuple(remaining)
             chosen = decider.pick(among, round=round, purpose="elect", favours=True)
             lots.append(DecidedTie(round, "elect", among, chosen))
-            left.remove(chosen)
+            remaining.remove(chosen)
             elected.append(chosen)
         ties = Ties(tuple(lots))
         if all_ties:
-            ways = islice(combinations(sorted(tier), free), MAX_COUNTS)
-            outcomes = {tuple(sorted(safe + way)) for way in ways} | {tuple(sorted(elected))}
-            ties = replace(ties, outcomes=tuple(sorted(outcomes)), complete=comb(len(tier), free) <= MAX_COUNTS)
+            choices = islice(combinations(sorted(tier), open_seats), MAX_COUNTS)
+            outcomes = {tuple(sorted(certain + choice)) for choice in choices} | {tuple(sorted(elected))}
+            ties = replace(ties, outcomes=tuple(sorted(outcomes)), complete=comb(len(tier), open_seats) <= MAX_COUNTS)
         return tuple(elected), ties
     return tuple(elected), None
 
@@ -309,5 +309,5 @@ def settle_ties(fixed: Literal["fails", "run-off"], result: Result[RoundT]) -> S
     certain = set.intersection(*sets)
     contested = set.union(*sets) - certain
     elected = tuple(c for c in result.elected if c in certain)
-    stand_again = tuple(sorted(contested)) if fixed == "run-off" else ()
-    return Settlement(elected, len(result.elected) - len(elected), stand_again)
+    run_off = tuple(sorted(contested)) if fixed == "run-off" else ()
+    return Settlement(elected, len(result.elected) - len(elected), run_off)

@@ -15,13 +15,13 @@ def narrow_by_stages(among: Iterable[int], stages: Sequence[Sequence[Weight]], *
     ``stages[s][candidate]`` is a candidate's vote at stage s. At the most recent stage at which they differ, those with
     the highest (or lowest) vote remain. Any who are still equal are compared at the stages before it.
     """
-    left = sorted(among)
+    remaining = sorted(among)
     for votes in reversed(stages):
-        if len(left) == 1:
+        if len(remaining) == 1:
             break
-        edge = max(votes[c] for c in left) if highest else min(votes[c] for c in left)
-        left = [c for c in left if votes[c] == edge]
-    return left
+        extreme = max(votes[c] for c in remaining) if highest else min(votes[c] for c in remaining)
+        remaining = [c for c in remaining if votes[c] == extreme]
+    return remaining
 
 
 def list_distinct_stages(stages: Sequence[Sequence[Weight]], among: Iterable[int]) -> tuple[tuple[Weight, ...], ...]:
@@ -29,10 +29,10 @@ def list_distinct_stages(stages: Sequence[Sequence[Weight]], among: Iterable[int
 
     This is all the data that `narrow_by_stages` needs to break a tie among them.
     """
-    left = sorted(among)
-    seen: list[tuple[Weight, ...]] = []
+    candidates = sorted(among)
+    rows: list[tuple[Weight, ...]] = []
     for votes in stages:
-        row = tuple(votes[c] for c in left)
-        if not seen or seen[-1] != row:
-            seen.append(row)
-    return tuple(seen)
+        row = tuple(votes[c] for c in candidates)
+        if not rows or rows[-1] != row:
+            rows.append(row)
+    return tuple(rows)

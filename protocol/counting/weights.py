@@ -92,8 +92,10 @@ def compute_person_weights(people: Mapping[str, int], shares: Mapping[str, Fract
     ``shares``: each class's fraction of all votes, adding up to 1.
     """
     if set(people) != set(shares):
-        odd = sorted(set(people) ^ set(shares))
-        raise Malformed("classes.names", f"The class {odd[0]!r} has people but no share, or a share but no people.")
+        unmatched = sorted(set(people) ^ set(shares))
+        raise Malformed(
+            "classes.names", f"The class {unmatched[0]!r} has people but no share, or a share but no people."
+        )
     if any(share <= 0 for share in shares.values()) or sum(shares.values()) != 1:
         raise Malformed("classes.shares", "The shares of the classes must be above 0 and add up to exactly 1.")
     if any(count < 1 for count in people.values()):
@@ -105,10 +107,10 @@ def compute_person_weights(people: Mapping[str, int], shares: Mapping[str, Fract
 def count_in_each_class(
     count: Callable[[QuestionElection], Result[RoundT]], classes: Mapping[str, QuestionElection]
 ) -> tuple[bool, tuple[tuple[str, Result[RoundT]], ...]]:
-    """Return whether every class adopts a question, and each class's own result as ``(name, result)``, in order of
-    name.
+    """Return whether every class adopts a question, and ``(name, result)`` for each class, sorted by name.
 
-    ``count``: counts one class's election. ``classes``: the election of each class, by its name.
+    count: counts one class's election.
+    classes: the election of each class, by its name.
     """
     if not classes:
         raise Malformed("classes.names", "A majority in each class needs at least one class.")

@@ -40,9 +40,7 @@ class EpochChain:
 
     @property
     def tip(self) -> EpochLink:
-        """The latest epoch of the followed council that is known here. An epoch is a numbered, signed state of a
-        council.
-        """
+        """The latest epoch (a numbered, signed state) of the followed council that is known here."""
         return self.links[-1]
 
     def take(
@@ -58,16 +56,16 @@ class EpochChain:
         decided: whether this node's council has decided to accept such a replacement, which the old tellers did not
             sign.
         """
-        step = follow_epoch(self.tip, record, signatures, roll)
-        if isinstance(step, Refusal):
-            late = step.rule in ("seat-stale", "seat-conflict")
-            return (self._judge_rival(record, signatures, roll) if late else None) or step
-        if step.by_members and not decided:
+        link = follow_epoch(self.tip, record, signatures, roll)
+        if isinstance(link, Refusal):
+            may_be_rival = link.rule in ("seat-stale", "seat-conflict")
+            return (self._judge_rival(record, signatures, roll) if may_be_rival else None) or link
+        if link.by_members and not decided:
             return Refusal(
                 "seat-replacement",
                 "the members replaced their tellers without the tellers' signatures: this council first has to decide to believe that.",
             )
-        self.links.append(step if roll is None else step.counting(roll))
+        self.links.append(link if roll is None else link.counting(roll))
         return self.tip
 
     def _judge_rival(self, record: bytes, signatures: bytes, roll: RollSummary | None) -> Refusal | None:
@@ -83,10 +81,10 @@ class EpochChain:
             return None
         if digest(record) == self.links[number].digest:
             return Refusal("seat-known", "this epoch is here already.")
-        step = follow_epoch(self.links[number - 1], record, signatures, roll)
-        if isinstance(step, Refusal):
-            return step
-        self.rivals[step.digest] = RivalProof(step, record, signatures)
+        link = follow_epoch(self.links[number - 1], record, signatures, roll)
+        if isinstance(link, Refusal):
+            return link
+        self.rivals[link.digest] = RivalProof(link, record, signatures)
         return Refusal(
             "seat-rival", f"the council signed two different epochs with the number {number}. This is the proof."
         )

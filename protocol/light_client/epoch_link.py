@@ -113,28 +113,28 @@ def follow_epoch(
     """
     try:
         fields = read_record(record)
-        round, seals = unpack_signatures(signatures)
+        round, pairs = unpack_signatures(signatures)
     except Malformed as error:
         return Refusal("seat-record", error.message)
-    name = digest(record)
-    refusal = _check_order(link, fields, name)
+    epoch_digest = digest(record)
+    refusal = _check_order(link, fields, epoch_digest)
     if refusal is not None:
         return refusal
     by_members = fields.by_members
-    signed = (
-        _check_member_signatures(link, fields, name, seals, roll)
+    signature_fault = (
+        _check_member_signatures(link, fields, epoch_digest, pairs, roll)
         if by_members
-        else _check_teller_signatures(link, name, round, seals)
+        else _check_teller_signatures(link, epoch_digest, round, pairs)
     )
-    if signed is not None:
-        return signed
+    if signature_fault is not None:
+        return signature_fault
     tellers = _read_tellers(link, fields)
     if isinstance(tellers, Refusal):
         return tellers
     return replace(
         link,
         number=fields.number,
-        digest=name,
+        digest=epoch_digest,
         previous=fields.previous,
         roll=fields.roll,
         charter=fields.charter,
@@ -149,17 +149,17 @@ def follow_epoch(
     )
 
 
-def _check_order(link: EpochLink, fields: EpochRecord, name: bytes) -> Refusal | None:
-    """Return why an epoch (a numbered, signed state of a council) is not the next one after `link`, or None. The
-    refusal names different rules for an epoch that is too old, one that is too new, and one that conflicts with a known
-    one.
+def _check_order(link: EpochLink, fields: EpochRecord, epoch_digest: bytes) -> Refusal | None:
+    """Return why an epoch (a numbered, signed state of a council) is not the next one after `link`, or None.
+
+    The refusal names different rules for an epoch that is too old, too new, or in conflict with a known one.
 
     fields: the epoch's record.
-    name: the record's digest.
+    epoch_digest: the record's digest.
     """
     if fields.council != link.council:
         return Refusal("seat-council", "the epoch belongs to another council.")
-    if name == link.digest:
+    if epoch_digest == link.digest:
         return Refusal("seat-known", "this epoch is here already.")
     if fields.number < link.number:
         return Refusal("seat-stale", f"the epoch is older than number {link.number}, which is here already.")
@@ -177,20 +177,22 @@ def _check_order(link: EpochLink, fields: EpochRecord, name: bytes) -> Refusal |
     return None
 
 
-def _check_teller_signatures(link: EpochLink, name: bytes, round: int, seals: Signatures) -> Refusal | None:
-    keys, message = dict(link.tellers), epoch_message(name, round)
-    good = sum(1 for key, seal in seals if key in keys and verify(key, EPOCH_DOMAIN, message, seal))
+def _check_teller_signatures(
+    link: EpochLink, epoch_digest: bytes, round: int, signatures: Signatures
+) -> Refusal | None:
+    keys, message = dict(link.tellers), epoch_message(epoch_digest, round)
+    valid_count = sum(1 for key, sig in signatures if key in keys and verify(key, EPOCH_DOMAIN, message, sig))
     needed = TELLER_PROFILES[link.profile].q
-    if good < needed:
+    if valid_count < needed:
         return Refusal(
             "seat-signatures",
-            f"{good} of the tellers that are known here signed the epoch, but the required number is {needed}.",
+            f"{valid_count} of the tellers that are known here signed the epoch, but the required number is {needed}.",
         )
     return None
 
 
 def _check_member_signatures(
-    link: EpochLink, fields: EpochRecord, name: bytes, seals: Signatures, roll: RollSummary | None
+    link: EpochLink, fields: EpochRecord, epoch_digest: bytes, signatures: Signatures, roll: RollSummary | None
 ) -> Refusal | None:
     if fields.roll != link.roll:
         return Refusal("seat-roll", "an epoch signed by members can replace the tellers, but change nothing else.")
@@ -199,11 +201,13 @@ def _check_member_signatures(
             "seat-roll",
             "the members replaced the tellers. Add the roll of the previous epoch, so that their signatures can be checked.",
         )
-    good = {
-        roll.owners[key] for key, seal in seals if key in roll.owners and verify(key, REPLACEMENT_DOMAIN, name, seal)
+    signers = {
+        roll.owners[key]
+        for key, sig in signatures
+        if key in roll.owners and verify(key, REPLACEMENT_DOMAIN, epoch_digest, sig)
     }
-    if not roll.members or len(good) * 3 < roll.members * 2:
-        return Refusal("seat-signatures", f"{len(good)} of {roll.members} members signed. Two thirds have to.")
+    if not roll.members or len(signers) * 3 < roll.members * 2:
+        return Refusal("seat-signatures", f"{len(signers)} of {roll.members} members signed. Two thirds have to.")
     return None
 
 
@@ -220,16 +224,16 @@ def _read_tellers(link: EpochLink, fields: EpochRecord) -> tuple[str, tuple[tupl
         if effect.get("kind") != "tellers":
             continue
         try:
-            new = msgspec.convert(effect, TellerChange, strict=True, builtin_types=(bytes,))
+            change = msgspec.convert(effect, TellerChange, strict=True, builtin_types=(bytes,))
         except msgspec.ValidationError as error:
             return Refusal("seat-tellers", f"the epoch's change of tellers is not well formed: {error}.")
-        held = TELLER_PROFILES.get(new.profile)
-        if held is None or len({teller.key for teller in new.tellers}) != held.n or len(new.tellers) != held.n:
+        rules = TELLER_PROFILES.get(change.profile)
+        if rules is None or len({teller.key for teller in change.tellers}) != rules.n or len(change.tellers) != rules.n:
             return Refusal("seat-tellers", "the epoch's tellers do not fit their profile.")
-        for teller in new.tellers:
+        for teller in change.tellers:
             if not teller.proven(link.council):
                 return Refusal("seat-tellers", "a new teller did not prove that it holds its key.")
-        profile, tellers = new.profile, tuple(sorted((teller.key, teller.node) for teller in new.tellers))
+        profile, tellers = change.profile, tuple(sorted((teller.key, teller.node) for teller in change.tellers))
     if digest(encode([profile, [list(pair) for pair in tellers]])) != fields.tellers:
         return Refusal("seat-tellers", "the epoch's tellers do not match its record.")
     return profile, tellers
@@ -253,9 +257,9 @@ def _read_mandates(link: EpochLink, fields: EpochRecord) -> Mapping[bytes, Manda
     for effect in fields.effects:
         kind = effect.get("kind")
         if kind == "mandate":
-            given = read_mandate(link.council, effect)
-            if given is not None and (given[0] in mandates or len(mandates) < MAX_PARENTS):
-                mandates[given[0]] = given[1]
+            entry = read_mandate(link.council, effect)
+            if entry is not None and (entry[0] in mandates or len(mandates) < MAX_PARENTS):
+                mandates[entry[0]] = entry[1]
         elif kind == "recall":
             remove_delegate(mandates, effect.get("parent"), effect.get("person"))
         elif kind == "part":
@@ -277,13 +281,13 @@ def _read_matters(link: EpochLink, fields: EpochRecord) -> frozenset[tuple[bytes
         if effect.get("kind") == "hand-up":
             matters = apply_matter_change(matters, effect)
         elif effect.get("kind") == "part":
-            matters = frozenset(place for place in matters if place[0] != effect.get("parent"))
+            matters = frozenset(pair for pair in matters if pair[0] != effect.get("parent"))
     return matters
 
 
 def _read_reviews(link: EpochLink, fields: EpochRecord) -> Mapping[tuple[bytes, bytes], TextReview]:
-    said = link.scrutiny
+    reviews = link.scrutiny
     for effect in fields.effects:
         if effect.get("kind") in ("ask", "stay"):
-            said = apply_review(said, effect)
-    return said
+            reviews = apply_review(reviews, effect)
+    return reviews

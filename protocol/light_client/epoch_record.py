@@ -76,8 +76,9 @@ class TellerChange(msgspec.Struct, frozen=True):
 
 
 def read_record(data: bytes) -> EpochRecord:
-    """Return the record of an epoch (a numbered, signed state of a council) from its canonical bytes. Raises
-    `Malformed` if it is not one.
+    """Decode the record of an epoch (a numbered, signed state of a council) from its canonical bytes.
+
+    Raises `Malformed` if it is not one.
     """
     value = decode(data, MAX_PARTS)
     try:

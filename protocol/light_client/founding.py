@@ -47,14 +47,16 @@ def read_founding_link(envelope: Envelope) -> EpochLink | Refusal:
         return Refusal("seat-founding", f"the founding operation is not well formed: {error}.")
     if not verify(body.person, ENROLMENT_DOMAIN, encode([body.nonce, body.person, operation.author]), body.grant):
         return Refusal("seat-founding", "the founder's device is not enrolled by the founder's key.")
-    name = body.charter.get("tellers")
-    profile = TELLER_PROFILES.get(name) if isinstance(name, str) else None
+    profile_name = body.charter.get("tellers")
+    profile = TELLER_PROFILES.get(profile_name) if isinstance(profile_name, str) else None
     tellers = tuple(sorted((teller.key, teller.node) for teller in body.tellers))
-    if not isinstance(name, str) or profile is None or not len(dict(tellers)) == len(tellers) == profile.n:
+    if not isinstance(profile_name, str) or profile is None or not len(dict(tellers)) == len(tellers) == profile.n:
         return Refusal("seat-tellers", "the founding operation's tellers do not fit the charter's profile.")
     if not all(teller.proven(body.nonce) for teller in body.tellers):
         return Refusal("seat-tellers", "a teller did not prove that it holds its key.")
     nodes = [] if body.node is None else [[body.node, body.addresses or []]]
     roll = read_roll(encode([[operation.id, body.person, 0, [operation.author], nodes, False]]))
     charter = digest(encode(body.charter))
-    return EpochLink(operation.id, 0, Digest(operation.id), b"", roll.digest, charter, name, tellers).counting(roll)
+    return EpochLink(operation.id, 0, Digest(operation.id), b"", roll.digest, charter, profile_name, tellers).counting(
+        roll
+    )

@@ -14,14 +14,10 @@ from .epoch_record import Bytes32
 __all__ = ["MAX_INSTRUCTIONS", "MAX_REASON_LENGTH", "Instruction", "apply_instruction", "check_instruction"]
 
 MAX_INSTRUCTIONS: Final = 256
-"""The highest number of a council's instructions (decisions how its seats in other councils vote) that are stored. The
-oldest are dropped first.
-"""
+"""The maximum number of voting instructions that are stored for one council. The oldest are dropped first."""
 MAX_CHOICES: Final = 2048
 MAX_REASON_LENGTH: Final = 280
-"""The highest number of characters in a council's reasons for its decision how its seat votes, since they stay in a
-signed record for ever.
-"""
+"""The maximum length of an instruction's reasons in characters. They stay in a signed record permanently."""
 _Part = Annotated[int, msgspec.Meta(ge=1, le=1_000_000)]
 Split = list[tuple[_Part, _Part, Any]]
 
@@ -94,14 +90,14 @@ def apply_instruction(
     effect: the decision, as that epoch records it.
     """
     try:
-        shown = msgspec.convert(effect, _InstructionEffect, strict=True, builtin_types=(bytes,))
+        parsed = msgspec.convert(effect, _InstructionEffect, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError:
         return before
-    if check_instruction(shown.split, shown.allowed) is not None:
+    if check_instruction(parsed.split, parsed.allowed) is not None:
         return before
-    split = tuple((Fraction(a, b), choice) for a, b, choice in shown.split)
-    given = (number, split, tuple(shown.allowed), shown.why, shown.alone)
-    after = {**before, (shown.parent, shown.ballot): Instruction(*given)}
+    split = tuple((Fraction(a, b), choice) for a, b, choice in parsed.split)
+    fields = (number, split, tuple(parsed.allowed), parsed.why, parsed.alone)
+    after = {**before, (parsed.parent, parsed.ballot): Instruction(*fields)}
     if len(after) > MAX_INSTRUCTIONS:
-        del after[min(after, key=lambda place: (after[place].number, place))]
+        del after[min(after, key=lambda key: (after[key].number, key))]
     return after

@@ -20,7 +20,7 @@ from .roll import RollSummary, read_roll
 
 __all__ = ["ListedMember", "LogAudit"]
 
-_NAMED_LATER: Final = ("council.request", "node.enrol")
+_KINDS_WITH_ADDRESSES: Final = ("council.request", "node.enrol")
 """The kinds of operations that state the addresses of members' nodes."""
 
 
@@ -55,15 +55,15 @@ class LogAudit:
 
     def __init__(self, founding: Envelope) -> None:
         """Begin to check the log with its founding operation. Raises `Malformed` if it founds no council."""
-        first = read_founding_link(founding)
-        if isinstance(first, Refusal):
-            raise Malformed(first.rule, first.message)
+        link = read_founding_link(founding)
+        if isinstance(link, Refusal):
+            raise Malformed(link.rule, link.message)
         body, id = founding.operation.body, founding.operation.id
         nodes = {} if body.get("node") is None else {body["node"]: body.get("addresses") or []}
         member = ListedMember(id, body["person"], 0, frozenset({founding.operation.author}), nodes)
-        self.chain = EpochChain([first])
+        self.chain = EpochChain([link])
         self.members: dict[bytes, ListedMember] | None = {id: member}
-        self._followed = 0
+        self._roll_epoch = 0
         self._depths = {id: 0}
         self._bodies: dict[bytes, Any] = {}
 
@@ -75,17 +75,18 @@ class LogAudit:
     @property
     def unverified(self) -> tuple[str, ...]:
         """The parts of the log that this program could not check, in sentences."""
-        found: tuple[str, ...] = (
+        caveats: tuple[str, ...] = (
             "Which operations have an effect, and who was allowed to write them.",
             "Whether the decisions follow from what the members said and voted.",
         )
         if self.members is None:
-            found += (f"Who the members are since epoch {self._followed + 1}.",)
-        return found
+            caveats += (f"Who the members are since epoch {self._roll_epoch + 1}.",)
+        return caveats
 
     def take(self, envelope: Envelope, *, is_signed: bool = False) -> Refusal | None:
-        """Check the next operation of the log, after all those on which it builds. Return why the log cannot contain
-        it, or None.
+        """Check the next operation of the log. Return why the log cannot contain it, or None.
+
+        All operations on which it builds must have been passed before.
 
         is_signed: whether its author's signature was checked already.
         """
@@ -103,7 +104,7 @@ class LogAudit:
         refusal = self._take_epoch(envelope) if operation.kind == "council.epoch" else None
         if refusal is None:
             self._depths[operation.id] = operation.depth
-            if operation.kind in _NAMED_LATER:
+            if operation.kind in _KINDS_WITH_ADDRESSES:
                 self._bodies[operation.id] = operation.body
         return refusal
 
@@ -116,9 +117,9 @@ class LogAudit:
         except Malformed as error:
             return Refusal(error.rule, error.message)
         roll = self._summarize_roll() if fields.by_members else None
-        step = self.chain.take(record, signatures, roll, decided=True)
-        if isinstance(step, Refusal):
-            return None if step.rule == "seat-known" else step  # several members can publish the same epoch
+        link = self.chain.take(record, signatures, roll, decided=True)
+        if isinstance(link, Refusal):
+            return None if link.rule == "seat-known" else link  # several members can publish the same epoch
         self._follow_roll(fields)
         return None
 
@@ -135,32 +136,34 @@ class LogAudit:
         members = dict(self.members)
         try:
             for effect in record.effects:
-                self._apply(members, effect, record.number)
+                self._apply_effect(members, effect, record.number)
         except (KeyError, TypeError):  # newer rules can have other effects
             members = {}
         if digest(_encode_roll(members)) == record.roll:
-            self.members, self._followed = members, record.number
+            self.members, self._roll_epoch = members, record.number
         else:
             self.members = None
 
-    def _apply(self, members: dict[bytes, ListedMember], effect: dict[str, Any], number: int) -> None:
+    def _apply_effect(self, members: dict[bytes, ListedMember], effect: dict[str, Any], number: int) -> None:
         """Apply one change that the council's signed state `number` records (docs/protocol.md, 7.2) to `members`, in
         place.
         """
         kind = effect["kind"]
-        who: Any = effect.get("membership")
+        membership: Any = effect.get("membership")
         if kind == "admit":
-            request = self._bodies[who]
+            request = self._bodies[membership]
             nodes = {} if request.get("node") is None else {request["node"]: request.get("addresses") or []}
-            members[who] = ListedMember(who, effect["person"], number, frozenset({effect["device"]}), nodes)
+            members[membership] = ListedMember(
+                membership, effect["person"], number, frozenset({effect["device"]}), nodes
+            )
         elif kind in ("remove", "leave"):
-            del members[who]
-        elif who in members:
-            members[who] = self._change(members[who], effect)
+            del members[membership]
+        elif membership in members:
+            members[membership] = self._update_member(members[membership], effect)
 
-    def _change(self, member: ListedMember, effect: dict[str, Any]) -> ListedMember:
+    def _update_member(self, member: ListedMember, effect: dict[str, Any]) -> ListedMember:
         """Return a member's entry after a change (`effect`) that concerns only her, such as a new device or an absence."""
-        nodes = {key: addresses for key, addresses in member.nodes.items() if key != effect.get("node")}
+        other_nodes = {key: addresses for key, addresses in member.nodes.items() if key != effect.get("node")}
         match effect["kind"]:
             case "rekey":
                 return replace(member, person=effect["person"], devices=frozenset({effect["device"]}))
@@ -169,9 +172,11 @@ class LogAudit:
             case "revoke-device":
                 return replace(member, devices=member.devices - {effect["device"]})
             case "enrol-node":
-                return replace(member, nodes={**nodes, effect["node"]: self._bodies[effect["reason"]]["addresses"]})
+                return replace(
+                    member, nodes={**other_nodes, effect["node"]: self._bodies[effect["reason"]]["addresses"]}
+                )
             case "revoke-node":
-                return replace(member, nodes=nodes)
+                return replace(member, nodes=other_nodes)
             case "absent" | "return":
                 return replace(member, absent=effect["kind"] == "absent")
         return member

@@ -1,6 +1,4 @@
-"""A council's mandate in another, which is the right of its delegates to vote there: who they are, and how long it
-lasts.
-"""
+"""A council's mandate: who its delegates in another council are, and how long they may vote there."""
 
 from dataclasses import dataclass, replace
 from typing import Annotated, Any, Final
@@ -94,8 +92,8 @@ class Mandate:
         """Return the mandate (the right to vote for the council in another) after this person was recalled, or None if
         no delegate is left.
         """
-        left = tuple(pair for pair in self.delegates if pair[0] != person)
-        return replace(self, delegates=left) if left else None
+        remaining = tuple(pair for pair in self.delegates if pair[0] != person)
+        return replace(self, delegates=remaining) if remaining else None
 
 
 def read_mandate(child: bytes, effect: dict[str, Any]) -> tuple[bytes, Mandate] | None:
@@ -107,11 +105,13 @@ def read_mandate(child: bytes, effect: dict[str, Any]) -> tuple[bytes, Mandate] 
     effect: the decision, as the council's signed record states it.
     """
     try:
-        shown = msgspec.convert(effect, MandateShown, strict=True, builtin_types=(bytes,))
+        parsed = msgspec.convert(effect, MandateShown, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError:
         return None
-    good = tuple((one.person, one.device) for one in shown.delegates if one.proven(child, shown.parent))
-    return (shown.parent, Mandate(good, shown.since, shown.until)) if good else None
+    valid = tuple(
+        (delegate.person, delegate.device) for delegate in parsed.delegates if delegate.proven(child, parsed.parent)
+    )
+    return (parsed.parent, Mandate(valid, parsed.since, parsed.until)) if valid else None
 
 
 def remove_delegate(mandates: dict[bytes, Mandate], parent: object, person: object) -> None:
@@ -120,8 +120,8 @@ def remove_delegate(mandates: dict[bytes, Mandate], parent: object, person: obje
     mandates: the id of each parent council -> the delegates there and their term. It is changed in place.
     """
     if type(parent) is bytes and type(person) is bytes and parent in mandates:
-        left = mandates[parent].without(person)
-        if left is None:
+        mandate = mandates[parent].without(person)
+        if mandate is None:
             del mandates[parent]
         else:
-            mandates[parent] = left
+            mandates[parent] = mandate

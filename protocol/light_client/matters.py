@@ -19,11 +19,11 @@ def apply_matter_change(before: frozenset[tuple[bytes, str]], effect: dict[str, 
     before: the pairs before the decision.
     effect: the decision, as the council's signed record states it.
     """
-    parent, matter, up = effect.get("parent"), effect.get("matter"), effect.get("handed")
-    if type(parent) is not bytes or len(parent) != 32 or type(up) is not bool:
+    parent, matter, is_handed = effect.get("parent"), effect.get("matter"), effect.get("handed")
+    if type(parent) is not bytes or len(parent) != 32 or type(is_handed) is not bool:
         return before
     if type(matter) is not str or len(matter) > _MAX_MATTER_LENGTH:
         return before
-    if not up:
+    if not is_handed:
         return before - {(parent, matter)}
     return before | {(parent, matter)} if len(before) < MAX_REMEMBERED_MATTERS else before

@@ -24,7 +24,7 @@ MAX_QUESTIONS: Final = 16
 """The highest number of a council's questions about one text that are stored. Any further ones are ignored."""
 MAX_TEXTS: Final = 64
 """The highest number of texts for which a review is stored. If there are more, the oldest one is dropped."""
-_Words = Annotated[str, msgspec.Meta(min_length=1, max_length=MAX_REVIEW_TEXT)]
+_ReviewText = Annotated[str, msgspec.Meta(min_length=1, max_length=MAX_REVIEW_TEXT)]
 
 
 class _ReviewEffect(msgspec.Struct, frozen=True):
@@ -36,7 +36,7 @@ class _ReviewEffect(msgspec.Struct, frozen=True):
 
     parent: Bytes32
     subject: Bytes32
-    text: _Words
+    text: _ReviewText
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,16 +74,16 @@ def apply_review(
     effect: the decision, as the council's signed record states it.
     """
     try:
-        shown = msgspec.convert(effect, _ReviewEffect, strict=True, builtin_types=(bytes,))
+        parsed = msgspec.convert(effect, _ReviewEffect, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError:
         return before
-    place = (shown.parent, shown.subject)
-    said = before.get(place, TextReview())
+    key = (parsed.parent, parsed.subject)
+    review = before.get(key, TextReview())
     if effect["kind"] == "stay":
-        said = replace(said, stay=said.stay or shown.text)
-    elif shown.text not in said.questions and len(said.questions) < MAX_QUESTIONS:
-        said = replace(said, questions=(*said.questions, shown.text))
-    after = {**before, place: said}
+        review = replace(review, stay=review.stay or parsed.text)
+    elif parsed.text not in review.questions and len(review.questions) < MAX_QUESTIONS:
+        review = replace(review, questions=(*review.questions, parsed.text))
+    after = {**before, key: review}
     if len(after) > MAX_TEXTS:
         del after[next(iter(after))]
     return after

@@ -53,10 +53,10 @@ class RollSummary:
 
 
 def read_roll(data: bytes) -> RollSummary:
-    """Return the summary of a council's list of members (roll) from its canonical bytes (`[[membership, person, since,
-    devices, nodes, absent] ...]`).
+    """Summarize a council's list of members (roll) from its canonical bytes.
 
-    Raises `Malformed` if they are not a valid roll.
+    The bytes encode `[[membership, person, since, devices, nodes, absent] ...]`. Raises `Malformed` if they are not a
+    valid roll.
     """
     value: Any = decode(data, MAX_PARTS)
     try:
@@ -74,7 +74,8 @@ def read_roll(data: bytes) -> RollSummary:
 
 
 def _count_seat_people(seat: tuple[int, bytes, int | None, bool, int | None]) -> int:
-    """Return the number of people for whom another council's seat counts, from the seat's entry in the list of members.
+    """Return how many people a member council stands for, from its entry (`seat`) in the list of members.
+
     It is 0 while the seat is suspended, or if its council did not state a number.
     """
     _, _, people, suspended, _ = seat

@@ -18,7 +18,7 @@ __all__ = ["MIN_VOTES", "CertifiedSums", "SumProof", "SurveyStatements", "build_
 
 MIN_VOTES: Final = 5
 """The lowest number of votes that are published as sums, so that no one's answer can be guessed."""
-_BEST: Final = 2
+_BEST_GRADE: Final = 2
 """The best grade, for "yes". 1 stands for "if need be", and 0 for "no" or no answer."""
 
 
@@ -75,7 +75,7 @@ def build_survey_question(survey: SurveyStatements) -> dict[str, Any]:
         "rule": "majority-judgement/1",
         "options": list(survey.statements),
         "seats": len(survey.statements),
-        "settings": {"best": _BEST, "classes": [format_operation_id(survey.id)]},
+        "settings": {"best": _BEST_GRADE, "classes": [format_operation_id(survey.id)]},
     }
 
 
@@ -97,21 +97,21 @@ def read_certified_sums(survey: SurveyStatements, council: bytes, proof: SumProo
         return Refusal("survey-sum", "this is not the result of a ballot.")
     if len(epochs) > MAX_EPOCHS:
         return Refusal("trace-epochs", "these are too many epochs.")
-    line = read_traced_council(TraceLeg(proof.founding, epochs, None, None))
-    if isinstance(line, Refusal):
-        return line
-    if line.council != council:
+    traced = read_traced_council(TraceLeg(proof.founding, epochs, None, None))
+    if isinstance(traced, Refusal):
+        return traced
+    if traced.council != council:
         return Refusal("survey-seat", "this is another council than the one that has the seat.")
-    found = read_signed_decision(line, proof.record, proof.signatures, proof.opening)
-    if isinstance(found, Refusal):
-        return found
-    decided, opening, signed = found
+    verified = read_signed_decision(traced, proof.record, proof.signatures, proof.opening)
+    if isinstance(verified, Refusal):
+        return verified
+    decision, opening, signer_count = verified
     sums = _read_sums(result, len(survey.statements))
-    if decided.voted < MIN_VOTES or sums is None or any(sum(row) != decided.voted for row in sums):
+    if decision.voted < MIN_VOTES or sums is None or any(sum(row) != decision.voted for row in sums):
         return Refusal("survey-sum", "this is not a result of at least five people who all counted alike.")
-    if not _asks(opening, survey):
+    if not _matches_survey(opening, survey):
         return Refusal("survey-question", "the council was asked something else.")
-    return CertifiedSums(line.council, opening.operation.id, decided.people, decided.voted, signed, sums)
+    return CertifiedSums(traced.council, opening.operation.id, decision.people, decision.voted, signer_count, sums)
 
 
 class _Round(msgspec.Struct, frozen=True):
@@ -149,16 +149,18 @@ def _read_sums(record: Any, statements: int) -> tuple[tuple[int, int, int], ...]
     return tuple(rounds[0].grades) if len(rounds) == 1 and len(rounds[0].grades) == statements else None
 
 
-def _asks(opening: Envelope, survey: SurveyStatements) -> bool:
+def _matches_survey(opening: Envelope, survey: SurveyStatements) -> bool:
     """Return whether a ballot asks the council exactly what the survey asks, under its title, and nothing else.
 
     opening: the operation that opened the ballot.
     """
-    body, title = opening.operation.body, opening.operation.body.get("title")
-    written = opening.contents[title] if type(title) is int and title < len(opening.contents) else None
+    body, title_index = opening.operation.body, opening.operation.body.get("title")
+    content = (
+        opening.contents[title_index] if type(title_index) is int and title_index < len(opening.contents) else None
+    )
     return (
         body.get("effect") is None
         and body.get("question") == build_survey_question(survey)
-        and written is not None
-        and written.data == survey.title.encode()
+        and content is not None
+        and content.data == survey.title.encode()
     )

@@ -53,9 +53,7 @@ class Trace(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     own: bytes | None
 
     def encode(self) -> bytes:
-        """Return the canonical bytes of the trace (the proof how a decision follows from votes), as they are written to
-        a file.
-        """
+        """Return the canonical bytes of this trace, as they are written to a file."""
         return encode(_convert_tuples(msgspec.to_builtins(self, builtin_types=(bytes,))))
 
 
@@ -66,8 +64,9 @@ def _convert_tuples(value: Any) -> Any:
 
 
 def read_trace(data: bytes) -> Trace:
-    """Return the trace (the proof how a decision follows from votes) in a file's bytes, not verified yet. Raises
-    `Malformed` if they are not a trace.
+    """Decode a trace (a file that proves how a decision follows from votes) without verifying it.
+
+    Raises `Malformed` if the bytes are not a trace.
     """
     value = decode(data, MAX_TRACE)
     if not isinstance(value, dict) or value.get("sort") != TRACE_FORMAT:
@@ -129,8 +128,9 @@ class VerifiedTrace:
 
 
 def verify_trace(trace: Trace) -> VerifiedTrace | Refusal:
-    """Verify every signature in a trace (a file that proves how a decision follows from votes), and that each decision
-    counted the vote of the next council. Return what it proves, or why it is refused. This needs no network and no
+    """Verify a trace (a file that proves how a decision follows from votes). Return what it proves, or a refusal.
+
+    This checks every signature, and that each decision counted the vote of the next council. It needs no network and no
     node.
     """
     steps: list[TraceStep] = []
@@ -153,28 +153,28 @@ def verify_leg(above: TraceStep | None, leg: TraceLeg) -> TraceStep | Refusal:
     above: the verified decision of the parent council, or None for the first council in the trace, which must have
         decided by a ballot.
     """
-    line = read_traced_council(leg)
-    if isinstance(line, Refusal):
-        return line
-    word: SeatAnswer | Refusal | None = None
+    council = read_traced_council(leg)
+    if isinstance(council, Refusal):
+        return council
+    answer: SeatAnswer | Refusal | None = None
     if leg.spoken is not None:
-        word = _read_delegate_vote(above, line, leg.spoken)
+        answer = _read_delegate_vote(above, council, leg.spoken)
     elif above is not None:
-        word = _read_instruction(above, line)
-    if isinstance(word, Refusal):
-        return word
+        answer = _read_instruction(above, council)
+    if isinstance(answer, Refusal):
+        return answer
     if leg.ballot is None:
-        assents = None if word is None else word.decided.get("assents")
+        assents = None if answer is None else answer.decided.get("assents")
         if not isinstance(assents, list):
             return Refusal("trace-ballot", "the trace lacks the ballot in which a council decided.")
-        return TraceStep(line, word, None, None, None, 0, {id: (b"", 0) for id in assents if type(id) is bytes})
-    found = read_traced_ballot(line, leg.ballot)
-    if isinstance(found, Refusal):
-        return found
-    if word is not None and word.decided.get("record") != digest(leg.ballot.record):
+        return TraceStep(council, answer, None, None, None, 0, {id: (b"", 0) for id in assents if type(id) is bytes})
+    verified = read_traced_ballot(council, leg.ballot)
+    if isinstance(verified, Refusal):
+        return verified
+    if answer is not None and answer.decided.get("record") != digest(leg.ballot.record):
         return Refusal("trace-ballot", "the council's decision does not come from the ballot in the trace.")
     voices = {id: (voter, revision) for id, voter, revision in leg.ballot.counted}
-    return TraceStep(line, word, leg.ballot, *found, voices)
+    return TraceStep(council, answer, leg.ballot, *verified, voices)
 
 
 def _read_instruction(parent_step: TraceStep, council: TracedCouncil) -> SeatAnswer | Refusal:
@@ -193,20 +193,26 @@ def _read_instruction(parent_step: TraceStep, council: TracedCouncil) -> SeatAns
         for id, (seat, revision) in parent_step.voices.items()
     ):
         return Refusal("trace-seat", "the parent council's ballot did not count this council's instruction.")
-    place = parent_step.line.council, parent_step.decided.ballot
-    told: Mapping[tuple[bytes, bytes], Instruction] = {}
-    decided: dict[str, Any] = {}
+    key = parent_step.line.council, parent_step.decided.ballot
+    instructions: Mapping[tuple[bytes, bytes], Instruction] = {}
+    source_effect: dict[str, Any] = {}
     for epoch in council.epochs:
         for effect in epoch.fields.effects:
             if effect.get("kind") == "instruct":
-                before, told = told.get(place), apply_instruction(told, epoch.fields.number, effect)
-                decided = decided if told.get(place) is before else effect
-    given = told.get(place)
-    if given is None or not given.split:
+                before, instructions = (
+                    instructions.get(key),
+                    apply_instruction(instructions, epoch.fields.number, effect),
+                )
+                source_effect = source_effect if instructions.get(key) is before else effect
+    instruction = instructions.get(key)
+    if instruction is None or not instruction.split:
         return Refusal("trace-seat", "the council gave its seat no instruction for the parent council's ballot.")
-    if sum(1 for epoch in council.epochs if epoch.fields.number >= given.number) != number - given.number + 1:
+    if (
+        sum(1 for epoch in council.epochs if epoch.fields.number >= instruction.number)
+        != number - instruction.number + 1
+    ):
         return Refusal("trace-epochs", "epochs are missing in which the council could have changed its instruction.")
-    return SeatAnswer(given.split, given.number, None, decided)
+    return SeatAnswer(instruction.split, instruction.number, None, source_effect)
 
 
 def _read_delegate_vote(parent_step: TraceStep | None, council: TracedCouncil, envelope: bytes) -> SeatAnswer | Refusal:
@@ -221,16 +227,16 @@ def _read_delegate_vote(parent_step: TraceStep | None, council: TracedCouncil, e
         return Refusal(
             "trace-seat", "the trace begins with a delegate's vote, and lacks the ballot in which it was cast."
         )
-    said = _read_counted_vote(envelope, parent_step)
-    if isinstance(said, Refusal):
-        return said
+    vote = _read_counted_vote(envelope, parent_step)
+    if isinstance(vote, Refusal):
+        return vote
     for epoch in reversed(council.epochs):
         for effect in epoch.fields.effects:
-            given = read_mandate(council.council, effect) if effect.get("kind") == "mandate" else None
-            if given is not None and given[0] == parent_step.line.council:
-                for person, device in given[1].delegates:
-                    if device == said.author:
-                        parts = ((Fraction(1), said.body.get("choice")),) if said.kind == "ballot.cast" else ()
+            mandate = read_mandate(council.council, effect) if effect.get("kind") == "mandate" else None
+            if mandate is not None and mandate[0] == parent_step.line.council:
+                for person, device in mandate[1].delegates:
+                    if device == vote.author:
+                        parts = ((Fraction(1), vote.body.get("choice")),) if vote.kind == "ballot.cast" else ()
                         return SeatAnswer(parts, epoch.fields.number, person, effect)
     return Refusal(
         "trace-mandate", "the trace does not contain a mandate of the delegate who voted in the parent council."
@@ -243,9 +249,9 @@ def _read_counted_vote(envelope: bytes, step: TraceStep) -> Operation | Refusal:
     Return a refusal if it is invalid, or did not count in the verified decision `step`.
     """
     try:
-        said = decode_envelope(envelope).operation
+        vote = decode_envelope(envelope).operation
     except Malformed as error:
         return Refusal(error.rule, error.message)
-    if said.id not in step.voices or said.kind not in _VOTE_KINDS or not said.signed():
+    if vote.id not in step.voices or vote.kind not in _VOTE_KINDS or not vote.signed():
         return Refusal("trace-voice", "the vote at the end of the trace was not counted.")
-    return said
+    return vote

@@ -41,7 +41,7 @@ MAX_EPOCHS: Final = 256
 proves how a decision follows from votes.
 """
 MAX_VOTERS: Final = 500
-_LONGEST_NAME: Final = 80
+_MAX_NAME_LENGTH: Final = 80
 Number = Annotated[int, msgspec.Meta(ge=0)]
 
 
@@ -134,34 +134,34 @@ class TracedCouncil:
 
 
 def read_traced_council(leg: TraceLeg) -> TracedCouncil | Refusal:
-    """Return the council and its epochs (numbered, signed states) from one part of a trace (a file that proves how a
-    decision follows from votes), or why they are refused.
+    """Verify the council's history in one part (`leg`) of a trace, and return it, or why it is refused.
 
-    Each epoch has to be proven, by its own signatures or by a later epoch that is signed.
+    A trace is a file that proves how a decision follows from votes. Each epoch (a numbered, signed state) has to be
+    proven, by its own signatures or by a later epoch that is signed.
     """
     try:
         founding = decode_envelope(leg.founding)
         link = read_founding_link(founding)
         if isinstance(link, Refusal):
             return link
-        links, epochs, waiting = [link.bare()], list[TracedEpoch](), list[TracedEpoch]()
+        links, epochs, unproven = [link.bare()], list[TracedEpoch](), list[TracedEpoch]()
         for record, signatures, roll in leg.epochs:
             epoch = TracedEpoch(digest(record), read_record(record))
-            before = waiting[-1] if waiting else None
-            if before is not None and not _is_next_epoch(before, epoch):
+            previous = unproven[-1] if unproven else None
+            if previous is not None and not _is_next_epoch(previous, epoch):
                 return Refusal("trace-epochs", "an epoch in the trace is not signed, and no later one confirms it.")
-            waiting.append(epoch)
+            unproven.append(epoch)
             if signatures:
-                shown = None if roll is None else read_roll(roll)
-                step = follow_epoch(_advance_link(links[-1], epoch.fields), record, signatures, shown)
-                if isinstance(step, Refusal):
-                    return step
-                links.append(step)
-                epochs.extend(waiting)
-                waiting.clear()
+                summary = None if roll is None else read_roll(roll)
+                next_link = follow_epoch(_advance_link(links[-1], epoch.fields), record, signatures, summary)
+                if isinstance(next_link, Refusal):
+                    return next_link
+                links.append(next_link)
+                epochs.extend(unproven)
+                unproven.clear()
     except Malformed as error:
         return Refusal(error.rule, error.message)
-    if waiting:
+    if unproven:
         return Refusal("trace-epochs", "the last epoch in the trace is not signed.")
     return TracedCouncil(_read_name(founding), tuple(links), tuple(epochs))
 
@@ -187,7 +187,7 @@ def _advance_link(link: EpochLink, record: EpochRecord) -> EpochLink:
 def _read_name(founding: Envelope) -> str:
     """Return the name under which the council was founded, on one line. It may have another name by now."""
     name = str(founding.operation.body["charter"].get("name", ""))
-    return " ".join("".join([letter if letter.isprintable() else " " for letter in name]).split())[:_LONGEST_NAME]
+    return " ".join("".join([char if char.isprintable() else " " for char in name]).split())[:_MAX_NAME_LENGTH]
 
 
 def read_traced_ballot(line: TracedCouncil, shown: TracedBallot) -> tuple[TracedDecision, Envelope, int] | Refusal:
@@ -197,10 +197,13 @@ def read_traced_ballot(line: TracedCouncil, shown: TracedBallot) -> tuple[Traced
     line: the council and its known history.
     shown: the ballot as the file with the proof (trace) contains it.
     """
-    found = read_signed_decision(line, shown.record, shown.signatures, shown.opening)
-    if not isinstance(found, Refusal) and digest(encode([list(row) for row in shown.counted])) != found[0].counted:
+    verified = read_signed_decision(line, shown.record, shown.signatures, shown.opening)
+    if (
+        not isinstance(verified, Refusal)
+        and digest(encode([list(row) for row in shown.counted])) != verified[0].counted
+    ):
         return Refusal("trace-counted", "the listed votes are not those that the tellers counted.")
-    return found
+    return verified
 
 
 def read_signed_decision(
@@ -218,7 +221,7 @@ def read_signed_decision(
     try:
         value: Any = decode(record, MAX_PARTS)
         fields = msgspec.convert(value, TracedDecision, strict=True, builtin_types=(bytes,))
-        round, seals = unpack_signatures(signatures)
+        round, pairs = unpack_signatures(signatures)
         opening = decode_envelope(opened)
     except msgspec.ValidationError as error:
         return Refusal("trace-decision", f"this is not the record of a decision: {error}.")
@@ -231,12 +234,12 @@ def read_signed_decision(
             "trace-tellers", "according to the trace, the tellers that signed the decision were not the council's."
         )
     message = epoch_message(digest(record), round)
-    good = sum(1 for key, seal in seals if key in keys and verify(key, DECISION_DOMAIN, message, seal))
-    if good < TELLER_PROFILES[link.profile].q:
+    valid_count = sum(1 for key, sig in pairs if key in keys and verify(key, DECISION_DOMAIN, message, sig))
+    if valid_count < TELLER_PROFILES[link.profile].q:
         return Refusal(
             "trace-signatures",
-            f"{good} tellers signed the decision, but the required number is {TELLER_PROFILES[link.profile].q}.",
+            f"{valid_count} tellers signed the decision, but the required number is {TELLER_PROFILES[link.profile].q}.",
         )
     if opening.operation.id != fields.ballot or not opening.operation.signed():
         return Refusal("trace-opening", "the ballot in the trace is not the one that was decided.")
-    return fields, opening, good
+    return fields, opening, valid_count

@@ -40,13 +40,14 @@ _UNUSUAL: Final = (_TOO_LONG, 0)
 
 
 def decode_envelopes(many: Sequence[bytes]) -> list[Envelope | Malformed]:
-    """Decode many envelopes (operations with their signatures and contents) at once, which takes less time than calling
-    `decode_envelope` for each. Return for each what that function returns, or the error that it raises.
+    """Decode many envelopes (operations with their signatures and contents) faster than one at a time.
+
+    Return for each what `decode_envelope` returns, or the error that it raises.
     """
     with suppress(Malformed, msgspec.ValidationError):  # raised again below, for the envelope that caused it
-        usual = _decode_usual(many)
-        if usual is not None:
-            return usual
+        envelopes = _decode_usual(many)
+        if envelopes is not None:
+            return envelopes
     return list(map(_decode_one, many))
 
 
@@ -57,13 +58,13 @@ def _decode_one(data: bytes) -> Envelope | Malformed:
         return error
 
 
-def _decode_usual(many: Sequence[bytes]) -> list[Envelope | Malformed] | None:
+def _decode_usual(encoded: Sequence[bytes]) -> list[Envelope | Malformed] | None:
     """Decode the envelopes (operations with their signatures and contents) if all of them have the most common form:
     among other things, 1 to 23 deps, a depth below 65,536, and canonical CBOR.
 
     Otherwise return None or raise an error, so that the caller decodes each envelope on its own.
     """
-    headers, signatures, given = _parse_columns(many, 3)
+    headers, signatures, raw_contents = _parse_columns(encoded, 3)
     if {*map(type, headers), *map(type, signatures)} != {bytes} or {*map(len, signatures)} != {64}:
         return None
     fields = _parse_columns(headers, 9)
@@ -73,30 +74,37 @@ def _decode_usual(many: Sequence[bytes]) -> list[Envelope | Malformed] | None:
         return None
     if not all(map(_is_kind, {*kinds})) or not 0 < min(map(len, deps)) <= max(map(len, deps)) < 24:
         return None
-    for named in deps:
+    for dep_ids in deps:
         previous = b""
-        for dep in named:
+        for dep in dep_ids:
             if dep <= previous:
                 return None
             previous = dep
     # Compute how long each header and envelope is in canonical form. They must have exactly this length.
-    inner = [
-        83 + (depth >= 24) + (depth >= 256) + 34 * len(named) + len(kind) + (measure_canonical_size(body) or _TOO_LONG)
-        for depth, named, kind, body in zip(depths, deps, kinds, bodies, strict=True)
+    header_sizes = [
+        83
+        + (depth >= 24)
+        + (depth >= 256)
+        + 34 * len(dep_ids)
+        + len(kind)
+        + (measure_canonical_size(body) or _TOO_LONG)
+        for depth, dep_ids, kind, body in zip(depths, deps, kinds, bodies, strict=True)
     ]
-    outer = [length + (70 if length < 256 else 71) for length in map(len, headers)]
+    envelope_sizes = [length + (70 if length < 256 else 71) for length in map(len, headers)]
     contents: Iterable[_Contents] = repeat(())
-    if {*map(type, given)} != {list} or any(given) or any(references):
-        contents = filled = msgspec.convert(given, list[_Contents], builtin_types=(bytes,))
-        for place, operation in enumerate(operations):
-            if operation.contents or filled[place]:
-                more, around = _measure_contents(operation.contents, filled[place])
-                inner[place] += more
-                outer[place] += around
-    if inner != list(map(len, headers)) or outer != list(map(len, many)):
+    if {*map(type, raw_contents)} != {list} or any(raw_contents) or any(references):
+        contents = typed_contents = msgspec.convert(raw_contents, list[_Contents], builtin_types=(bytes,))
+        for index, operation in enumerate(operations):
+            if operation.contents or typed_contents[index]:
+                in_header, in_envelope = _measure_contents(operation.contents, typed_contents[index])
+                header_sizes[index] += in_header
+                envelope_sizes[index] += in_envelope
+    if header_sizes != list(map(len, headers)) or envelope_sizes != list(map(len, encoded)):
         return None
     return (
-        list(map(Envelope, operations, contents)) if max(inner) <= MAX_HEADER and max(outer) <= MAX_ENVELOPE else None
+        list(map(Envelope, operations, contents))
+        if max(header_sizes) <= MAX_HEADER and max(envelope_sizes) <= MAX_ENVELOPE
+        else None
     )
 
 
@@ -109,34 +117,32 @@ def _measure_contents(references: Sequence[ContentRef], contents: _Contents) -> 
     """
     if len(references) != len(contents) or len(contents) > 23:
         return _UNUSUAL
-    inner = outer = parts = attached = 0
-    # they are equally long, and checking that again takes time
+    in_header = in_envelope = part_bytes = attachment_bytes = 0
+    # The lengths were compared above, and `strict` would take extra time.
     for reference, content in zip(references, contents):  # noqa: B905
         size = reference.size
         head = 1 if size < 24 else 2 if size < 256 else measure_head(size)
-        inner += 36 + head
+        in_header += 36 + head
         if content is None:
             if reference.sort:
                 return _UNUSUAL
-            outer += 1
+            in_envelope += 1
             continue
         salt, data = content.salt, content.data
         if len(data) != size or sha256(salt + data).digest() != reference.hash:
             return _UNUSUAL
         if reference.sort:
-            parts += size
+            part_bytes += size
         else:
-            attached += size
+            attachment_bytes += size
         if len(salt) != (0 if reference.sort else SALT_SIZE):
             return _UNUSUAL
-        outer += 2 + len(salt) + head + size
-    return _UNUSUAL if parts > MAX_PARTS or attached > MAX_INLINE else (inner, outer)
+        in_envelope += 2 + len(salt) + head + size
+    return _UNUSUAL if part_bytes > MAX_PARTS or attachment_bytes > MAX_INLINE else (in_header, in_envelope)
 
 
 def _parse_columns(pieces: Sequence[bytes], count: int) -> list[tuple[Any, ...]]:
-    """Parse pieces of CBOR that each are a list of `count` values. Return a list with all first values, all second
-    ones, and so on.
-    """
+    """Parse pieces of CBOR that are each a list of `count` values, and return these values by column."""
     parsed = parse_all(pieces)
     if {*map(type, parsed)} != {list} or {*map(len, parsed)} != {count}:
         raise Malformed("cbor", f"the data is not a list of {count}.")
@@ -167,12 +173,16 @@ def restore_operations(saved: Sequence[tuple[bytes, bytes]]) -> list[Operation |
     saved: `(id, envelope)` of each. The envelope has the operation with its contents. A damaged one becomes None.
     """
     try:
-        opened = parse_all([raw for _, raw in saved])
-        headers = [value[0] if type(value) is list and value and type(value[0]) is bytes else b"" for value in opened]
-        same = [sha256(header).digest() == id for header, (id, _) in zip(headers, saved, strict=True)]
-        ids = [id for (id, _), good in zip(saved, same, strict=True) if good]
-        sound = list(compress(headers, same))
-        found = iter(_build_operations(ids, _parse_columns(sound, 9), sound, repeat(b"")) if sound else ())
+        parsed = parse_all([raw for _, raw in saved])
+        headers = [value[0] if type(value) is list and value and type(value[0]) is bytes else b"" for value in parsed]
+        intact = [sha256(header).digest() == id for header, (id, _) in zip(headers, saved, strict=True)]
+        ids = [id for (id, _), is_intact in zip(saved, intact, strict=True) if is_intact]
+        intact_headers = list(compress(headers, intact))
+        operations = iter(
+            _build_operations(ids, _parse_columns(intact_headers, 9), intact_headers, repeat(b""))
+            if intact_headers
+            else ()
+        )
     except Malformed:
         return [None] * len(saved)
-    return [next(found) if good else None for good in same]
+    return [next(operations) if is_intact else None for is_intact in intact]

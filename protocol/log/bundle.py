@@ -30,7 +30,7 @@ MAX_HEADS: Final = 1024
 can name.
 """
 _MAX_COUNT: Final = 1 << 32
-_MAX_HEAD: Final = 64 * 1024
+_MAX_HEADER_SIZE: Final = 64 * 1024
 _MAX_CONTENT: Final = MAX_ATTACHMENT + 64
 _WIDTHS: Final = {24: 1, 25: 2, 26: 4}
 _MIN_LENGTHS: Final = {1: 24, 2: 1 << 8, 4: 1 << 16}
@@ -84,8 +84,9 @@ def pack_envelope(envelope: Envelope) -> bytes:
 
 
 def pack_content(index: int, content: Content) -> bytes:
-    """Return an attachment as an item of a bundle, which is a file with a council's operations. This is only for
-    attachments that are too large for the item with their operation.
+    """Encode an attachment as a separate item of a bundle, which is a file with a council's operations.
+
+    This is only for attachments that are too large for the item with their operation.
 
     index: the attachment's position among the operation's contents.
     """
@@ -97,56 +98,55 @@ def _pack(value: object) -> bytes:
 
 
 class Bundle:
-    """Reads a bundle, a file with a council's operations. Pass its bytes to `feed` in order, then call `finish`. Both
-    raise `Malformed` if the file is not valid.
+    """Reads a bundle, a file with a council's operations.
 
-    Hashes, the order and attachments are checked here. The log checks signatures, and whether authors may write.
+    Pass its bytes to `feed` in order, then call `finish`. Both raise `Malformed` if the file is not valid. Hashes, the
+    order and attachments are checked here. The log checks signatures, and whether authors may write.
     """
 
     def __init__(self) -> None:
         self.head: BundleHeader | None = None
         """The first item, once it was read."""
-        self._left = bytearray()
+        self._buffer = bytearray()
         self._operations = 0
         self._last: Envelope | None = None
-        self._place: tuple[int, bytes] = (-1, b"")
+        self._last_sort_key: tuple[int, bytes] = (-1, b"")
         self._index = -1
 
     def feed(self, data: bytes) -> Iterator[BundleHeader | Envelope | LargeAttachment]:
-        """Read the next bytes of the file. Yield what is complete now: first the header, then each operation, followed
-        by its large attachments.
+        """Read the next bytes of the file, and yield the items that are now complete.
+
+        The header comes first, then each operation, followed by its large attachments.
         """
-        self._left += data
+        self._buffer += data
         while (item := self._take_item()) is not None:
             yield self._read_item(item)
 
     def finish(self) -> None:
         """End the file, after all its bytes were passed to `feed`. Raises `Malformed` if it was cut off."""
-        if self.head is None or self._left or self._operations != self.head.operations:
+        if self.head is None or self._buffer or self._operations != self.head.operations:
             raise Malformed("bundle-cut", "The bundle is cut off in the middle; copy the file again.")
 
     def _take_item(self) -> bytes | None:
-        """Remove the next item (header, operation or attachment) from the bytes of the file that have arrived, and
-        return it, or None if it is not complete yet.
-        """
-        left = self._left
-        if not left:
+        """Pop the next item (header, operation or attachment) from the buffer, or return None if it is incomplete."""
+        buffer = self._buffer
+        if not buffer:
             return None
-        low = left[0] & 31
-        if left[0] >> 5 != 2 or (low >= 24 and low not in _WIDTHS):
+        length_code = buffer[0] & 31
+        if buffer[0] >> 5 != 2 or (length_code >= 24 and length_code not in _WIDTHS):
             raise _build_format_error() if self.head is None else _build_damage_error("an item is not a byte string")
-        width = 0 if low < 24 else _WIDTHS[low]
-        if len(left) < 1 + width:
+        width = 0 if length_code < 24 else _WIDTHS[length_code]
+        if len(buffer) < 1 + width:
             return None
-        size = int.from_bytes(left[1 : 1 + width], "big") if width else low
+        size = int.from_bytes(buffer[1 : 1 + width], "big") if width else length_code
         if width and size < _MIN_LENGTHS[width]:
             raise _build_damage_error("an item's length is not in its shortest form")
-        if size > (_MAX_CONTENT if self.head is not None else _MAX_HEAD):
+        if size > (_MAX_CONTENT if self.head is not None else _MAX_HEADER_SIZE):
             raise _build_damage_error("an item is too long")
-        if len(left) < 1 + width + size:
+        if len(buffer) < 1 + width + size:
             return None
-        item = bytes(left[1 + width : 1 + width + size])
-        del left[: 1 + width + size]
+        item = bytes(buffer[1 + width : 1 + width + size])
+        del buffer[: 1 + width + size]
         return item
 
     def _read_item(self, item: bytes) -> BundleHeader | Envelope | LargeAttachment:
@@ -167,13 +167,13 @@ class Bundle:
             raise Malformed(
                 "bundle-council", "The bundle contains an operation of another council, so someone has changed it."
             )
-        place = (operation.depth, operation.id)
-        if place <= self._place:
+        sort_key = (operation.depth, operation.id)
+        if sort_key <= self._last_sort_key:
             raise _build_damage_error("its operations are out of order")
         self._operations += 1
         if self._operations > head.operations:
             raise _build_damage_error("it has more operations than it says")
-        self._place, self._last, self._index = place, envelope, -1
+        self._last_sort_key, self._last, self._index = sort_key, envelope, -1
         return envelope
 
     def _read_content(self, item: bytes) -> LargeAttachment:
@@ -193,7 +193,7 @@ class Bundle:
 
 def _read_header(item: bytes) -> BundleHeader:
     try:
-        value: Any = decode(item, _MAX_HEAD)
+        value: Any = decode(item, _MAX_HEADER_SIZE)
     except Malformed:
         value = None
     if type(value) is not dict or value.get("format") != _FORMAT:
@@ -208,7 +208,7 @@ def _read_header(item: bytes) -> BundleHeader:
         raise _build_damage_error("its header is invalid")
     if not 0 <= operations <= _MAX_COUNT or len(heads) > MAX_HEADS or not all(_is_id(head) for head in heads):
         raise _build_damage_error("its header is invalid")
-    if any(one >= other for one, other in pairwise(heads)):
+    if any(first >= second for first, second in pairwise(heads)):
         raise _build_damage_error("its header is invalid")
     return BundleHeader(council, operations, tuple(heads))
 
@@ -221,5 +221,5 @@ def _build_format_error() -> Malformed:
     return Malformed("bundle", "This is not a bundle. To create one, use 'moot bundle write'.")
 
 
-def _build_damage_error(what: str) -> Malformed:
-    return Malformed("bundle-damaged", f"The bundle is damaged ({what}); copy the file again.")
+def _build_damage_error(reason: str) -> Malformed:
+    return Malformed("bundle-damaged", f"The bundle is damaged ({reason}); copy the file again.")

@@ -34,7 +34,7 @@ class CausalOrder:
     ) -> None:
         self._dag, self._rows, self._member, self._ending = dag, rows, member, ending
         self._noticed_depth: dict[int, int] = {}
-        self._since: dict[int, set[int]] = {}
+        self._descendants: dict[int, set[int]] = {}
 
     def order(self) -> list[int]:
         """Return the operations' rows (numbers in the log) in the order in which other members learned of them.
@@ -44,23 +44,23 @@ class CausalOrder:
         what they build on come first, then `(depth, id)` decides.
         """
         dag, member = self._dag, self._member
-        first = {row for row in self._rows if self._ending(row)}
-        heard = self._noticed_depth = dict.fromkeys(self._rows, _NEVER)
+        urgent = {row for row in self._rows if self._ending(row)}
+        noticed = self._noticed_depth = dict.fromkeys(self._rows, _NEVER)
         # Of the operations that build on a row, keep the smallest depth for two members. One of them is not the row's
         # author.
-        others: dict[int, list[tuple[int, Hashable]]] = {row: [] for row in self._rows}
+        followers: dict[int, list[tuple[int, Hashable]]] = {row: [] for row in self._rows}
         for row in reversed(self._rows):
             author, depth = member(row), dag.depth[row]
-            built = [at for at, who in others[row] if who != author]
-            heard[row] = min([heard[row], *built])
-            mine = others.pop(row) if author is None else [(depth, author), *others.pop(row)]
+            depths = [at for at, who in followers[row] if who != author]
+            noticed[row] = min([noticed[row], *depths])
+            inherited = followers.pop(row) if author is None else [(depth, author), *followers.pop(row)]
             for dep in dag.deps(row):
-                if dep in heard:
-                    heard[dep] = min(heard[dep], heard[row])
-                    if row in first:
-                        first.add(dep)
-                    others[dep] = _select_first_two([*others[dep], *mine])
-        return sorted(self._rows, key=lambda row: (heard[row], row not in first, dag.depth[row], dag.ids[row]))
+                if dep in noticed:
+                    noticed[dep] = min(noticed[dep], noticed[row])
+                    if row in urgent:
+                        urgent.add(dep)
+                    followers[dep] = _select_first_two([*followers[dep], *inherited])
+        return sorted(self._rows, key=lambda row: (noticed[row], row not in urgent, dag.depth[row], dag.ids[row]))
 
     def settled(self, rows: Iterable[int]) -> int:
         """Return the greatest depth in the log at which a new operation could still change the order of `rows`.
@@ -85,28 +85,28 @@ class CausalOrder:
         row, other = dag.rows[operation], dag.rows[earlier]
         if row not in self._noticed_depth or other not in self._noticed_depth:
             return self.knows(operation, earlier)
-        if other not in self._since:
-            since = self._since[other] = {other}
+        if other not in self._descendants:
+            descendants = self._descendants[other] = {other}
             for later in self._rows:
-                if not since.isdisjoint(dag.deps(later)):
-                    since.add(later)
-        return row in self._since[other]
+                if not descendants.isdisjoint(dag.deps(later)):
+                    descendants.add(later)
+        return row in self._descendants[other]
 
     def known(self, operation: bytes, earlier: Iterable[bytes]) -> set[bytes]:
         """Return the ids in `earlier` that are `operation` itself or its ancestors in the log."""
         dag = self._dag
-        row, said = dag.rows[operation], {dag.rows[one]: one for one in earlier}
+        row, ids_by_row = dag.rows[operation], {dag.rows[id]: id for id in earlier}
         # Everything that an epoch absorbed is in the past of all operations that build on this epoch.
-        known = {one for other, one in said.items() if dag.absorbed[other] <= dag.epoch[row]}
+        known = {id for other, id in ids_by_row.items() if dag.absorbed[other] <= dag.epoch[row]}
         return known | {
-            dag.ids[other] for other in dag.past_among([row], said.keys() - {dag.rows[one] for one in known})
+            dag.ids[other] for other in dag.past_among([row], ids_by_row.keys() - {dag.rows[id] for id in known})
         }
 
 
 def _select_first_two(pairs: list[tuple[int, Hashable]]) -> list[tuple[int, Hashable]]:
     """Keep each member's `(depth, member)` pair with the smallest depth, and return the lowest two of these pairs."""
-    first: dict[Hashable, int] = {}
-    for depth, who in pairs:
-        if depth < first.get(who, _NEVER):
-            first[who] = depth
-    return sorted(((depth, who) for who, depth in first.items()), key=lambda pair: pair[0])[:2]
+    min_depths: dict[Hashable, int] = {}
+    for depth, member in pairs:
+        if depth < min_depths.get(member, _NEVER):
+            min_depths[member] = depth
+    return sorted(((depth, member) for member, depth in min_depths.items()), key=lambda pair: pair[0])[:2]

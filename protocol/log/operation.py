@@ -62,10 +62,10 @@ MAX_PARTS: Final = 128 * 1024
 MAX_ENVELOPE: Final = 216 * 1024
 SALT_SIZE: Final = 16
 _is_kind: Final = re.compile("[a-z0-9.-]{1,64}").fullmatch
-_LATEST: Final = (1 << 63) - 1
+_MAX_TIME: Final = (1 << 63) - 1
 
 
-_Name = Annotated[bytes, Meta(min_length=32, max_length=32)]  # a hash or a key
+_Bytes32 = Annotated[bytes, Meta(min_length=32, max_length=32)]  # a hash or a key
 
 
 class ContentRef(msgspec.Struct, frozen=True, gc=False, array_like=True):
@@ -74,7 +74,7 @@ class ContentRef(msgspec.Struct, frozen=True, gc=False, array_like=True):
     """
 
     sort: Annotated[int, Meta(ge=ATTACHMENT, le=PART)]
-    hash: _Name
+    hash: _Bytes32
     size: Annotated[int, Meta(ge=0, le=MAX_ATTACHMENT)]
 
 
@@ -102,10 +102,10 @@ class Operation(msgspec.Struct, frozen=True, gc=False, array_like=True):
 
     id: OperationId
     council: bytes
-    author: _Name
+    author: _Bytes32
     depth: Annotated[int, Meta(ge=0)]
     deps: tuple[Annotated[OperationId, Meta(min_length=32, max_length=32)], ...]
-    time: Annotated[int, Meta(ge=0, le=_LATEST)]
+    time: Annotated[int, Meta(ge=0, le=_MAX_TIME)]
     """The author's clock, ms since 1970. It is shown to people, and never trusted."""
     kind: str
     body: dict[str, Any]
@@ -120,7 +120,7 @@ class Operation(msgspec.Struct, frozen=True, gc=False, array_like=True):
 
 def verify_signatures(operations: Iterable[Operation]) -> list[bool]:
     """Return for each operation whether its signature is its author's."""
-    return verify_many(OPERATION_DOMAIN, [(each.author, each.header, each.signature) for each in operations])
+    return verify_many(OPERATION_DOMAIN, [(op.author, op.header, op.signature) for op in operations])
 
 
 class Envelope(msgspec.Struct, frozen=True, gc=False, array_like=True):
@@ -145,8 +145,8 @@ class Envelope(msgspec.Struct, frozen=True, gc=False, array_like=True):
         keep: the positions of attachments to keep anyway. None is ignored.
         """
         contents = tuple(
-            None if content is None or (content.salt and place not in keep) else content
-            for place, content in enumerate(self.contents)
+            None if content is None or (content.salt and index not in keep) else content
+            for index, content in enumerate(self.contents)
         )
         return Envelope(self.operation, contents)
 
@@ -169,8 +169,9 @@ class Draft:
     contents: tuple[Content, ...] = ()
 
     def header(self) -> bytes:
-        """Return the canonical bytes of the operation's header, which are signed. Raises `Misuse` if it would break the
-        format.
+        """Return the canonical bytes of the operation's header, which are signed.
+
+        Raises `Misuse` if the header would break the format.
         """
         refs = [content.reference() for content in self.contents]
         header = encode(
@@ -204,9 +205,9 @@ class Draft:
         return Envelope(decode_header(header, sign(seed, OPERATION_DOMAIN, header)), self.contents)
 
 
-def _check_bytes32(value: object, what: str) -> bytes:
+def _check_bytes32(value: object, field_name: str) -> bytes:
     if type(value) is not bytes or len(value) != 32:
-        raise Malformed("header", f"the operation's {what} is not 32 bytes.")
+        raise Malformed("header", f"the operation's {field_name} is not 32 bytes.")
     return value
 
 
@@ -224,19 +225,19 @@ def _read_references(contents: list[Any]) -> tuple[ContentRef, ...]:
     Raises `Malformed` if an entry is invalid, or if the sizes exceed the limits.
     """
     refs = []
-    parts = 0
+    part_bytes = 0
     for content in contents:
         if type(content) is not list or len(content) != 3:
             raise Malformed("contents", "the operation has an invalid description of a content.")
-        sort, hashed, size = content
-        if type(sort) is not int or not ATTACHMENT <= sort <= PART:
+        content_type, hashed, size = content
+        if type(content_type) is not int or not ATTACHMENT <= content_type <= PART:
             raise Malformed("contents", "the operation has an unknown sort of content.")
         if type(size) is not int or not 0 <= size <= MAX_ATTACHMENT:
             raise Malformed("contents", "the operation has a content that is larger than 16 MiB.")
-        if sort == PART:
-            parts += size
-        refs.append(ContentRef(sort, _check_bytes32(hashed, "content hash"), size))
-    if parts > MAX_PARTS:
+        if content_type == PART:
+            part_bytes += size
+        refs.append(ContentRef(content_type, _check_bytes32(hashed, "content hash"), size))
+    if part_bytes > MAX_PARTS:
         raise Malformed("parts", f"the operation's parts exceed {MAX_PARTS} bytes together.")
     return tuple(refs)
 
@@ -251,7 +252,7 @@ def _read_operation(value: Any, header: bytes, signature: bytes) -> Operation:
         )
     if type(author) is not bytes or len(author) != 32:
         raise Malformed("header", "the operation's author is not 32 bytes.")
-    if type(depth) is not int or depth < 0 or type(time) is not int or not 0 <= time <= _LATEST:
+    if type(depth) is not int or depth < 0 or type(time) is not int or not 0 <= time <= _MAX_TIME:
         raise Malformed("header", "the operation's depth or time is not a valid number.")
     if type(deps) is not list or len(deps) > MAX_DEPS:
         raise Malformed("deps", f"the operation has more than {MAX_DEPS} deps.")
@@ -312,7 +313,7 @@ def fill_envelope(operation: Operation, given: object, room: int = MAX_INLINE) -
     if type(given) is not list or len(given) != len(operation.contents):
         raise Malformed("envelope", "the envelope does not have one place for each content.")
     contents: list[Content | None] = []
-    inline = 0
+    inline_bytes = 0
     for item, ref in zip(given, operation.contents, strict=True):
         if item is None:
             if ref.sort == PART:
@@ -324,8 +325,8 @@ def fill_envelope(operation: Operation, given: object, room: int = MAX_INLINE) -
         salt, data = item
         contents.append(verify_content(data, salt, ref))
         if salt:
-            inline += len(data)
-    if inline > room:
+            inline_bytes += len(data)
+    if inline_bytes > room:
         raise Malformed("inline", f"the attachments in the envelope exceed {room} bytes together.")
     return Envelope(operation, tuple(contents))
 
@@ -340,10 +341,10 @@ def decode_envelope(data: bytes, room: int = MAX_INLINE) -> Envelope:
     value = decode(data, MAX_ENVELOPE - MAX_INLINE + room)
     if type(value) is not list or len(value) != 3:
         raise Malformed("envelope", "the envelope does not consist of a header, a signature and contents.")
-    header, signature, given = value
+    header, signature, raw_contents = value
     if type(header) is not bytes or type(signature) is not bytes or len(signature) != 64:
         raise Malformed("envelope", "the envelope's header or signature is invalid.")
-    return fill_envelope(decode_header(header, signature), given, room)
+    return fill_envelope(decode_header(header, signature), raw_contents, room)
 
 
 def select_inline_contents(contents: Sequence[Content | None]) -> tuple[Content | None, ...]:
@@ -352,12 +353,12 @@ def select_inline_contents(contents: Sequence[Content | None]) -> tuple[Content 
     Attachments are included in order if they still fit into `MAX_INLINE` bytes. Other contents are always included.
     """
     room = MAX_INLINE
-    out: list[Content | None] = []
+    selected: list[Content | None] = []
     for content in contents:
         if content is not None and content.salt:
             if len(content.data) > room:
-                out.append(None)
+                selected.append(None)
                 continue
             room -= len(content.data)
-        out.append(content)
-    return tuple(out)
+        selected.append(content)
+    return tuple(selected)

@@ -80,9 +80,9 @@ class Reconciliation:
             raise Misuse(f"a frame limit is 0 for none or at least {MIN_FRAME} bytes, not {frame_limit}")
         self._items = items
         self._initiator = initiator
-        self._most = frame_limit - _RESERVE if frame_limit else INFINITY
+        self._max_reply = frame_limit - _RESERVE if frame_limit else INFINITY
         self._message_limit = message_limit
-        self._begun = False
+        self._has_begun = False
 
     def initiate(self) -> bytes:
         """Return the message that starts a comparison of our set of items with the other side's.
@@ -90,9 +90,9 @@ class Reconciliation:
         It summarizes all our items, as ids or as fingerprints (hashes) of ranges. Raises `Misuse` if we are not the
         initiator, or if it is called again.
         """
-        if not self._initiator or self._begun:
+        if not self._initiator or self._has_begun:
             raise Misuse("only the initiator speaks first, and once")
-        self._begun = True
+        self._has_begun = True
         return bytes((_VERSION,)) + self._describe_range(0, len(self._items), _END, _Writer())
 
     def receive(self, message: bytes) -> RoundResult:
@@ -110,8 +110,8 @@ class Reconciliation:
         reply = bytearray((_VERSION,))
         have: list[bytes] = []
         need: dict[bytes, None] = {}
-        hi = said = 0  # said: the item up to which `reply` has answered
-        rest: int | None = None
+        hi = answered = 0  # `answered` is the position up to which `reply` covers the items
+        rest_start: int | None = None
         for bound, mode in reader.ranges():
             lo, hi = hi, size if bound == _END else items.lower_bound(bound, hi)
             if mode == _FINGERPRINT:
@@ -120,12 +120,12 @@ class Reconciliation:
                     writer.skip(bound)
                     continue
                 answer = self._describe_range(lo, hi, bound, writer)
-                if len(reply) + len(answer) > self._most:
-                    # The reference implementation closes with the fingerprint of what is behind `hi`, though the range
-                    # that it closes begins at `said`: the other side will find a difference and ask again. This fails
-                    # if the other side has nothing where we have something. It then takes the two for equal, and would
-                    # never learn of the items. Only in this case do our bytes differ from the reference's.
-                    rest = said if theirs == _EMPTY_FINGERPRINT else hi
+                if len(reply) + len(answer) > self._max_reply:
+                    # The reference implementation ends with the fingerprint of the items after `hi`, although the final
+                    # range begins at `answered`, so the other side finds a difference and asks again. This fails if the
+                    # other side has no items where we have some: the fingerprints then match, and it would never
+                    # learn of our items. This is the only case in which our bytes differ from the reference's.
+                    rest_start = answered if theirs == _EMPTY_FINGERPRINT else hi
                     break
                 reply += answer
             elif mode == _SKIP:
@@ -145,17 +145,17 @@ class Reconciliation:
                 continue
             else:
                 reader.ids()
-                room = (self._most - len(reply)) // ID_SIZE + 1
+                room = (self._max_reply - len(reply)) // ID_SIZE + 1
                 if room < hi - lo:
                     hi = lo + room
                     bound = items.keys(hi, hi + 1)[0]
                 reply += writer.ids(bound, items.ids(lo, hi))
-                if len(reply) > self._most:
-                    rest = hi
+                if len(reply) > self._max_reply:
+                    rest_start = hi
                     break
-            said = hi
-        if rest is not None:
-            reply += writer.fingerprint(_END, items.fingerprint(rest, size))
+            answered = hi
+        if rest_start is not None:
+            reply += writer.fingerprint(_END, items.fingerprint(rest_start, size))
         done = self._initiator and len(reply) == 1
         return RoundResult(None if done else bytes(reply), have, list(need))
 
@@ -187,10 +187,10 @@ class Reconciliation:
         count = hi - lo
         if count < 2 * _BUCKETS:
             return writer.ids(upper, self._items.ids(lo, hi))
-        each, more = divmod(count, _BUCKETS)
-        cuts = [lo + each * i + min(i, more) for i in range(_BUCKETS + 1)]
-        bounds, prints = self._items.parts(cuts)
-        return b"".join(map(writer.fingerprint, (*bounds, upper), prints))
+        size, remainder = divmod(count, _BUCKETS)
+        cuts = [lo + size * i + min(i, remainder) for i in range(_BUCKETS + 1)]
+        bounds, fingerprints = self._items.parts(cuts)
+        return b"".join(map(writer.fingerprint, (*bounds, upper), fingerprints))
 
 
 class _Reader:
@@ -199,14 +199,14 @@ class _Reader:
     Raises `Malformed` for anything that no honest side sends.
     """
 
-    __slots__ = ("_at", "_ends", "_last", "_message", "_timestamp")
+    __slots__ = ("_cursor", "_end_count", "_last", "_message", "_timestamp")
 
     def __init__(self, message: bytes) -> None:
         self._message = message
-        self._at = 1
+        self._cursor = 1
         self._timestamp = 0
         self._last = _START
-        self._ends = 0
+        self._end_count = 0
 
     def ranges(self) -> Iterator[tuple[bytes, bytes]]:
         """Yield (upper bound, payload type) for each range of sorted items in the received Negentropy message.
@@ -214,15 +214,15 @@ class _Reader:
         The type is one byte: `_SKIP`, `_FINGERPRINT` or `_IDS`. The caller must read the payload before it requests the
         next range.
         """
-        while self._at < len(self._message):
+        while self._cursor < len(self._message):
             yield self._read_bound(), self.take(1)
 
     def take(self, count: int) -> bytes:
         """Consume and return the next `count` bytes of the received sync message. Raises `Malformed` if too few."""
-        begin, self._at = self._at, self._at + count
-        if self._at > len(self._message):
+        begin, self._cursor = self._cursor, self._cursor + count
+        if self._cursor > len(self._message):
             raise Malformed("negentropy-short", "A sync message ends in the middle of a range.")
-        return self._message[begin : self._at]
+        return self._message[begin : self._cursor]
 
     def ids(self) -> dict[bytes, None]:
         """Read a list of ids from the message, and return them in order, each once, as the keys of a dictionary."""
@@ -230,10 +230,10 @@ class _Reader:
         return dict.fromkeys([packed[i : i + ID_SIZE] for i in range(0, len(packed), ID_SIZE)])
 
     def _read_varint(self) -> int:
-        if self._at == len(self._message):
+        if self._cursor == len(self._message):
             raise Malformed("negentropy-short", "A sync message ends in the middle of a range.")
-        digit = self._message[self._at]
-        self._at += 1
+        digit = self._message[self._cursor]
+        self._cursor += 1
         return digit if digit < 128 else self._read_long_varint(digit & 127)
 
     def _read_long_varint(self, number: int) -> int:
@@ -261,8 +261,8 @@ class _Reader:
         prefix = self.take(length)
         if not offset:
             # An answer that fills the frame exactly is closed by an empty range that also ends there.
-            self._ends += 1
-            if prefix or self._ends > 2:
+            self._end_count += 1
+            if prefix or self._end_count > 2:
                 raise Malformed("negentropy-bound", "A sync message has data after its end.")
             self._last = _END
             return _END
@@ -317,12 +317,12 @@ class _Writer:
 
         payload: the type byte and the content of the range, such as a fingerprint.
         """
-        before = b""
+        prefix = b""
         if self._skipped is not None:
             skipped, self._skipped = self._skipped, None
-            before = self.range(skipped, _SKIP)
+            prefix = self.range(skipped, _SKIP)
         if bound == _END:
-            return before + b"\0\0" + payload
+            return prefix + b"\0\0" + payload
         timestamp = int.from_bytes(bound[:8], "big")
         offset, self._timestamp = timestamp - self._timestamp, timestamp
-        return before + encode_varint(1 + offset) + bytes((len(bound) - 8,)) + bound[8:] + payload
+        return prefix + encode_varint(1 + offset) + bytes((len(bound) - 8,)) + bound[8:] + payload

@@ -34,36 +34,28 @@ INFINITY: Final = (1 << 64) - 1
 """The timestamp that no item may have. It stands for the end of all ranges."""
 
 _MAX_BLOCK: Final = 32
-"""The highest number of keys in a block, one of the pieces of memory in which the sorted keys of a log's items are
-stored.
-"""
+"""The maximum number of keys in a block, a run of sorted keys that is stored as one `bytes` object."""
 _NEW_BLOCK: Final = 24
-"""The number of keys in a new block, one of the pieces of memory that store the sorted keys: enough to keep the
-overhead small, with room to grow.
-"""
+"""The number of keys in a new block: enough to keep the overhead small, with room to grow."""
 _MIN_BLOCK: Final = 8
-"""The lowest number of keys in a block, one of the pieces of memory that store the sorted keys. If there are fewer, it
-is joined with the next one.
-"""
+"""The minimum number of keys in a block. A block with fewer is merged with the next one."""
 
-_MOD: Final = (1 << 256) - 1
-_LANE: Final = 8 * KEY_SIZE
+_SUM_MASK: Final = (1 << 256) - 1
+_LANE_BITS: Final = 8 * KEY_SIZE
 _IDS: Final = int.from_bytes((bytes(8) + b"\xff" * ID_SIZE) * _MAX_BLOCK, "little")
-_STEP: Final = [((1 << _LANE * n) - 1, _LANE * n) for n in range(_MAX_BLOCK // 2 + 1)]
+_STEP: Final = [((1 << _LANE_BITS * n) - 1, _LANE_BITS * n) for n in range(_MAX_BLOCK // 2 + 1)]
 _FOLDS: Final[list[tuple[tuple[int, int], ...]]] = [(), ()]
 """The number of lanes in a long number -> the steps that add them in halves: the mask of the lower half, and the shift
 to the upper one.
 """
 for _n in range(2, _MAX_BLOCK + 1):
     _FOLDS.append((_STEP[(_n + 1) // 2], *_FOLDS[(_n + 1) // 2]))
-_ID_OF: Final = [Struct("8x32s" * n) for n in range(_MAX_BLOCK + 1)]
-_KEY_OF: Final = [Struct("40s" * n) for n in range(_MAX_BLOCK + 1)]
+_ID_STRUCTS: Final = [Struct("8x32s" * n) for n in range(_MAX_BLOCK + 1)]
+_KEY_STRUCTS: Final = [Struct("40s" * n) for n in range(_MAX_BLOCK + 1)]
 
 
 def encode_varint(number: int) -> bytes:
-    """Return a whole number as bytes, in base 128, most significant digit first, with the high bit set on all digits
-    but the last.
-    """
+    """Encode an integer in base 128, most significant digit first, with the high bit set on all digits but the last."""
     if number < 128:
         return bytes((number,))
     digits = bytearray((number & 127,))
@@ -98,16 +90,16 @@ def _sum_ids(packed: bytes) -> int:
     total = int.from_bytes(packed, "little") & _IDS
     for mask, shift in _FOLDS[len(packed) // KEY_SIZE]:
         total = (total & mask) + (total >> shift)
-    return total >> 64 & _MOD
+    return total >> 64 & _SUM_MASK
 
 
 def _compute_fingerprint(total: int, count: int) -> bytes:
-    return sha256((total & _MOD).to_bytes(ID_SIZE, "little") + encode_varint(count)).digest()[:FINGERPRINT_SIZE]
+    return sha256((total & _SUM_MASK).to_bytes(ID_SIZE, "little") + encode_varint(count)).digest()[:FINGERPRINT_SIZE]
 
 
 def _unpack_keys(packed: bytes) -> tuple[bytes, ...]:
     """Return the 40-byte keys that are packed one after the other in these bytes."""
-    keys: tuple[bytes, ...] = _KEY_OF[len(packed) // KEY_SIZE].unpack(packed)
+    keys: tuple[bytes, ...] = _KEY_STRUCTS[len(packed) // KEY_SIZE].unpack(packed)
     return keys
 
 
@@ -118,15 +110,15 @@ def _merge_keys(packed: bytes, keys: Sequence[bytes]) -> bytes:
     """
     old = _unpack_keys(packed)
     pieces: list[bytes] = []
-    done = 0
-    for taken, key in enumerate(keys):
-        at = bisect_left(old, key, done)
-        if at == len(old):
-            return b"".join((*pieces, packed[done * KEY_SIZE :], *keys[taken:]))
-        if old[at] != key:
-            pieces += packed[done * KEY_SIZE : at * KEY_SIZE], key
-            done = at
-    return b"".join((*pieces, packed[done * KEY_SIZE :]))
+    copied = 0
+    for key_index, key in enumerate(keys):
+        index = bisect_left(old, key, copied)
+        if index == len(old):
+            return b"".join((*pieces, packed[copied * KEY_SIZE :], *keys[key_index:]))
+        if old[index] != key:
+            pieces += packed[copied * KEY_SIZE : index * KEY_SIZE], key
+            copied = index
+    return b"".join((*pieces, packed[copied * KEY_SIZE :]))
 
 
 def _remove_keys(packed: bytes, keys: Sequence[bytes]) -> bytes:
@@ -134,18 +126,19 @@ def _remove_keys(packed: bytes, keys: Sequence[bytes]) -> bytes:
 
     keys: in any order. Those that are not in `packed` are ignored.
     """
-    gone = set(keys)
-    return b"".join([key for key in _unpack_keys(packed) if key not in gone])
+    removed = set(keys)
+    return b"".join([key for key in _unpack_keys(packed) if key not in removed])
 
 
 def _split_blocks(packed: bytes) -> list[bytes]:
-    """Split packed 40-byte keys into blocks of `_NEW_BLOCK` keys each. The last block also takes a remainder that is
-    too small for one.
+    """Split packed 40-byte keys into blocks of `_NEW_BLOCK` keys each.
+
+    A remainder of fewer than `_MIN_BLOCK` keys joins the last block.
     """
     count = len(packed) // KEY_SIZE
-    blocks = max(min(count, 1), (count + _NEW_BLOCK - _MIN_BLOCK) // _NEW_BLOCK)
-    begins = [_NEW_BLOCK * KEY_SIZE * i for i in range(blocks)]
-    return [packed[begin:end] for begin, end in zip(begins, (*begins[1:], None), strict=False)]
+    block_count = max(min(count, 1), (count + _NEW_BLOCK - _MIN_BLOCK) // _NEW_BLOCK)
+    offsets = [_NEW_BLOCK * KEY_SIZE * i for i in range(block_count)]
+    return [packed[begin:end] for begin, end in zip(offsets, (*offsets[1:], None), strict=False)]
 
 
 class SortedItems:
@@ -155,18 +148,18 @@ class SortedItems:
     lo <= hi <= len. Bounds are keys or beginnings of keys: eight bytes of timestamp stand for its first possible item.
     """
 
-    __slots__ = ("_blocks", "_count", "_firsts", "_latest", "_starts", "_sums", "_totals")
+    __slots__ = ("_blocks", "_count", "_firsts", "_last_query", "_starts", "_sums", "_totals")
 
     def __init__(self, items: Iterable[tuple[int, bytes]] = ()) -> None:
         self._count = 0
-        self._blocks: list[bytes] = []  # each of at most _FULL keys; all but the last of at least _LOW
-        self._firsts: list[bytes] = []  # the first key of each
-        self._sums: list[int] = []  # the sum of each; -1 until it is needed
-        # How many items, and which sum of ids, precede each block and follow the last one. A change cuts both off after
-        # the first block that it touched.
+        self._blocks: list[bytes] = []  # at most _MAX_BLOCK keys each, and all but the last at least _MIN_BLOCK
+        self._firsts: list[bytes] = []  # the first key of each block
+        self._sums: list[int] = []  # the sum of each block's ids, or -1 until it is needed
+        # The number of items and the sum of ids before each block, followed by the totals. A change truncates both
+        # lists after the first block that it touches.
         self._starts: list[int] = [0]
         self._totals: list[int] = [0]
-        self._latest = 0, 0  # the position and the total of the last query, since the next range often begins there
+        self._last_query = 0, 0  # the position and the total of the last query, since the next range often begins there
         self.add_many(items)
 
     def __len__(self) -> int:
@@ -177,8 +170,8 @@ class SortedItems:
 
     def __contains__(self, item: tuple[int, bytes]) -> bool:
         key = encode_item_key(*item)
-        at = bisect_right(self._firsts, key) - 1
-        return at >= 0 and key in _unpack_keys(self._blocks[at])
+        index = bisect_right(self._firsts, key) - 1
+        return index >= 0 and key in _unpack_keys(self._blocks[index])
 
     def add_many(self, items: Iterable[tuple[int, bytes]]) -> int:
         """Add `(timestamp, id)` pairs, in any order. Return how many were new."""
@@ -195,31 +188,35 @@ class SortedItems:
     def snapshot(self) -> "SortedItems":
         """Return the items as they are now, unaffected by later changes. This costs a few pointers for each block."""
         self._update_sums()
-        twin = SortedItems()
-        twin._count = self._count
-        twin._blocks, twin._firsts, twin._sums = self._blocks.copy(), self._firsts.copy(), self._sums.copy()
-        twin._starts, twin._totals = self._starts.copy(), self._totals.copy()
-        return twin
+        copy = SortedItems()
+        copy._count = self._count
+        copy._blocks, copy._firsts, copy._sums = self._blocks.copy(), self._firsts.copy(), self._sums.copy()
+        copy._starts, copy._totals = self._starts.copy(), self._totals.copy()
+        return copy
 
     def lower_bound(self, bound: bytes, start: int = 0) -> int:
         """Return the position, from `start` on, of the first item whose key is not below `bound`."""
         self._update_sums()
-        at = bisect_right(self._firsts, bound) - 1
-        return max(start, self._starts[at] + bisect_left(_unpack_keys(self._blocks[at]), bound)) if at >= 0 else start
+        index = bisect_right(self._firsts, bound) - 1
+        return (
+            max(start, self._starts[index] + bisect_left(_unpack_keys(self._blocks[index]), bound))
+            if index >= 0
+            else start
+        )
 
     def keys(self, lo: int, hi: int) -> list[bytes]:
         """Return the keys of the items from position `lo` to before `hi`, 40 bytes each."""
-        found: list[bytes] = []
+        keys: list[bytes] = []
         for piece in self._list_pieces(lo, hi):
-            found += _unpack_keys(piece)
-        return found
+            keys += _unpack_keys(piece)
+        return keys
 
     def ids(self, lo: int, hi: int) -> list[bytes]:
         """Return the ids of the items from position `lo` to before `hi`, 32 bytes each."""
-        found: list[bytes] = []
+        ids: list[bytes] = []
         for piece in self._list_pieces(lo, hi):
-            found += _ID_OF[len(piece) // KEY_SIZE].unpack(piece)
-        return found
+            ids += _ID_STRUCTS[len(piece) // KEY_SIZE].unpack(piece)
+        return ids
 
     def range_keys(self, low: bytes, high: bytes, most: int | None = None) -> list[bytes]:
         """Return the keys with low <= key < high, or only the first `most` of them."""
@@ -240,11 +237,11 @@ class SortedItems:
         """
         self._check_range(lo, hi)
         self._update_sums()
-        position, before = self._latest
+        position, before = self._last_query
         if position != lo:
             before = self._sum_before(lo)
         after = self._sum_before(hi)
-        self._latest = hi, after
+        self._last_query = hi, after
         return _compute_fingerprint(after - before, hi - lo)
 
     def parts(self, cuts: Sequence[int]) -> tuple[list[bytes], list[bytes]]:
@@ -260,12 +257,12 @@ class SortedItems:
         bounds = []
         totals = [self._sum_before(cuts[0])]
         for cut in cuts[1:-1]:
-            at = bisect_right(self._starts, cut) - 1
-            part = (cut - self._starts[at]) * KEY_SIZE
-            totals.append(self._sum_in_block(at, part))
-            block = self._blocks[at]
-            below = block[part - KEY_SIZE : part] if part else self._blocks[at - 1][-KEY_SIZE:]
-            above = block[part : part + KEY_SIZE]
+            index = bisect_right(self._starts, cut) - 1
+            offset = (cut - self._starts[index]) * KEY_SIZE
+            totals.append(self._sum_in_block(index, offset))
+            block = self._blocks[index]
+            below = block[offset - KEY_SIZE : offset] if offset else self._blocks[index - 1][-KEY_SIZE:]
+            above = block[offset : offset + KEY_SIZE]
             differing = int.from_bytes(below, "big") ^ int.from_bytes(above, "big")
             bounds.append(above[: max(8, KEY_SIZE - (differing.bit_length() - 1) // 8)])
         totals.append(self._sum_before(cuts[-1]))
@@ -292,23 +289,23 @@ class SortedItems:
 
     def _sum_before(self, position: int) -> int:
         """Return the sum of the ids of all items before a position, from which fingerprints are computed."""
-        at = bisect_right(self._starts, position) - 1
-        return self._sum_in_block(at, (position - self._starts[at]) * KEY_SIZE)
+        index = bisect_right(self._starts, position) - 1
+        return self._sum_in_block(index, (position - self._starts[index]) * KEY_SIZE)
 
-    def _sum_in_block(self, at: int, part: int) -> int:
+    def _sum_in_block(self, index: int, offset: int) -> int:
         """Return the sum of the ids of all items before a given point, from which range fingerprints are computed.
 
         It uses the stored running totals, so at most half of one block has to be added up.
 
-        at: the index of a block of packed keys.
-        part: a byte offset in that block.
+        index: the index of a block of packed keys.
+        offset: a byte offset in that block.
         """
-        if not part:
-            return self._totals[at]
-        block = self._blocks[at]
-        if 2 * part <= len(block):
-            return self._totals[at] + _sum_ids(block[:part])
-        return self._totals[at + 1] - _sum_ids(block[part:])
+        if not offset:
+            return self._totals[index]
+        block = self._blocks[index]
+        if 2 * offset <= len(block):
+            return self._totals[index] + _sum_ids(block[:offset])
+        return self._totals[index + 1] - _sum_ids(block[offset:])
 
     def _update_sums(self) -> None:
         """Recompute the running totals of each block of items, from the first block that has changed.
@@ -316,15 +313,15 @@ class SortedItems:
         The totals are the number of items before the block, and the sum of their ids. They make it fast to find a
         position and to compute the fingerprint of a range.
         """
-        known = len(self._starts) - 1
-        if known == len(self._blocks):
+        valid = len(self._starts) - 1
+        if valid == len(self._blocks):
             return
-        fresh = self._blocks[known:]
-        self._sums[known:] = [
-            _sum_ids(block) if old < 0 else old for block, old in zip(fresh, self._sums[known:], strict=True)
+        stale = self._blocks[valid:]
+        self._sums[valid:] = [
+            _sum_ids(block) if old < 0 else old for block, old in zip(stale, self._sums[valid:], strict=True)
         ]
-        self._starts[known:] = accumulate((len(block) // KEY_SIZE for block in fresh), initial=self._starts[known])
-        self._totals[known:] = accumulate(self._sums[known:], initial=self._totals[known])
+        self._starts[valid:] = accumulate((len(block) // KEY_SIZE for block in stale), initial=self._starts[valid])
+        self._totals[valid:] = accumulate(self._sums[valid:], initial=self._totals[valid])
 
     def _apply_keys(self, changed_keys: Iterable[bytes], apply: Callable[[bytes, Sequence[bytes]], bytes]) -> int:
         """Add items to the set or remove them, and return the change in the number of items.
@@ -333,35 +330,35 @@ class SortedItems:
 
         apply: `_merge_keys` to add or `_remove_keys` to remove. It takes a block and keys, and returns the new block.
         """
-        before = self._count
+        old_count = self._count
         keys = sorted(set(changed_keys))
         end = len(keys)
         while end:
-            at = max(0, bisect_right(self._firsts, keys[end - 1]) - 1)
-            begin = bisect_left(keys, self._firsts[at], 0, end) if at else 0
-            old = self._blocks[at] if self._blocks else b""
+            index = max(0, bisect_right(self._firsts, keys[end - 1]) - 1)
+            begin = bisect_left(keys, self._firsts[index], 0, end) if index else 0
+            old = self._blocks[index] if self._blocks else b""
             new = apply(old, keys[begin:end])
             if len(new) != len(old):
-                self._replace_block(at, new)
+                self._replace_block(index, new)
                 self._count += (len(new) - len(old)) // KEY_SIZE
             end = begin
-        return self._count - before
+        return self._count - old_count
 
-    def _replace_block(self, at: int, packed: bytes) -> None:
-        """Replace the block of keys at index `at` with the concatenated keys in `packed`.
+    def _replace_block(self, index: int, packed: bytes) -> None:
+        """Replace the block of keys at index `index` with the concatenated keys in `packed`.
 
         If there are too many keys for one block, they are split. If there are too few, they join the next block.
         """
-        del self._starts[at + 1 :], self._totals[at + 1 :]
-        self._latest = 0, 0
-        if _MIN_BLOCK * KEY_SIZE <= len(packed) <= _MAX_BLOCK * KEY_SIZE and at < len(self._blocks):
-            self._blocks[at], self._firsts[at], self._sums[at] = packed, packed[:KEY_SIZE], -1
+        del self._starts[index + 1 :], self._totals[index + 1 :]
+        self._last_query = 0, 0
+        if _MIN_BLOCK * KEY_SIZE <= len(packed) <= _MAX_BLOCK * KEY_SIZE and index < len(self._blocks):
+            self._blocks[index], self._firsts[index], self._sums[index] = packed, packed[:KEY_SIZE], -1
             return
         span = 1
-        if len(packed) < _MIN_BLOCK * KEY_SIZE and at + 1 < len(self._blocks):
-            packed += self._blocks[at + 1]
+        if len(packed) < _MIN_BLOCK * KEY_SIZE and index + 1 < len(self._blocks):
+            packed += self._blocks[index + 1]
             span = 2
         blocks = _split_blocks(packed)
-        self._blocks[at : at + span] = blocks
-        self._firsts[at : at + span] = [block[:KEY_SIZE] for block in blocks]
-        self._sums[at : at + span] = [-1] * len(blocks)
+        self._blocks[index : index + span] = blocks
+        self._firsts[index : index + span] = [block[:KEY_SIZE] for block in blocks]
+        self._sums[index : index + span] = [-1] * len(blocks)

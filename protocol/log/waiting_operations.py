@@ -29,9 +29,9 @@ class WaitingQueue:
         all_count: int = MAX_ALL_COUNT,
         all_size: int = MAX_ALL_BYTES,
     ) -> None:
-        self._count, self._size = count, size
-        self._all_count, self._all_size = all_count, all_size
-        self._all_bytes = 0
+        self._count, self._max_bytes = count, size
+        self._max_total_count, self._max_total_bytes = all_count, all_size
+        self._total_bytes = 0
         self._waiters: OrderedDict[OperationId, tuple[bytes, bytes, set[bytes]]] = OrderedDict()
         self._by_dep: dict[bytes, set[OperationId]] = {}
         self._sources: dict[bytes, OrderedDict[OperationId, None]] = {}
@@ -44,9 +44,7 @@ class WaitingQueue:
         return operation in self._waiters
 
     def missing(self) -> set[bytes]:
-        """Return the ids of the operations that have to arrive before those in the queue can be used. Operations that
-        are in the queue themselves are left out.
-        """
+        """Return the ids of the operations that queued ones wait for, except those that are queued themselves."""
         return {dep for dep in self._by_dep if dep not in self._waiters}
 
     def add(self, operation: OperationId, data: bytes, missing: Iterable[bytes], source: bytes) -> list[OperationId]:
@@ -60,28 +58,29 @@ class WaitingQueue:
         """
         if operation in self._waiters:
             return []
-        mine = self._sources.setdefault(source, OrderedDict())
+        queue = self._sources.setdefault(source, OrderedDict())
         self._waiters[operation] = (source, data, set(missing))
-        mine[operation] = None
+        queue[operation] = None
         self._bytes[source] = self._bytes.get(source, 0) + len(data)
-        self._all_bytes += len(data)
+        self._total_bytes += len(data)
         for dep in self._waiters[operation][2]:
             self._by_dep.setdefault(dep, set()).add(operation)
         dropped = []
-        while mine and (len(mine) > self._count or self._bytes[source] > self._size):
-            oldest = next(iter(mine))
+        while queue and (len(queue) > self._count or self._bytes[source] > self._max_bytes):
+            oldest = next(iter(queue))
             self._remove(oldest)
             dropped.append(oldest)
-        while len(self._waiters) > self._all_count or self._all_bytes > self._all_size:
-            crowd = max(self._bytes, key=lambda one: self._bytes[one])
-            oldest = next(iter(self._sources[crowd]))
+        while len(self._waiters) > self._max_total_count or self._total_bytes > self._max_total_bytes:
+            largest_source = max(self._bytes, key=lambda peer: self._bytes[peer])
+            oldest = next(iter(self._sources[largest_source]))
             self._remove(oldest)
             dropped.append(oldest)
         return dropped
 
     def arrived(self, operation: bytes) -> list[tuple[bytes, bytes]]:
-        """Record that `operation` has arrived. Remove the envelopes (operations with their contents) that waited for
-        nothing else, and return them as `(source, envelope)`.
+        """Record that `operation` has arrived, and remove the queued operations that waited for nothing else.
+
+        Return them as `(source, encoded envelope)` pairs.
         """
         ready = []
         for waiter in sorted(self._by_dep.pop(operation, ())):
@@ -98,15 +97,15 @@ class WaitingQueue:
 
     def _remove(self, operation: OperationId) -> tuple[bytes, bytes]:
         source, data, missing = self._waiters.pop(operation)
-        mine = self._sources[source]
-        del mine[operation]
+        queue = self._sources[source]
+        del queue[operation]
         self._bytes[source] -= len(data)
-        self._all_bytes -= len(data)
-        if not mine:
+        self._total_bytes -= len(data)
+        if not queue:
             del self._sources[source], self._bytes[source]
         for dep in missing:
-            others = self._by_dep[dep]
-            others.discard(operation)
-            if not others:
+            waiters = self._by_dep[dep]
+            waiters.discard(operation)
+            if not waiters:
                 del self._by_dep[dep]
         return source, data

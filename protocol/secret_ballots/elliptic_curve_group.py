@@ -57,8 +57,8 @@ def is_libsodium_sound() -> bool:
     Versions before 2025-12-31 accept them. A node with such a version would get different results from other nodes, so
     it must not follow a council with secret ballots.
     """
-    half = (2**255 - 20).to_bytes(32, "little")  # (0, -1)
-    return not crypto_core_ed25519_is_valid_point(crypto_core_ed25519_add(multiply_base(1), half))
+    order_two = (2**255 - 20).to_bytes(32, "little")  # (0, -1)
+    return not crypto_core_ed25519_is_valid_point(crypto_core_ed25519_add(multiply_base(1), order_two))
 
 
 def draw_scalar(chance: RandomBelow) -> int:
@@ -129,8 +129,9 @@ def write_scalars(scalars: Iterable[int]) -> bytes:
 
 
 def compute_challenge(domain: bytes, *fields: bytes | Sequence[bytes]) -> int:
-    """Return a scalar for a proof, the hash of `domain` and all fields. It also depends on where each field begins and
-    ends.
+    """Return a proof's challenge: a scalar hashed from `domain` and all fields.
+
+    Each field is prefixed with its length, so the result also depends on where the fields begin and end.
     """
     state = sha512(domain)
     for field in fields:
@@ -157,12 +158,10 @@ def decode_point(point: bytes) -> bytes | None:
 
 
 def derive_generators(number: int) -> tuple[bytes, ...]:
-    """Return this many fixed points of the curve. They are derived from hashes, so that no one knows how they relate to
-    each other.
-    """
+    """Return `number` fixed curve points, derived from hashes so that no one knows how they relate to each other."""
     return tuple(map(_derive_generator, range(number)))
 
 
 @cache
-def _derive_generator(place: int) -> bytes:
-    return encode_point(sha512(b"folkmoot generator 1\n" + place.to_bytes(4, "big")).digest()[:MESSAGE_SIZE])
+def _derive_generator(index: int) -> bytes:
+    return encode_point(sha512(b"folkmoot generator 1\n" + index.to_bytes(4, "big")).digest()[:MESSAGE_SIZE])

@@ -54,8 +54,8 @@ def find_next_turn(
     away: the tellers that did not close the ballot.
     liars: those whose turn was not valid. They are not asked again.
     """
-    found = find_turn_and_deadline(quorums, came, begun, now, grace, away, liars)
-    return None if found is None else found[0]
+    turn = find_turn_and_deadline(quorums, came, begun, now, grace, away, liars)
+    return None if turn is None else turn[0]
 
 
 def find_turn_and_deadline(
@@ -68,28 +68,28 @@ def find_turn_and_deadline(
     liars: AbstractSet[bytes] = frozenset(),
 ) -> tuple[TurnPosition, int] | None:
     """Return the next turn in opening the votes (one teller's shuffle), and the time until which to wait for it, ms.
-    Returns None once a quorum is complete, or if none can be completed any more.
 
-    The arguments are the same as those of `find_next_turn`, which describes them.
+    Return None once a quorum is complete, or if none can be completed any more. `find_next_turn` describes the
+    arguments.
     """
     if any((number, len(quorum) - 1) in came for number, quorum in enumerate(quorums)):
         return None
-    begins: list[tuple[int, int, Sequence[bytes]]] = []
+    candidates: list[tuple[int, int, Sequence[bytes]]] = []
     for number, quorum in enumerate(quorums):
-        spoken = sum((number, place) in came for place in range(len(quorum)))
-        if liars.isdisjoint(quorum[spoken:]):
-            begins.append((number, spoken, quorum[spoken:]))
-    if not begins:
+        done = sum((number, position) in came for position in range(len(quorum)))
+        if liars.isdisjoint(quorum[done:]):
+            candidates.append((number, done, quorum[done:]))
+    if not candidates:
         return None
     silent, since = set(away), begun
     while True:
-        begin = next((begin for begin in begins if silent.isdisjoint(begin[2])), None)
-        if begin is None:
+        candidate = next((candidate for candidate in candidates if silent.isdisjoint(candidate[2])), None)
+        if candidate is None:
             silent, grace = set(), 2 * grace
             continue
-        number, spoken, left = begin
-        since = max([since, *(came[number, place] for place in range(spoken))])
+        number, done, remaining = candidate
+        since = max([since, *(came[number, position] for position in range(done))])
         if now < since + grace:
-            return (number, spoken), since + grace
-        silent.add(left[0])
+            return (number, done), since + grace
+        silent.add(remaining[0])
         since += grace

@@ -84,8 +84,8 @@ def _compute_weights(
 ) -> list[int]:
     seed = compute_challenge(b"folkmoot shuffle 1\n", context, key, encode_rows(inputs), encode_rows(outputs), places)
     return [
-        compute_challenge(b"folkmoot shuffle weight 1\n", seed.to_bytes(32, "little"), place.to_bytes(4, "big"))
-        for place in range(len(inputs))
+        compute_challenge(b"folkmoot shuffle weight 1\n", seed.to_bytes(32, "little"), index.to_bytes(4, "big"))
+        for index in range(len(inputs))
     ]
 
 
@@ -93,14 +93,15 @@ def _get_column(rows: list[CiphertextRow], column: int, side: int) -> list[bytes
     return [row[column][side] for row in rows]
 
 
-def _draw_order(number: int, chance: RandomBelow) -> list[int]:
-    """Return a random order of `number` items, each order with the same probability. At each position it has the index
-    of the item that is moved there.
+def _draw_order(count: int, chance: RandomBelow) -> list[int]:
+    """Return a uniformly random permutation of `count` items.
+
+    Each position has the index of the item that is moved there.
     """
-    order = list(range(number))
-    for last in range(number - 1, 0, -1):
-        taken = chance(last + 1)
-        order[last], order[taken] = order[taken], order[last]
+    order = list(range(count))
+    for last in range(count - 1, 0, -1):
+        other = chance(last + 1)
+        order[last], order[other] = order[other], order[last]
     return order
 
 
@@ -114,49 +115,51 @@ def shuffle_rows(
     context: what the shuffle is for. The proof is not valid in any other context.
     chance: the source of random numbers.
     """
-    number, width = len(inputs), len(inputs[0])
-    order = _draw_order(number, chance)
-    fresh = [[draw_scalar(chance) for _ in range(width)] for _ in inputs]
+    count, width = len(inputs), len(inputs[0])
+    order = _draw_order(count, chance)
+    blinding = [[draw_scalar(chance) for _ in range(width)] for _ in inputs]
     outputs: list[CiphertextRow] = [
         tuple(
             (add_points([a, multiply_base(r)]), add_points([b, multiply_point(r, key)]))
-            for (a, b), r in zip(inputs[j], fresh[j], strict=True)
+            for (a, b), r in zip(inputs[j], blinding[j], strict=True)
         )
         for j in order
     ]
-    first, *hs = derive_generators(number + 1)
+    h0, *hs = derive_generators(count + 1)
     r = [draw_scalar(chance) for _ in inputs]
-    c = [b""] * number
+    c = [b""] * count
     for i, j in enumerate(order):
         c[j] = add_points([multiply_base(r[j]), hs[i]])
     u = _compute_weights(context, key, inputs, outputs, b"".join(c))
-    moved = [u[j] for j in order]
+    permuted = [u[j] for j in order]
 
-    links, rs, link = [], [draw_scalar(chance) for _ in inputs], first
-    for weight, x in zip(moved, rs, strict=True):
+    links, rs, link = [], [draw_scalar(chance) for _ in inputs], h0
+    for weight, x in zip(permuted, rs, strict=True):
         link = add_points([multiply_base(x), multiply_point(weight, link)])
         links.append(link)
 
     w1, w2, w3 = draw_scalar(chance), draw_scalar(chance), draw_scalar(chance)
     w4 = [draw_scalar(chance) for _ in range(width)]
     w5, w6 = [draw_scalar(chance) for _ in inputs], [draw_scalar(chance) for _ in inputs]
-    said = [multiply_base(w1), multiply_base(w2), add_points([multiply_base(w3), sum_products(w6, hs)])]
+    commitments = [multiply_base(w1), multiply_base(w2), add_points([multiply_base(w3), sum_products(w6, hs)])]
     for column in range(width):
-        said.append(add_points([multiply_base(-w4[column]), sum_products(w6, _get_column(outputs, column, 0))]))
-        said.append(add_points([multiply_point(-w4[column], key), sum_products(w6, _get_column(outputs, column, 1))]))
-    said += [
+        commitments.append(add_points([multiply_base(-w4[column]), sum_products(w6, _get_column(outputs, column, 0))]))
+        commitments.append(
+            add_points([multiply_point(-w4[column], key), sum_products(w6, _get_column(outputs, column, 1))])
+        )
+    commitments += [
         add_points([multiply_base(x), multiply_point(y, link)])
-        for x, y, link in zip(w5, w6, [first, *links[:-1]], strict=True)
+        for x, y, link in zip(w5, w6, [h0, *links[:-1]], strict=True)
     ]
-    e = _compute_final_challenge(context, key, inputs, outputs, b"".join(c), b"".join(links), said)
+    e = _compute_final_challenge(context, key, inputs, outputs, b"".join(c), b"".join(links), commitments)
 
-    tail, after = 0, 1  # the chain's randomness: each link's is multiplied by all later weights
-    for x, weight in zip(reversed(rs), reversed(moved), strict=True):
-        tail = (tail + x * after) % GROUP_ORDER
-        after = after * weight % GROUP_ORDER
+    tail, product = 0, 1  # the chain's randomness: each link's is multiplied by all later weights
+    for x, weight in zip(reversed(rs), reversed(permuted), strict=True):
+        tail = (tail + x * product) % GROUP_ORDER
+        product = product * weight % GROUP_ORDER
     s = [e, w1 + e * sum(r), w2 + e * tail, w3 + e * sum(x * y for x, y in zip(r, u, strict=True))]
-    s += [w4[k] + e * sum(row[k] * y for row, y in zip(fresh, u, strict=True)) for k in range(width)]
-    s += [x + e * y for x, y in zip(w5, rs, strict=True)] + [x + e * y for x, y in zip(w6, moved, strict=True)]
+    s += [w4[k] + e * sum(row[k] * y for row, y in zip(blinding, u, strict=True)) for k in range(width)]
+    s += [x + e * y for x, y in zip(w5, rs, strict=True)] + [x + e * y for x, y in zip(w6, permuted, strict=True)]
     return outputs, ShuffleProof(b"".join(c), b"".join(links), write_scalars(s))
 
 
@@ -167,10 +170,17 @@ def _compute_final_challenge(
     outputs: list[CiphertextRow],
     places: bytes,
     chain: bytes,
-    said: list[bytes],
+    commitments: list[bytes],
 ) -> int:
     return compute_challenge(
-        b"folkmoot shuffle proof 1\n", context, key, encode_rows(inputs), encode_rows(outputs), places, chain, said
+        b"folkmoot shuffle proof 1\n",
+        context,
+        key,
+        encode_rows(inputs),
+        encode_rows(outputs),
+        places,
+        chain,
+        commitments,
     )
 
 
@@ -181,30 +191,32 @@ def check_shuffle(
 
     key, context: those that were passed to `shuffle_rows`.
     """
-    number, width = len(inputs), len(inputs[0])
+    count, width = len(inputs), len(inputs[0])
     c, links, scalars = read_points(proof.places), read_points(proof.chain), read_scalars(proof.scalars)
-    if len(outputs) != number or len(c) != number or len(links) != number or len(scalars) != 4 + width + 2 * number:
+    if len(outputs) != count or len(c) != count or len(links) != count or len(scalars) != 4 + width + 2 * count:
         raise Malformed("secret-length", "the shuffle has another length")
     e, s1, s2, s3 = scalars[:4]
-    s4, s5, s6 = scalars[4 : 4 + width], scalars[4 + width : 4 + width + number], scalars[4 + width + number :]
-    first, *hs = derive_generators(number + 1)
+    s4, s5, s6 = scalars[4 : 4 + width], scalars[4 + width : 4 + width + count], scalars[4 + width + count :]
+    h0, *hs = derive_generators(count + 1)
     u = _compute_weights(context, key, inputs, outputs, proof.places)
     product = 1
     for weight in u:
         product = product * weight % GROUP_ORDER
 
-    said = [
+    commitments = [
         add_points([multiply_base(s1), multiply_point(-e, subtract_points(add_points(c), add_points(hs)))]),
-        add_points([multiply_base(s2), multiply_point(-e, subtract_points(links[-1], multiply_point(product, first)))]),
+        add_points([multiply_base(s2), multiply_point(-e, subtract_points(links[-1], multiply_point(product, h0)))]),
         add_points([multiply_base(s3), sum_products(s6, hs), multiply_point(-e, sum_products(u, c))]),
     ]
     for column in range(width):
-        for side, unit in ((0, multiply_base(-s4[column])), (1, multiply_point(-s4[column], key))):
-            before = sum_products(u, _get_column(inputs, column, side))
-            said.append(
-                add_points([unit, sum_products(s6, _get_column(outputs, column, side)), multiply_point(-e, before)])
+        for side, term in ((0, multiply_base(-s4[column])), (1, multiply_point(-s4[column], key))):
+            input_sum = sum_products(u, _get_column(inputs, column, side))
+            commitments.append(
+                add_points([term, sum_products(s6, _get_column(outputs, column, side)), multiply_point(-e, input_sum)])
             )
-    for i, link in enumerate([first, *links[:-1]]):
-        said.append(add_points([multiply_base(s5[i]), multiply_point(s6[i], link), multiply_point(-e, links[i])]))
-    if e != _compute_final_challenge(context, key, inputs, outputs, proof.places, proof.chain, said):
+    for i, link in enumerate([h0, *links[:-1]]):
+        commitments.append(
+            add_points([multiply_base(s5[i]), multiply_point(s6[i], link), multiply_point(-e, links[i])])
+        )
+    if e != _compute_final_challenge(context, key, inputs, outputs, proof.places, proof.chain, commitments):
         raise Malformed("secret-shuffle", "the shuffle's proof does not hold")

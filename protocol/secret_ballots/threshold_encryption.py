@@ -95,15 +95,16 @@ def list_quorums(keys: Sequence[bytes], q: int) -> list[tuple[bytes, ...]]:
 
 
 def compute_quorum_keys(keys: Sequence[bytes], q: int) -> list[bytes]:
-    """Return the common key of every group of `q` tellers, which is the sum of their keys. Raises `Malformed` if one is
-    the neutral point, since everyone could read a vote under it.
+    """Return the joint key of every group of `q` tellers, which is the sum of their keys.
+
+    Raises `Malformed` if one is the neutral point, since everyone could read a vote encrypted under it.
 
     keys: the tellers' ballot keys.
     """
-    found = [add_points(quorum) for quorum in list_quorums(keys, q)]
-    if NEUTRAL_POINT in found:
+    joint_keys = [add_points(quorum) for quorum in list_quorums(keys, q)]
+    if NEUTRAL_POINT in joint_keys:
         raise Malformed("secret-keys", "the keys of a quorum cancel each other")
-    return found
+    return joint_keys
 
 
 # --- votes ----------------------------------------------------------------------------------------
@@ -141,15 +142,15 @@ def seal_points(columns: list[list[bytes]], sums: list[bytes], context: bytes, c
         tuple((multiply_base(x), add_points([m, multiply_point(x, key)])) for m, x in zip(points, xs, strict=True))
         for points, key, xs in zip(columns, sums, r, strict=True)
     ]
-    said = [multiply_base(x) for xs in w for x in xs]
+    commitments = [multiply_base(x) for xs in w for x in xs]
     for i in range(1, len(sums)):
-        said += [
+        commitments += [
             subtract_points(multiply_point(x, sums[0]), multiply_point(y, sums[i]))
             for x, y in zip(w[0], w[i], strict=True)
         ]
-    e = compute_challenge(b"folkmoot sealed vote 1\n", context, sums, encode_rows(rows), said)
-    answers = [y + e * x for xs, ys in zip(r, w, strict=True) for x, y in zip(xs, ys, strict=True)]
-    return encode_rows(rows) + write_scalars([e, *answers])
+    e = compute_challenge(b"folkmoot sealed vote 1\n", context, sums, encode_rows(rows), commitments)
+    responses = [y + e * x for xs, ys in zip(r, w, strict=True) for x, y in zip(xs, ys, strict=True)]
+    return encode_rows(rows) + write_scalars([e, *responses])
 
 
 def verify_sealed_vote(sealed: bytes, sums: list[bytes], width: int, context: bytes) -> list[CiphertextRow]:
@@ -167,7 +168,7 @@ def verify_sealed_vote(sealed: bytes, sums: list[bytes], width: int, context: by
         raise Malformed("secret-length", "the vote has another size")
     rows = read_rows(sealed[: 64 * size], width)
     e, *s = read_scalars(sealed[64 * size :])
-    said = [
+    commitments = [
         add_points([multiply_base(s[i * width + j]), multiply_point(-e, rows[i][j][0])])
         for i in range(len(sums))
         for j in range(width)
@@ -175,8 +176,8 @@ def verify_sealed_vote(sealed: bytes, sums: list[bytes], width: int, context: by
     for i in range(1, len(sums)):
         for j in range(width):
             gap = subtract_points(multiply_point(s[j], sums[0]), multiply_point(s[i * width + j], sums[i]))
-            said.append(subtract_points(gap, multiply_point(e, subtract_points(rows[0][j][1], rows[i][j][1]))))
-    if e != compute_challenge(b"folkmoot sealed vote 1\n", context, sums, encode_rows(rows), said):
+            commitments.append(subtract_points(gap, multiply_point(e, subtract_points(rows[0][j][1], rows[i][j][1]))))
+    if e != compute_challenge(b"folkmoot sealed vote 1\n", context, sums, encode_rows(rows), commitments):
         raise Malformed("secret-vote", "the vote's proof does not hold")
     return rows
 
@@ -231,17 +232,19 @@ def read_turn(rows: bytes, proof: bytes, number: int, width: int) -> Turn:
     number: how many votes are opened.
     width: how many ciphertexts each has.
     """
-    pairs, places, scalars = 64 * number * width, 32 * number, 32 * (4 + width + 2 * number)
-    if len(rows) != pairs * 3 // 2 or len(proof) != 2 * places + scalars + 64:
+    rows_size, places_size, scalars_size = 64 * number * width, 32 * number, 32 * (4 + width + 2 * number)
+    if len(rows) != rows_size * 3 // 2 or len(proof) != 2 * places_size + scalars_size + 64:
         raise Malformed("secret-length", "the turn has another length")
-    inner = ShuffleProof(proof[:places], proof[places : 2 * places], proof[2 * places : -64])
-    return Turn(rows[:pairs], inner, rows[pairs:], proof[-64:])
+    shuffle_proof = ShuffleProof(
+        proof[:places_size], proof[places_size : 2 * places_size], proof[2 * places_size : -64]
+    )
+    return Turn(rows[:rows_size], shuffle_proof, rows[rows_size:], proof[-64:])
 
 
 def _compute_layer_weights(key: bytes, context: bytes, points: list[bytes], layers: list[bytes]) -> list[int]:
     seed = compute_challenge(b"folkmoot layers 1\n", context, key, points, layers).to_bytes(32, "little")
     return [
-        compute_challenge(b"folkmoot layer weight 1\n", seed, place.to_bytes(4, "big")) for place in range(len(points))
+        compute_challenge(b"folkmoot layer weight 1\n", seed, index.to_bytes(4, "big")) for index in range(len(points))
     ]
 
 
@@ -275,10 +278,10 @@ def take_turn(rows: list[CiphertextRow], tellers: Sequence[bytes], x: int, conte
     outputs, proof = shuffle_rows(rows, add_points(tellers), context, chance)
     points = [a for row in outputs for a, _ in row]
     layers = [multiply_point(x, a) for a in points]
-    one, layer = _combine_layers(tellers[0], context, points, layers)
+    point, layer = _combine_layers(tellers[0], context, points, layers)
     w = draw_scalar(chance)
     e = compute_challenge(
-        b"folkmoot layers proof 1\n", context, tellers[0], one, layer, multiply_base(w), multiply_point(w, one)
+        b"folkmoot layers proof 1\n", context, tellers[0], point, layer, multiply_base(w), multiply_point(w, point)
     )
     return Turn(encode_rows(outputs), proof, b"".join(layers), write_scalars([e, w + e * x]))
 
@@ -295,17 +298,17 @@ def verify_turn(rows: list[CiphertextRow], tellers: Sequence[bytes], turn: Turn,
     width = len(rows[0])
     outputs = read_rows(turn.rows, width)
     check_shuffle(rows, outputs, add_points(tellers), context, turn.proof)
-    layers, answer = read_points(turn.layers), read_scalars(turn.proof_of_layers)
+    layers, scalars = read_points(turn.layers), read_scalars(turn.proof_of_layers)
     points = [a for row in outputs for a, _ in row]
-    if len(layers) != len(points) or len(answer) != 2:
+    if len(layers) != len(points) or len(scalars) != 2:
         raise Malformed("secret-length", "there are not as many layers as ballots")
-    e, s = answer
-    one, layer = _combine_layers(tellers[0], context, points, layers)
-    said = [
+    e, s = scalars
+    point, layer = _combine_layers(tellers[0], context, points, layers)
+    commitments = [
         add_points([multiply_base(s), multiply_point(-e, tellers[0])]),
-        add_points([multiply_point(s, one), multiply_point(-e, layer)]),
+        add_points([multiply_point(s, point), multiply_point(-e, layer)]),
     ]
-    if e != compute_challenge(b"folkmoot layers proof 1\n", context, tellers[0], one, layer, *said):
+    if e != compute_challenge(b"folkmoot layers proof 1\n", context, tellers[0], point, layer, *commitments):
         raise Malformed("secret-layers", "the layers' proof does not hold")
     return remove_layer(turn, width)
 
@@ -325,9 +328,9 @@ def decode_votes(rows: list[CiphertextRow]) -> list[bytes | None]:
 
     rows: the votes, as the last teller returned them.
     """
-    said = {b: decode_point(b) for b in {b for row in rows for _, b in row}}  # equal votes have the same points
-    found = []
+    messages = {b: decode_point(b) for b in {b for row in rows for _, b in row}}  # equal votes have the same points
+    votes = []
     for row in rows:
-        parts = [said[b] for _, b in row]
-        found.append(None if None in parts else b"".join(part for part in parts if part is not None))
-    return sorted(found, key=lambda vote: (vote is None, vote or b""))
+        parts = [messages[b] for _, b in row]
+        votes.append(None if None in parts else b"".join(part for part in parts if part is not None))
+    return sorted(votes, key=lambda vote: (vote is None, vote or b""))

@@ -35,22 +35,22 @@ def encode_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, choi
     answers: for the type `question`, the possible answers, such as yes and no.
     options: the number of options, 0 for the type `question`.
     """
-    places = [0] * max(1, options)
+    values = [0] * max(1, options)
     if sort == "question":
-        places[0] = answers.index(choice)
+        values[0] = answers.index(choice)
     elif sort == "approvals":
         for option in choice:
-            places[option] = 1
+            values[option] = 1
     elif sort == "grades":
-        places = [0 if grade is None else grade + 1 for grade in choice]
+        values = [0 if grade is None else grade + 1 for grade in choice]
     elif sort == "rankings":
         for number, tier in enumerate(choice, 1):
             for option in tier:
-                places[option] = number
+                values[option] = number
     else:
         for project, points in choice:
-            places[project] = points
-    return bytes(places).ljust(count_points(options) * MESSAGE_SIZE, b"\0")
+            values[project] = points
+    return bytes(values).ljust(count_points(options) * MESSAGE_SIZE, b"\0")
 
 
 def decode_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, best: int, vote: bytes | None) -> Any:
@@ -64,18 +64,18 @@ def decode_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, best
     best: the best grade.
     vote: the decrypted bytes, or None if they could not be recovered.
     """
-    places = list((vote or b"")[: max(1, options)])
+    values = list((vote or b"")[: max(1, options)])
     choice: Any = None
     if sort == "question":
-        choice = answers[places[0]] if places and places[0] < len(answers) else None
+        choice = answers[values[0]] if values and values[0] < len(answers) else None
     elif sort == "approvals":
-        choice = [option for option, place in enumerate(places) if place]
+        choice = [option for option, value in enumerate(values) if value]
     elif sort == "grades":
-        choice = [place - 1 if 0 < place <= best + 1 else None for place in places]
+        choice = [value - 1 if 0 < value <= best + 1 else None for value in values]
     elif sort == "rankings":
-        choice = [[o for o, place in enumerate(places) if place == tier] for tier in sorted(set(places) - {0})]
+        choice = [[o for o, value in enumerate(values) if value == tier] for tier in sorted(set(values) - {0})]
     else:
-        choice = [[project, points] for project, points in enumerate(places) if points]
+        choice = [[project, points] for project, points in enumerate(values) if points]
     if vote is None or choice is None or encode_choice(sort, answers, options, choice) != vote:
         return {"question": "abstain", "grades": [None] * options}.get(sort, [])
     return choice

@@ -101,7 +101,7 @@ class Agreement:
     """
     polka: tuple[int, bytes] | None = None
     """The highest round in which a quorum of tellers prevoted for one value, and that value."""
-    _spoken: dict[int, set[bytes]] = field(default_factory=dict)
+    _senders: dict[int, set[bytes]] = field(default_factory=dict)
     """Round -> the tellers that sent any message in it."""
 
     def proposer(self, round: int) -> bytes:
@@ -144,19 +144,19 @@ class Agreement:
         return None
 
     def _list_named_tellers(
-        self, message: AgreementMessage, sort: MessageType, round: int, value: bytes | None = None
+        self, message: AgreementMessage, kind: MessageType, round: int, value: bytes | None = None
     ) -> set[bytes]:
-        """Return the keys of the tellers whose valid messages of one type (`sort`, such as prevote) and round are among
+        """Return the keys of the tellers whose valid messages of one type (`kind`, such as prevote) and round are among
         the deps of `message`.
 
         value: only count messages for this value, or None for all.
         """
-        out = set()
+        tellers = set()
         for dep in message.deps:
             other = self.valid.get(dep)
-            if other is not None and other.sort == sort and other.round == round and value in (None, other.value):
-                out.add(other.author)
-        return out
+            if other is not None and other.sort == kind and other.round == round and value in (None, other.value):
+                tellers.add(other.author)
+        return tellers
 
     def add(self, message: AgreementMessage) -> Refusal | None:
         """Add a teller's proposal, prevote or precommit. Return why it is invalid and was ignored, or None."""
@@ -167,17 +167,17 @@ class Agreement:
             return refusal
         self.valid[message.id] = message
         self.said.setdefault(message.author, []).append(message)
-        self._spoken.setdefault(message.round, set()).add(message.author)
+        self._senders.setdefault(message.round, set()).add(message.author)
         tables = {"propose": self.proposals, "prevote": self.prevotes, "precommit": self.precommits}
         votes = tables[message.sort].setdefault(message.round, {}).setdefault(message.value, {})
         votes.setdefault(message.author, []).append(message.id)
         if message.value == NIL_VALUE or len(votes) < self.outlook.q:
             return None
-        here = (message.round, message.value)
-        if message.sort == "prevote" and (self.polka is None or here[0] > self.polka[0]):
-            self.polka = here
-        elif message.sort == "precommit" and (self.decided is None or here[0] < self.decided[0]):
-            self.decided = here
+        result = (message.round, message.value)
+        if message.sort == "prevote" and (self.polka is None or result[0] > self.polka[0]):
+            self.polka = result
+        elif message.sort == "precommit" and (self.decided is None or result[0] < self.decided[0]):
+            self.decided = result
         return None
 
     def without(self, message: bytes) -> "Agreement":
@@ -185,11 +185,11 @@ class Agreement:
 
         message: its id. No other message may build on it.
         """
-        rest = Agreement(self.outlook)
+        copy = Agreement(self.outlook)
         for other in self.valid.values():
             if other.id != message:
-                rest.add(other)
-        return rest
+                copy.add(other)
+        return copy
 
     def tellers_in(self, table: dict[int, Votes], round: int) -> set[bytes]:
         """Return the keys of the tellers that voted in one round of their consensus, for any value or for none.
@@ -204,28 +204,28 @@ class Agreement:
         A round qualifies once more than `f` tellers have sent messages in it, since at most `f` are dishonest.
         """
         f = self.outlook.f
-        return max([r for r, who in self._spoken.items() if r > above and len(who) > f], default=above)
+        return max([r for r, senders in self._senders.items() if r > above and len(senders) > f], default=above)
 
     def silent(self, round: int) -> bool:
         """Return whether no teller has sent a valid proposal or vote in this round of the tellers' consensus."""
-        return round not in self._spoken
+        return round not in self._senders
 
     def equivocators(self) -> dict[bytes, tuple[bytes, bytes]]:
         """Return the tellers that proposed, prevoted or precommitted two different values in one consensus round.
 
         Each teller's key maps to the ids of two such messages, as the proof.
         """
-        out: dict[bytes, tuple[bytes, bytes]] = {}
+        proofs: dict[bytes, tuple[bytes, bytes]] = {}
         for table in (self.proposals, self.prevotes, self.precommits):
             for _, votes in sorted(table.items()):
                 first: dict[bytes, bytes] = {}
                 for _, voters in sorted(votes.items()):
                     for teller, ids in sorted(voters.items()):
                         if teller in first:
-                            out.setdefault(teller, (first[teller], min(ids)))
+                            proofs.setdefault(teller, (first[teller], min(ids)))
                         else:
                             first[teller] = min(ids)
-        return out
+        return proofs
 
     def quorum(self, table: dict[int, Votes], round: int, value: bytes | None = None) -> tuple[bytes, ...]:
         """Return the ids of votes in one consensus round from as many tellers as have to agree, one vote for each.
@@ -236,8 +236,8 @@ class Agreement:
         value: the one for which they voted, or None for any.
         """
         chosen: dict[bytes, bytes] = {}
-        for what, voters in sorted(table.get(round, {}).items()):
-            if value is None or what == value:
+        for voted_value, voters in sorted(table.get(round, {}).items()):
+            if value is None or voted_value == value:
                 for teller, ids in sorted(voters.items()):
                     chosen.setdefault(teller, min(ids))
         return tuple(list(chosen.values())[: self.outlook.q])
@@ -249,8 +249,8 @@ class Agreement:
 
         deps: the ids of the operations.
         """
-        named = [votes.get(value, {}).values() for votes in self.precommits.values()]
-        return any(sum(1 for ids in voters if not set(ids).isdisjoint(deps)) >= self.outlook.q for voters in named)
+        by_round = [votes.get(value, {}).values() for votes in self.precommits.values()]
+        return any(sum(1 for ids in voters if not set(ids).isdisjoint(deps)) >= self.outlook.q for voters in by_round)
 
     def quorum_for(self, value: bytes) -> tuple[bytes, ...]:
         """Return the ids of the final votes (precommits) that prove that the tellers' consensus decided on `value`.

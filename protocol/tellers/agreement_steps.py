@@ -83,7 +83,7 @@ class AgreementProgress:
     support: Callable[[bytes], tuple[bytes, ...]]
     """Returns the ids of the operations on which any proposal of this value must directly build."""
     ripe: Callable[[], int]
-    """Returns the time from which on this teller can propose a new value, ms. It only starts to wait for another
+    """Returns the time from which this teller can propose a new value, ms. It only starts to wait for another
     teller's proposal then.
     """
     round: int = 0
@@ -91,9 +91,9 @@ class AgreementProgress:
     lock: tuple[int, bytes] | None = None
     wake: int | None = None
     """The time at which to call `poll` again if nothing arrives before, in ms, or None to wait for an arrival."""
-    _begun: dict[tuple[int, int], int] = field(default_factory=dict)
+    _wait_starts: dict[tuple[int, int], int] = field(default_factory=dict)
     """(step, round) -> when this teller started to wait in it."""
-    _read: int = 0
+    _recalled: int = 0
     """The number of the teller's own messages that `recall` has read."""
 
     def recall(self) -> None:
@@ -101,8 +101,8 @@ class AgreementProgress:
 
         The lock is the round and the value of its latest final vote (precommit) for a value.
         """
-        mine = self.agreement.said.get(self.key, [])
-        for message in mine[self._read :]:
+        own_messages = self.agreement.said.get(self.key, [])
+        for message in own_messages[self._recalled :]:
             step = {"propose": PROPOSE, "prevote": PREVOTE, "precommit": PRECOMMIT}[message.sort]
             if (message.round, step) > (self.round, self.step):
                 self.round, self.step = message.round, step
@@ -110,7 +110,7 @@ class AgreementProgress:
                 continue
             if self.lock is None or message.round > self.lock[0]:  # lines 38-39: the lock is the teller's own precommit
                 self.lock = (message.round, message.value)
-        self._read = len(mine)
+        self._recalled = len(own_messages)
 
     def poll(self, now: int) -> IntendedMessage | None:
         """Return the next message to send, or None if there is nothing to send yet.
@@ -148,7 +148,7 @@ class AgreementProgress:
         q, precommits = agreement.outlook.q, agreement.precommits
         if len(agreement.tellers_in(precommits, self.round)) < q:
             return False
-        # If q tellers precommitted for nothing, q others cannot precommit a value unless more than f are dishonest.
+        # If q tellers precommitted nil, q others cannot precommit a value unless more than f are dishonest.
         return len(precommits[self.round].get(NIL_VALUE, {})) >= q or self._is_timed_out(PRECOMMIT, now)
 
     def _enter_round(self, round: int) -> None:
@@ -162,13 +162,13 @@ class AgreementProgress:
         step: `PROPOSE`, `PREVOTE` or `PRECOMMIT`.
         now: the teller's clock, ms.
         """
-        begun = self._begun.setdefault((step, self.round), now)
+        start = self._wait_starts.setdefault((step, self.round), now)
         if step == PROPOSE:
-            begun = max(begun, self.ripe())
-        at = begun + self.timeouts.of(step, self.round)
-        if now >= at:
+            start = max(start, self.ripe())
+        deadline = start + self.timeouts.of(step, self.round)
+        if now >= deadline:
             return True
-        self.sleep_until(at)
+        self.sleep_until(deadline)
         return False
 
     def sleep_until(self, at: int) -> None:
@@ -176,31 +176,31 @@ class AgreementProgress:
         self.wake = at if self.wake is None else min(self.wake, at)
 
     def _build_message(
-        self, sort: MessageType, value: bytes, needs: tuple[bytes, ...], valid_round: int = -1
+        self, kind: MessageType, value: bytes, needs: tuple[bytes, ...], valid_round: int = -1
     ) -> IntendedMessage:
         agreement = self.agreement
-        before = agreement.quorum(agreement.precommits, self.round - 1) if self.round else ()
-        return IntendedMessage(sort, self.round, value, valid_round, tuple(dict.fromkeys((*needs, *before))))
+        previous_round = agreement.quorum(agreement.precommits, self.round - 1) if self.round else ()
+        return IntendedMessage(kind, self.round, value, valid_round, tuple(dict.fromkeys((*needs, *previous_round))))
 
     def _find_proposal_or_prevote(self, now: int) -> IntendedMessage | None:
         agreement, round = self.agreement, self.round
-        proposed = any(self.key in makers for makers in agreement.proposals.get(round, {}).values())
+        proposed = any(self.key in proposers for proposers in agreement.proposals.get(round, {}).values())
         if agreement.proposer(round) == self.key and not proposed:
             if agreement.polka is not None and agreement.polka[0] < round:  # line 16: the valid value
                 valid_round, value = agreement.polka
                 polka = agreement.quorum(agreement.prevotes, valid_round, value)
                 return self._build_message("propose", value, (*polka, *self.support(value)), valid_round)
-            found = self.fresh(now)
-            if found is not None:
-                return self._build_message("propose", *found)
-        for value, makers in sorted(agreement.proposals.get(round, {}).items()):
-            ids = [id for each in makers.values() for id in each]
+            proposal = self.fresh(now)
+            if proposal is not None:
+                return self._build_message("propose", *proposal)
+        for value, proposers in sorted(agreement.proposals.get(round, {}).items()):
+            ids = [id for own_ids in proposers.values() for id in own_ids]
             valid_round = max(agreement.valid[id].valid_round for id in ids)
             if valid_round < 0:  # line 22
-                good = self.accepts(value, now) and (self.lock is None or self.lock[1] == value)
+                is_acceptable = self.accepts(value, now) and (self.lock is None or self.lock[1] == value)
             else:  # line 28; the proposal was only accepted with a real polka
-                good = self.lock is None or self.lock[0] <= valid_round or self.lock[1] == value
-            if good:
+                is_acceptable = self.lock is None or self.lock[0] <= valid_round or self.lock[1] == value
+            if is_acceptable:
                 return self._build_message("prevote", value, (min(ids),))
             return self._build_message("prevote", NIL_VALUE, ())
         if self._is_timed_out(PROPOSE, now):
@@ -212,8 +212,8 @@ class AgreementProgress:
         for value, voters in sorted(agreement.prevotes.get(round, {}).items()):
             if value != NIL_VALUE and len(voters) >= agreement.outlook.q:
                 return self._build_message("precommit", value, agreement.quorum(agreement.prevotes, round, value))
-        spoken = agreement.tellers_in(agreement.prevotes, round)
-        if len(spoken) >= agreement.outlook.q:
+        prevoters = agreement.tellers_in(agreement.prevotes, round)
+        if len(prevoters) >= agreement.outlook.q:
             nil = agreement.prevotes.get(round, {}).get(NIL_VALUE, {})
             if len(nil) >= agreement.outlook.q or self._is_timed_out(PREVOTE, now):
                 return self._build_message("precommit", NIL_VALUE, ())

@@ -109,8 +109,8 @@ def compute_cast_limit(people: int, hidden: bool) -> int:
     people: the number of people who may vote.
     hidden: whether the votes are hidden until the ballot ends. The list then has to include their content too.
     """
-    each = _LISTED_SIZE + _OPENED_SIZE if hidden else _LISTED_SIZE
-    return min(_MAX_CASTS, MAX_LIST_BYTES // (max(1, people) * each))
+    vote_size = _LISTED_SIZE + _OPENED_SIZE if hidden else _LISTED_SIZE
+    return min(_MAX_CASTS, MAX_LIST_BYTES // (max(1, people) * vote_size))
 
 
 def compute_proxy_limits(people: int) -> tuple[int, int]:
@@ -120,9 +120,9 @@ def compute_proxy_limits(people: int) -> tuple[int, int]:
 
     people: the number of voters.
     """
-    whole = MAX_LIST_BYTES // (max(1, people) * _LISTED_SIZE)
-    others = whole // 3
-    return min(_MAX_CASTS, whole - 2 * others), min(_MAX_CASTS, others)
+    total = MAX_LIST_BYTES // (max(1, people) * _LISTED_SIZE)
+    by_proxy = total // 3
+    return min(_MAX_CASTS, total - 2 * by_proxy), min(_MAX_CASTS, by_proxy)
 
 
 def compute_close_value(closes: Iterable[bytes]) -> bytes:
@@ -154,21 +154,21 @@ def determine_outcome(
         could leave out everyone but one voter, and decrypting would reveal her vote.
     lasting: whether the rules are `folkmoot/5`. If so and `f` is 0, the ballot is extended at most once, then counted.
     """
-    counted = lasting and f == 0
+    never_lapses = lasting and f == 0
     if sum(1 for close in closes if close.attended) < 2 * f + 1:
-        if instance < (min(1, extensions) if counted else extensions):
-            latest = sorted((close.at for close in closes), reverse=True)
-            return ExtendedBallot(latest[f] + extension)
-        if not counted:
+        if instance < (min(1, extensions) if never_lapses else extensions):
+            close_times = sorted((close.at for close in closes), reverse=True)
+            return ExtendedBallot(close_times[f] + extension)
+        if not never_lapses:
             return LapsedBallot()
-    alike: dict[frozenset[bytes], set[bytes]] = {}  # most tellers had the same votes on time
+    tellers_by_list: dict[frozenset[bytes], set[bytes]] = {}  # most tellers list the same votes
     for close in closes:
-        alike.setdefault(close.casts, set()).add(close.teller)
-    if len(alike) == 1:
-        ((casts, tellers),) = alike.items()
+        tellers_by_list.setdefault(close.casts, set()).add(close.teller)
+    if len(tellers_by_list) == 1:
+        ((casts, tellers),) = tellers_by_list.items()
         return CountedCasts(casts if secret or len(tellers) > f else frozenset())
     listed: dict[bytes, set[bytes]] = {}
-    for casts, tellers in alike.items():
+    for casts, tellers in tellers_by_list.items():
         for cast in casts:
             listed.setdefault(cast, set()).update(tellers)
     return CountedCasts(frozenset(cast for cast, tellers in listed.items() if secret or len(tellers) > f))
@@ -182,11 +182,11 @@ def choose_casts(casts: Iterable[CastVote], holds: Callable[[bytes], bool] = lam
 
     holds: returns whether the vote with this id can be counted. If not, the voter's next one is considered.
     """
-    every = list(casts)
-    if len({cast.voter for cast in every}) < len(every):
-        every.sort(key=_get_rank)
+    candidates = list(casts)
+    if len({cast.voter for cast in candidates}) < len(candidates):
+        candidates.sort(key=_get_rank)
     best: dict[bytes, CastVote] = {}
-    for cast in every:
+    for cast in candidates:
         if cast.voter not in best and holds(cast.id):
             best[cast.voter] = cast
     return [best[voter] for voter in sorted(best)]

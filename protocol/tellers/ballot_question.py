@@ -85,34 +85,34 @@ def _read_threshold(value: Any) -> Any:
 
 
 def _read_settings(question: BallotQuestion, rule: CountingRule, seed: bytes) -> dict[str, Any]:
-    out: dict[str, Any] = {}
+    settings: dict[str, Any] = {}
     for name, value in question.settings.items():
         if name in _ELECTION_SETTINGS:
             continue
         if name in _THRESHOLD_SETTINGS:
-            out[name] = _read_threshold(value)
+            settings[name] = _read_threshold(value)
         elif name in _CHOICE_SETTINGS:
             if value not in _CHOICE_SETTINGS[name]:
                 raise Malformed(
                     "question-setting", f"the setting {name!r} has to be one of {', '.join(_CHOICE_SETTINGS[name])}."
                 )
-            out[name] = value
+            settings[name] = value
         elif name == "status_quo":
-            out[name] = _get_whole_number(question.settings, name)
+            settings[name] = _get_whole_number(question.settings, name)
         else:
             raise Malformed("question-setting", f"a ballot has no setting {name!r}.")
     if "decider" in rule.settings:
-        out["decider"] = ByLot(seed)
+        settings["decider"] = ByLot(seed)
     if "seed" in rule.settings:
-        out["seed"] = seed
-    return out
+        settings["seed"] = seed
+    return settings
 
 
 def _build_election(
     question: BallotQuestion, rule: CountingRule, votes: Sequence[Vote], roll: Weight, people: int
 ) -> Any:
-    options, takes, settings = tuple(question.options), rule.takes, question.settings
-    if takes is QuestionElection:
+    options, election_type, settings = tuple(question.options), rule.takes, question.settings
+    if election_type is QuestionElection:
         if options:
             raise Malformed(
                 "question-options", f"{rule.name} counts answers to one question, which cannot have options."
@@ -121,12 +121,12 @@ def _build_election(
             if not isinstance(choice, str):
                 raise Malformed("choice", f"answer one of {', '.join(rule.answers)}.")
         return QuestionElection(tuple(votes), roll, people)
-    if takes is RankedElection:
+    if election_type is RankedElection:
         rankings = [
             (weight, tuple(tuple(_check_numbers(tier)) for tier in _check_list(choice))) for weight, choice in votes
         ]
         return RankedElection(options, tuple(rankings), question.seats)
-    if takes is ApprovalElection:
+    if election_type is ApprovalElection:
         approvals = []
         for weight, choice in votes:
             numbers = _check_numbers(choice)
@@ -134,15 +134,15 @@ def _build_election(
                 raise Malformed("choice", "approve each option at most once, in ascending order.")
             approvals.append((weight, frozenset(numbers)))
         return ApprovalElection(options, tuple(approvals), question.seats)
-    if takes is ScoreElection:
+    if election_type is ScoreElection:
         grades = [(weight, tuple(_check_grade(grade) for grade in _check_list(choice))) for weight, choice in votes]
         return ScoreElection(options, tuple(grades), _get_whole_number(settings, "best"), question.seats)
-    if takes is BudgetElection:
+    if election_type is BudgetElection:
         costs = _check_numbers(settings.get("costs"))
         if len(costs) != len(options):
             raise Malformed("question-costs", "the setting `costs` has to give a whole number for each option.")
         projects = tuple(
-            Project(str(place), cost, name) for place, (name, cost) in enumerate(zip(options, costs, strict=True))
+            Project(str(index), cost, name) for index, (name, cost) in enumerate(zip(options, costs, strict=True))
         )
         support = [(weight, tuple(_check_pair(pair) for pair in _check_list(choice))) for weight, choice in votes]
         return BudgetElection(projects, _get_whole_number(settings, "budget"), tuple(support))
@@ -166,10 +166,10 @@ def _build_pool(
     """
     pool = Pool(options, seats, classes, shares)
     for name, share in shares:
-        most, people = -(-share * seats // 1), classes.count(name)
-        if people < most:
+        max_seats, people = -(-share * seats // 1), classes.count(name)
+        if people < max_seats:
             raise Malformed(
-                "sortition.class", f"the class {name!r} has only {people} people, but could get {most} seats."
+                "sortition.class", f"the class {name!r} has only {people} people, but could get {max_seats} seats."
             )
     return pool
 
@@ -207,7 +207,7 @@ def _check_texts(value: Any) -> tuple[str, ...]:
 
 
 def _read_shares(value: Any) -> tuple[tuple[str, Fraction], ...]:
-    out = []
+    shares = []
     for item in value if isinstance(value, list) else [value]:
         if not isinstance(item, list) or len(item) != 3 or not isinstance(item[0], str):
             raise Malformed(
@@ -216,8 +216,8 @@ def _read_shares(value: Any) -> tuple[tuple[str, Fraction], ...]:
         _, a, b = item
         if type(a) is not int or type(b) is not int or b < 1:
             raise Malformed("question-setting", "a share of the seats has to be a fraction a/b of whole numbers.")
-        out.append((item[0], Fraction(a, b)))
-    return tuple(out)
+        shares.append((item[0], Fraction(a, b)))
+    return tuple(shares)
 
 
 def _get_whole_number(settings: dict[str, Any], name: str) -> int:
@@ -283,8 +283,8 @@ def check_question(question: BallotQuestion, people: int) -> Refusal | None:
 
     people: how many people may vote.
     """
-    answer = _count_votes(question, (), people, people, b"")
-    return answer if isinstance(answer, Refusal) else None
+    result = _count_votes(question, (), people, people, b"")
+    return result if isinstance(result, Refusal) else None
 
 
 def check_choice(question: BallotQuestion, choice: Any) -> Refusal | None:
@@ -292,8 +292,8 @@ def check_choice(question: BallotQuestion, choice: Any) -> Refusal | None:
     rule = find_rule(question.rule)
     if isinstance(rule, CountingRule) and isinstance(choice, str) and choice in rule.answers:
         return None
-    answer = _count_votes(question, ((1, choice),), Fraction(1), 1, b"")
-    return answer if isinstance(answer, Refusal) else None
+    result = _count_votes(question, ((1, choice),), Fraction(1), 1, b"")
+    return result if isinstance(result, Refusal) else None
 
 
 def is_result_adopted(result: dict[str, PlainData]) -> bool:

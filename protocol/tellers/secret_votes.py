@@ -72,8 +72,8 @@ def compute_turn_size(options: int, people: int) -> int:
     options: the number of options.
     people: the number of people who can vote.
     """
-    wide = count_points(options)
-    return people * (96 * wide + 128) + 32 * (6 + wide)
+    width = count_points(options)
+    return people * (96 * width + 128) + 32 * (6 + width)
 
 
 def encode_secret_choice(sort: ChoiceType, answers: tuple[str, ...], options: int, choice: Any) -> bytes:
@@ -94,9 +94,9 @@ def get_choice_format(question: BallotQuestion) -> tuple[ChoiceType, tuple[str, 
     """Return how choices about a question are encoded: the type, the possible answers, and the number of options."""
     rule = find_rule(question.rule)
     assert isinstance(rule, CountingRule)
-    sort = get_choice_type(rule)
-    assert sort is not None, "no one votes if lots are drawn"
-    return sort, rule.answers, len(question.options)
+    choice_type = get_choice_type(rule)
+    assert choice_type is not None, "no one votes if lots are drawn"
+    return choice_type, rule.answers, len(question.options)
 
 
 def decode_secret_choice(question: BallotQuestion, vote: bytes | None) -> Any:
@@ -217,15 +217,15 @@ class SecretVotes:
 
         casts: the ids of the votes.
         """
-        left = [cast for cast in casts if cast not in self.checked]
-        if not left:
+        unchecked = [cast for cast in casts if cast not in self.checked]
+        if not unchecked:
             return None
-        said = [(self.sealed[cast][1], self.ballot + self.sealed[cast][0]) for cast in left]
+        votes = [(self.sealed[cast][1], self.ballot + self.sealed[cast][0]) for cast in unchecked]
 
-        def note(found: list[bool]) -> None:
-            self.checked.update(zip(left, found, strict=True))
+        def store_results(results: list[bool]) -> None:
+            self.checked.update(zip(unchecked, results, strict=True))
 
-        return DeferredWork(partial(_verify_votes, said, self.sums, self.width), note)
+        return DeferredWork(partial(_verify_votes, votes, self.sums, self.width), store_results)
 
     # --- opening --------------------------------------------------------------------------------
 
@@ -243,14 +243,14 @@ class SecretVotes:
         casts: how many votes count.
         """
         value, quorum, after = place
-        before = None if after is None else self.turns.get(after)
-        if after is not None and (before is None or (before.value, before.quorum) != (value, quorum)):
+        previous = None if after is None else self.turns.get(after)
+        if after is not None and (previous is None or (previous.value, previous.quorum) != (value, quorum)):
             return Refusal("unseal-turn", "the turn does not name the previous one.")
-        spoken = 0 if before is None else before.place + 1
-        if quorum >= len(self.quorums) or self.quorums[quorum][spoken : spoken + 1] != (teller,):
+        position = 0 if previous is None else previous.place + 1
+        if quorum >= len(self.quorums) or self.quorums[quorum][position : position + 1] != (teller,):
             return Refusal("unseal-turn", "it is not this teller's turn.")
         read_turn(*parts, casts, self.width)
-        self.turns[id] = OpeningTurn(id, teller, value, quorum, spoken, after, parts)
+        self.turns[id] = OpeningTurn(id, teller, value, quorum, position, after, parts)
         return None
 
     def chain(self, turn: bytes) -> Iterator[OpeningTurn]:
@@ -258,10 +258,10 @@ class SecretVotes:
 
         turn: the id of its operation.
         """
-        before: bytes | None = turn
-        while before is not None:
-            yield self.turns[before]
-            before = self.turns[before].after
+        current: bytes | None = turn
+        while current is not None:
+            yield self.turns[current]
+            current = self.turns[current].after
 
     def inputs(self, quorum: int, casts: Sequence[bytes]) -> list[CiphertextRow]:
         """Return the ciphertexts with which a quorum of tellers starts to decrypt the votes, in the order of `casts`.
@@ -272,17 +272,17 @@ class SecretVotes:
         casts: the ids of the votes that count.
         """
         size = 64 * self.width
-        at = quorum * size
-        return [row for cast in casts for row in split_rows(self.sealed[cast][1][at : at + size], self.width)]
+        offset = quorum * size
+        return [row for cast in casts for row in split_rows(self.sealed[cast][1][offset : offset + size], self.width)]
 
-    def _list_remaining_keys(self, quorum: int, place: int) -> list[bytes]:
+    def _list_remaining_keys(self, quorum: int, position: int) -> list[bytes]:
         """Return the keys of the tellers that still have to remove their layer of encryption, starting with the one
         whose turn it is.
 
         quorum: the number of the group that opens the votes.
-        place: how many of them had their turn before.
+        position: how many of them had their turn before.
         """
-        return [self.keys[teller] for teller in self.quorums[quorum][place:]]
+        return [self.keys[teller] for teller in self.quorums[quorum][position:]]
 
     def _get_turn_context(self, turn: OpeningTurn) -> bytes:
         return encode_turn_context(self.ballot, turn.value, turn.quorum, turn.teller)
@@ -310,21 +310,21 @@ class SecretVotes:
         turn: the id of the operation with the last turn to check.
         casts: the ids of the votes that count.
         """
-        for said in reversed(list(self.chain(turn))):
-            if said.id in self.checked:
+        for step in reversed(list(self.chain(turn))):
+            if step.id in self.checked:
                 continue
-            rows = self.inputs(said.quorum, casts) if said.after is None else self.after(said.after, casts)
+            rows = self.inputs(step.quorum, casts) if step.after is None else self.after(step.after, casts)
             if rows is None:
-                self.checked[said.id] = False
+                self.checked[step.id] = False
                 continue
-            find = partial(
+            check = partial(
                 _is_valid_turn,
                 rows,
-                self._list_remaining_keys(said.quorum, said.place),
-                said.parts,
-                self._get_turn_context(said),
+                self._list_remaining_keys(step.quorum, step.place),
+                step.parts,
+                self._get_turn_context(step),
             )
-            return DeferredWork(find, partial(self.checked.__setitem__, said.id))
+            return DeferredWork(check, partial(self.checked.__setitem__, step.id))
         return None
 
     def speak(
@@ -394,15 +394,15 @@ def _verify_votes(votes: Sequence[tuple[bytes, bytes]], quorum_keys: list[bytes]
     quorum_keys: the joint public key of each group of tellers that can decrypt the votes.
     width: the number of ciphertexts in a vote.
     """
-    found = []
+    results = []
     for sealed, context in votes:
         try:
             verify_sealed_vote(sealed, quorum_keys, width, context)
         except Malformed:
-            found.append(False)
+            results.append(False)
         else:
-            found.append(True)
-    return found
+            results.append(True)
+    return results
 
 
 def _is_valid_turn(

@@ -42,11 +42,11 @@ def unpack_signatures(data: bytes) -> tuple[int, Signatures]:
     round, pairs = fields.get("round"), fields.get("signatures")
     if len(fields) != 2 or type(round) is not int or not 0 <= round < 1 << 32 or type(pairs) is not list:
         raise Malformed("epoch-signatures", "the epoch's signatures do not consist of a round and a list.")
-    out: Signatures = []
+    signatures: Signatures = []
     for pair in pairs:
         if type(pair) is not list or len(pair) != 2 or not all(type(item) is bytes for item in pair):
             raise Malformed("epoch-signatures", "an epoch's signature does not consist of a key and a signature.")
-        if out and pair[0] <= out[-1][0]:
+        if signatures and pair[0] <= signatures[-1][0]:
             raise Malformed("epoch-signatures", "the epoch's signatures are not sorted, or there are two for one key.")
-        out.append((pair[0], pair[1]))
-    return round, out
+        signatures.append((pair[0], pair[1]))
+    return round, signatures

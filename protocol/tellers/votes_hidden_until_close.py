@@ -65,16 +65,16 @@ def seal_box(teller: bytes, salt: bytes, choice: object) -> bytes | None:
     salt: 16 secret bytes, new for each vote. The box's own ephemeral key is derived from them, so that no other random
         numbers are needed.
     """
-    said = encode(choice)
-    if len(said) > MAX_CHOICE or len(salt) != SALT_SIZE:
+    encoded = encode(choice)
+    if len(encoded) > MAX_CHOICE or len(salt) != SALT_SIZE:
         raise Misuse(f"a hidden choice has at most {MAX_CHOICE} bytes, and a salt of {SALT_SIZE}")
     ephemeral, secret = crypto_box_seed_keypair(sha256(b"folkmoot box 1\n" + salt + teller).digest())
     try:
         key = crypto_sign_ed25519_pk_to_curve25519(teller)
     except CryptoError:
-        return None  # it can sign, but is outside the group that is used to agree on keys
+        return None  # the key can sign, but is outside the group that key exchange uses
     nonce = blake2b(ephemeral + key, digest_size=24).digest()
-    padded = salt + len(said).to_bytes(2, "big") + said.ljust(MAX_CHOICE, b"\0")
+    padded = salt + len(encoded).to_bytes(2, "big") + encoded.ljust(MAX_CHOICE, b"\0")
     return bytes(ephemeral + crypto_box(padded, nonce, key, secret))
 
 

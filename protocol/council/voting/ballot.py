@@ -315,7 +315,7 @@ class Ballot(BallotRoll):
     def judge_boxes(self, part: bytes) -> Refusal | None:
         """Return why the attachment of a hidden vote cannot be valid, or None.
 
-        The attachment has the choice in boxes, each encrypted for one teller. Only the tellers can check their contents.
+        The attachment has the choice in boxes, each encrypted for one teller. Only tellers can open them.
         """
         boxes = unpack_boxes(part)
         if not set(boxes) <= set(self.tellers) or any(len(box) != BOX_SIZE for box in boxes.values()):
@@ -739,7 +739,7 @@ class Ballot(BallotRoll):
         return None if votes is None else [decode_secret_choice(self.body.question, vote) for vote in votes]
 
     def effect(self, certified: VerifiedDecision) -> Effect | EndorsementResult | EndorsementReply | None:
-        """Return the change in the council, such as an admission, that follows from the ballot's signed result, or None.
+        """Return the change in the council, such as an admission, that the ballot's signed result causes, or None.
 
         certified: that result.
         """
