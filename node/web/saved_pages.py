@@ -26,13 +26,13 @@ from node.web.visits import Visit
 from protocol.council.voting.certificate import read_certificate
 from protocol.ids import parse_operation_id
 
-_FIRST_FILE: Final = "index.html"
+_INDEX_FILE: Final = "index.html"
 _LOG_FILE: Final = "council.log"
 _CHECKER_FILE: Final = "check.html"
 _CHECKER_ADDRESS: Final = "/check/page"
 _CHECK_COMMANDS: Final = ("moot certificate verify proof-….json", f"moot verify {_LOG_FILE}")
 _SPECIFICATION_FILE: Final = "protocol.md"
-_SPECIFICATION_PLACES: Final = (
+_SPECIFICATION_PATHS: Final = (
     Path(__file__).parents[1] / "documents" / _SPECIFICATION_FILE,  # in a package
     Path(__file__).parents[2] / "docs" / _SPECIFICATION_FILE,
 )
@@ -43,17 +43,17 @@ _ATTACHMENT: Final = re.compile(r"/operations/([a-z2-7]+)/contents/(\d+)$")
 _EXTENSIONS: Final = {"image/png": ".png", "image/jpeg": ".jpg", "image/webp": ".webp"}
 _PROOF: Final = re.compile(r"/b/([a-z2-7]+)/proof$")
 _ASSEMBLY_PROOF: Final = re.compile(r"/assembly/([a-z2-7]+)/proof$")
-_USELESS: Final = re.compile(
+_INTERACTIVE_PARTS: Final = re.compile(
     r"<script\b.*?</script>|<template\b.*?</template>|<link rel=\"(?:manifest|icon|apple-touch-icon)\"[^>]*>"
     r"|(?<=<body)[^>]*(?=>)",
     re.DOTALL,
 )
 """Parts of a page that do nothing without the hall."""
-_STYLE: Final = (
+_HIDE_CONTROLS_STYLE: Final = (
     "<style>button, input, select, textarea, .old, .broken, .off { display: none !important }</style></head>"
 )
 """A style that hides buttons and fields, which do nothing without the web server."""
-_LEFT_OUT: Final = frozenset(
+_EXCLUDED_SEGMENTS: Final = frozenset(
     [
         "again",
         "away",
@@ -71,13 +71,13 @@ _LEFT_OUT: Final = frozenset(
         "waits",
     ]
 )
-"""Parts of addresses that are not saved.
+"""URL path segments that exclude a page from the archive.
 
-They belong to forms, and to pages with which a finder of the file could act for the reader.
+They belong to forms, and to pages that would let anyone who finds the file act as the member who saved it.
 """
 
 
-class _WrittenBytes(io.RawIOBase):
+class _StreamBuffer(io.RawIOBase):
     """An in-memory output file for streaming a ZIP file. `take` returns and clears the bytes written so far."""
 
     def __init__(self) -> None:
@@ -109,30 +109,30 @@ class SavedPages:
 
     def __init__(self, application: Application, scope: Mapping[str, Any], visit: Visit) -> None:
         self._application, self._scope, self._visit = application, scope, visit
-        self._names = {visit.path: _FIRST_FILE, _CHECKER_ADDRESS: _CHECKER_FILE, "/check": _CHECKER_FILE}
-        self._waiting = [visit.path, _CHECKER_ADDRESS]
+        self._file_names = {visit.path: _INDEX_FILE, _CHECKER_ADDRESS: _CHECKER_FILE, "/check": _CHECKER_FILE}
+        self._queue = [visit.path, _CHECKER_ADDRESS]
 
     async def pack(self) -> AsyncIterator[bytes]:
         """Yield the bytes of the ZIP file with the council's pages in chunks, for a streaming download."""
-        written = _WrittenBytes()
-        with zipfile.ZipFile(written, "w", zipfile.ZIP_DEFLATED) as archive:
-            archive.writestr(_FIRST_FILE, self._prepare_page(self._render_contents()))
-            self._waiting.remove(self._visit.path)
-            specification = next((one for one in _SPECIFICATION_PLACES if one.exists()), None)
+        output = _StreamBuffer()
+        with zipfile.ZipFile(output, "w", zipfile.ZIP_DEFLATED) as archive:
+            archive.writestr(_INDEX_FILE, self._prepare_page(self._render_contents()))
+            self._queue.remove(self._visit.path)
+            specification = next((path for path in _SPECIFICATION_PATHS if path.exists()), None)
             if specification is not None:
                 archive.writestr(_SPECIFICATION_FILE, specification.read_bytes())
-            while self._waiting:
-                path = self._waiting.pop(0)
+            while self._queue:
+                path = self._queue.pop(0)
                 if (page := await self._fetch(path)) is not None:
-                    archive.writestr(self._names[path], page)
-                    yield written.take()
+                    archive.writestr(self._file_names[path], page)
+                    yield output.take()
             with archive.open(_LOG_FILE, "w", force_zip64=True) as log:
-                for piece in pack_council(self._visit.service, self._visit.council):
-                    log.write(piece)
-                    if len(written) > _CHUNK_BYTES:
-                        yield written.take()
+                for chunk in pack_council(self._visit.service, self._visit.council):
+                    log.write(chunk)
+                    if len(output) > _CHUNK_BYTES:
+                        yield output.take()
                         await trio.lowlevel.checkpoint()
-        yield written.take()
+        yield output.take()
 
     def _render_contents(self) -> str:
         """Render the archive's index page, which says where everything is and how to verify it.
@@ -140,68 +140,76 @@ class SavedPages:
         The live home page is not used, since it only shows what is current.
         """
         visit = self._visit
-        proven = [one for one in visit.council.box.ballots.values() if find_certificate(one) is not None]
-        rows = [build_ballot_line(visit.service, visit.council, visit.names, one) for one in proven]
-        rows.sort(key=lambda one: (-one.deadline, one.ballot))
-        archived = bool(visit.council.archives.all())
+        proven = [ballot for ballot in visit.council.box.ballots.values() if find_certificate(ballot) is not None]
+        rows = [build_ballot_line(visit.service, visit.council, visit.names, ballot) for ballot in proven]
+        rows.sort(key=lambda row: (-row.deadline, row.ballot))
+        has_archives = bool(visit.council.archives.all())
         return render_page(
-            visit, "saved_contents.html", None, proven=rows, archived=archived, commands=_CHECK_COMMANDS
+            visit, "saved_contents.html", None, proven=rows, archived=has_archives, commands=_CHECK_COMMANDS
         ).content
 
     async def _fetch(self, address: str) -> bytes | None:
         """Return a page or a file for the archive, or None if there is nothing at its address."""
         path, _, query = address.partition("?")
-        begun: dict[str, Any] = {}
+        response_start: dict[str, Any] = {}
         body = bytearray()
 
         async def receive() -> dict[str, Any]:
             return {"type": "http.request", "body": b"", "more_body": False}
 
         async def send(message: Any) -> None:
-            begun.update(message) if message["type"] == "http.response.start" else body.extend(message.get("body", b""))
+            response_start.update(message) if message["type"] == "http.response.start" else body.extend(
+                message.get("body", b"")
+            )
 
-        kept = {name: self._scope[name] for name in ("type", "http_version", "scheme", "headers", "client", "server")}
+        inherited = {
+            name: self._scope[name] for name in ("type", "http_version", "scheme", "headers", "client", "server")
+        }
         state = {"hall": self._visit.hall, "download": True}
-        asked = {
+        request = {
             "method": "GET",
             "path": path,
             "raw_path": path.encode(),
             "query_string": query.encode(),
             "root_path": "",
         }
-        await self._application({**kept, **asked, "state": state}, receive, send)
-        headers = dict(begun["headers"])
-        if begun["status"] != 200:
+        await self._application({**inherited, **request, "state": state}, receive, send)
+        headers = dict(response_start["headers"])
+        if response_start["status"] != 200:
             return None
         if headers.get(b"content-encoding") == b"gzip":
             import gzip
 
             return gzip.decompress(body)
         if path == _CHECKER_ADDRESS:
-            return bytes(body)  # it needs its script and its field
+            return bytes(body)  # The checker page needs its script and its input field.
         if _PROOF.search(path):
             return json.dumps(to_json(read_certificate(bytes(body))), ensure_ascii=False, indent=1).encode()
         return self._prepare_page(body.decode()) if headers[b"content-type"].startswith(b"text/html") else bytes(body)
 
     def _prepare_page(self, html: str) -> bytes:
         """Return a page whose links lead to other files of the archive, without parts that do nothing there."""
-        return _LINK.sub(self._replace_link, _USELESS.sub("", html)).replace("</head>", _STYLE, 1).encode()
+        return (
+            _LINK.sub(self._replace_link, _INTERACTIVE_PARTS.sub("", html))
+            .replace("</head>", _HIDE_CONTROLS_STYLE, 1)
+            .encode()
+        )
 
     def _replace_link(self, link: re.Match[str]) -> str:
-        kind, address, place = link.groups()
+        attribute, address, fragment = link.groups()
         address = address.replace("&amp;", "&")
-        if address not in self._names:
-            if not self._is_saved(address) or len(self._names) == _MAX_PAGES:
+        if address not in self._file_names:
+            if not self._should_save(address) or len(self._file_names) == _MAX_PAGES:
                 return f"data-{link[0]}"
-            self._names[address] = self._choose_name(address)
-            self._waiting.append(address)
-        return f'{kind}="{self._names[address]}{place}"'
+            self._file_names[address] = self._choose_name(address)
+            self._queue.append(address)
+        return f'{attribute}="{self._file_names[address]}{fragment}"'
 
-    def _is_saved(self, address: str) -> bool:
+    def _should_save(self, address: str) -> bool:
         if address.startswith("/static/"):
             return True
         parts = address.partition("?")[0].split("/")[3:]
-        return address.startswith(f"{self._visit.path}/") and not _LEFT_OUT & set(parts)
+        return address.startswith(f"{self._visit.path}/") and not _EXCLUDED_SEGMENTS & set(parts)
 
     def _choose_name(self, address: str) -> str:
         """Return the file name in the ZIP file for the page or attachment at the URL path `address`.
@@ -209,19 +217,19 @@ class SavedPages:
         The name gets an extension that fits the content, if its type is known, so that other programs can open it.
         """
         path = address.partition("?")[0]
-        last = path.rpartition("/")[2]
+        basename = path.rpartition("/")[2]
         if path.startswith("/static/"):
-            return last
+            return basename
         if proof := _PROOF.search(path):
             return f"proof-{proof[1][-8:]}.json"
         if proof := _ASSEMBLY_PROOF.search(path):
             return f"proof-{proof[1][-8:]}.cbor"
-        number = len(self._names)
-        if (attached := _ATTACHMENT.search(path)) is None:
-            return f"{number}-{last}" if "." in last else f"{number}.html"
+        number = len(self._file_names)
+        if (attachment := _ATTACHMENT.search(path)) is None:
+            return f"{number}-{basename}" if "." in basename else f"{number}.html"
         file = self._visit.service.open_attachment(
-            self._visit.council.id, parse_operation_id(attached[1]), int(attached[2])
+            self._visit.council.id, parse_operation_id(attachment[1]), int(attachment[2])
         )
-        begin = b"" if file is None else file.read(0, 16) or b""
-        sort = detect_image_type(begin)
-        return f"{number}{_EXTENSIONS[sort] if sort else '.pdf' if begin.startswith(b'%PDF-') else ''}"
+        head = b"" if file is None else file.read(0, 16) or b""
+        media_type = detect_image_type(head)
+        return f"{number}{_EXTENSIONS[media_type] if media_type else '.pdf' if head.startswith(b'%PDF-') else ''}"

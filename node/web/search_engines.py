@@ -31,8 +31,8 @@ class SearchEngineConsents:
     def give(self, council: bytes, member: bytes, time: int) -> None:
         """Let search engines list a council's pages.
 
-        member: who decides it.
-        time: now (ms).
+        member: the membership id of the person who consents.
+        time: the current time in ms.
         """
         self._file.put(council.hex(), SearchEngineConsent(member, time))
 

@@ -25,7 +25,7 @@ from protocol.council.operations.annotations import EditComment, SayInApp, Summa
 from protocol.council.operations.archives import AddToArchive
 
 MAX_RESULTS: Final = 50
-"""The maximum number of results. People who look for something else type another word."""
+"""The maximum number of results. People can narrow a search by adding a word."""
 _CONTEXT_CHARS: Final = 70
 """The number of characters that are shown before and after the match."""
 
@@ -66,38 +66,38 @@ class SearchIndex:
     def __init__(self) -> None:
         self._texts: dict[bytes, _CouncilTexts] = {}
 
-    def search(self, service: CouncilService, councils: list[Council], wanted: str) -> list[SearchResult]:
-        """Return the texts in these councils that contain all words of `wanted`, the newest first."""
-        words = normalize_for_search(wanted).split()
+    def search(self, service: CouncilService, councils: list[Council], query: str) -> list[SearchResult]:
+        """Return the texts in these councils that contain all words of `query`, the newest first."""
+        words = normalize_for_search(query).split()
         texts = [(council, self._get_current_texts(service, council)) for council in councils]
         if not words:
-            return []  # the texts are loaded now, while the first word is being typed
-        hits = merge(*(_find_hits(council, known, words) for council, known in texts), key=lambda hit: hit[0])
-        found = []
-        for (before, (id, index)), council in hits:
-            about = get_comment_subject(council, id)
-            if is_hidden(council, id) or is_withdrawn_question(council, about):
-                continue  # it can be read on the page where it was written
-            written = _load_text(service, council, id, index)
-            if written is None:
-                self._texts[council.id].remove_text((id, index))  # erased in the meantime
+            return []  # An empty search only loads the index, while the user is still typing.
+        hits = merge(*(_find_hits(council, indexed, words) for council, indexed in texts), key=lambda hit: hit[0])
+        results = []
+        for (negated_time, (id, index)), council in hits:
+            subject = get_comment_subject(council, id)
+            if is_hidden(council, id) or is_withdrawn_question(council, subject):
+                continue  # Such a text can only be read on its own page.
+            text = _load_text(service, council, id, index)
+            if text is None:
+                self._texts[council.id].remove_text((id, index))  # The text was erased after it was indexed.
                 continue
-            found.append(SearchResult(council, id, about, index, -before, *_build_excerpt(written, words[0])))
-            if len(found) == MAX_RESULTS:
+            results.append(SearchResult(council, id, subject, index, -negated_time, *_build_excerpt(text, words[0])))
+            if len(results) == MAX_RESULTS:
                 break
-        return found
+        return results
 
     def _get_current_texts(self, service: CouncilService, council: Council) -> "_CouncilTexts":
-        known = self._get_texts(council)
-        while known.update(service):
+        texts = self._get_texts(council)
+        while texts.update(service):
             pass
-        return known
+        return texts
 
     def _get_texts(self, council: Council) -> "_CouncilTexts":
-        known = self._texts.get(council.id)
-        if known is None or known.council is not council:  # the council is on another branch now
-            known = self._texts[council.id] = _CouncilTexts(council)
-        return known
+        texts = self._texts.get(council.id)
+        if texts is None or texts.council is not council:  # The council may have switched branches.
+            texts = self._texts[council.id] = _CouncilTexts(council)
+        return texts
 
     def update_in_steps(self, service: CouncilService, council: Council) -> Iterator[None]:
         """Index a council's new texts, yielding every few milliseconds so that requests are not blocked."""
@@ -105,11 +105,11 @@ class SearchIndex:
             yield
 
 
-_Hit = tuple[int, _TextKey]  # the negative time, so that the newest comes first
+_Hit = tuple[int, _TextKey]  # The time is negated, so that the newest text sorts first.
 
 
-def _find_hits(council: Council, known: "_CouncilTexts", words: Sequence[str]) -> Iterator[tuple[_Hit, Council]]:
-    return ((hit, council) for hit in known.find_hits(words))
+def _find_hits(council: Council, texts: "_CouncilTexts", words: Sequence[str]) -> Iterator[tuple[_Hit, Council]]:
+    return ((hit, council) for hit in texts.find_hits(words))
 
 
 class _CouncilTexts:
@@ -117,8 +117,8 @@ class _CouncilTexts:
 
     def __init__(self, council: Council) -> None:
         self.council = council
-        self._seen: object = None  # the service replaces this object at each change
-        self._rows = 0
+        self._last_change: object = None  # The service replaces its `changed` event at each change.
+        self._indexed_rows = 0
         self._limbo = frozenset[int]()
         self._blocks: list[_Block] = []
         self._new: list[tuple[_Hit, str]] = []
@@ -126,26 +126,26 @@ class _CouncilTexts:
 
     def update(self, service: CouncilService) -> bool:
         """Add the next batch of the council's new texts to the index, and return whether more remain."""
-        if self._seen is service.changed:
+        if self._last_change is service.changed:
             return False
-        council, dag, begin = self.council, self.council.dag, self._rows
+        council, dag, start = self.council, self.council.dag, self._indexed_rows
         if dag.limbo != self._limbo:
-            gone, back, self._limbo = dag.limbo - self._limbo, self._limbo - dag.limbo, frozenset(dag.limbo)
-            if gone:
-                self._remove_texts({dag.ids[row] for row in gone})
-            self._missing.update(one for row in back for one in _list_texts(council, dag.ids[row]))
-        self._rows = _find_step_end(council, begin)
-        self._missing.update(one for id in dag.ids[begin : self._rows] for one in _list_texts(council, id))
-        self._add_texts(service.list_texts(council.id, begin, self._rows))
-        more = self._rows < len(dag.ids)
-        if not more:
-            self._seen = service.changed
-            there = ((place, attachment_text(service, council, *place)) for place in list(self._missing))
-            self._add_texts((*place, said.encode()) for place, said in there if said is not None)
+            removed, restored, self._limbo = dag.limbo - self._limbo, self._limbo - dag.limbo, frozenset(dag.limbo)
+            if removed:
+                self._remove_texts({dag.ids[row] for row in removed})
+            self._missing.update(entry for row in restored for entry in _list_texts(council, dag.ids[row]))
+        self._indexed_rows = _find_step_end(council, start)
+        self._missing.update(entry for id in dag.ids[start : self._indexed_rows] for entry in _list_texts(council, id))
+        self._add_texts(service.list_texts(council.id, start, self._indexed_rows))
+        has_more = self._indexed_rows < len(dag.ids)
+        if not has_more:
+            self._last_change = service.changed
+            loaded = ((key, attachment_text(service, council, *key)) for key in list(self._missing))
+            self._add_texts((*key, text.encode()) for key, text in loaded if text is not None)
         if len(self._new) > _MIN_BLOCK_TEXTS:
             self._blocks.append(_Block(sorted(self._new)))
             self._new = []
-        return more
+        return has_more
 
     def _add_texts(self, texts: Iterable[tuple[bytes, int, bytes]]) -> None:
         """Add texts to the index in normalized form, if `_list_texts` has listed them and they are not indexed yet.
@@ -157,38 +157,38 @@ class _CouncilTexts:
         for id, index, data in texts:
             time = self._missing.pop((id, index), None)
             if time is not None:
-                written = data.decode("utf-8", "replace")
+                text = data.decode("utf-8", "replace")
                 if id in self.council.archives.said:
-                    written = format_plain_text(written)
-                self._new.append(((-time, (id, index)), normalize_for_search(written)))
+                    text = format_plain_text(text)
+                self._new.append(((-time, (id, index)), normalize_for_search(text)))
 
     def find_hits(self, words: Sequence[str]) -> Iterator[_Hit]:
         """Yield the texts that contain all these words, the newest first.
 
         The search goes only as far as the caller reads.
         """
-        new = (hit for hit, said in sorted(self._new) if all(word in said for word in words))
+        new = (hit for hit, text in sorted(self._new) if all(word in text for word in words))
         return merge(new, *(block.find_hits(words) for block in self._blocks))
 
-    def remove_text(self, place: _TextKey) -> None:
+    def remove_text(self, key: _TextKey) -> None:
         """Remove one text from the council's search index, after it was erased.
 
-        place: `(operation id, attachment index)` of the text.
+        key: `(operation id, attachment index)` of the text.
         """
-        self._remove_texts({place[0]}, place[1])
+        self._remove_texts({key[0]}, key[1])
 
-    def _remove_texts(self, gone: Container[bytes], index: int | None = None) -> None:
-        """Remove the texts of the operations whose ids are in `gone` from the council's search index.
+    def _remove_texts(self, ids: Container[bytes], index: int | None = None) -> None:
+        """Remove the texts of the operations whose ids are in `ids` from the council's search index.
 
         index: remove only the attachment with this index.
         """
 
-        def stays(place: _TextKey) -> bool:
-            return place[0] not in gone or index not in (None, place[1])
+        def should_keep(key: _TextKey) -> bool:
+            return key[0] not in ids or index not in (None, key[1])
 
-        self._new = [one for one in self._new if stays(one[0][1])]
+        self._new = [entry for entry in self._new if should_keep(entry[0][1])]
         for block in self._blocks:
-            block.keep_only(stays)
+            block.keep_only(should_keep)
 
 
 class _Block:
@@ -199,45 +199,45 @@ class _Block:
 
     def __init__(self, texts: Sequence[tuple[_Hit, str]]) -> None:
         self._hits = [hit for hit, _ in texts]
-        self._begins = array("Q", accumulate((len(said) + 1 for _, said in texts), initial=0))
-        self.text = "".join([f"{said}\n" for _, said in texts])
+        self._offsets = array("Q", accumulate((len(text) + 1 for _, text in texts), initial=0))
+        self.text = "".join([f"{text}\n" for _, text in texts])
 
     def find_hits(self, words: Sequence[str]) -> Iterator[_Hit]:
         """Yield the texts in this block of the search index that contain all `words`, the newest first.
 
         Each is given as `(negated time in ms, (operation id, attachment index))`.
         """
-        hits, text, begins = self._hits, self.text, self._begins
-        likely = sorted(words, key=len)[-_COUNTED_WORDS:]
-        rarest = likely[0] if len(likely) == 1 else min(likely, key=text.count)
-        at = text.find(rarest)
-        while at >= 0:
-            place = bisect_right(begins, at) - 1
-            end = begins[place + 1]
-            if all(text.find(word, begins[place], end) >= 0 for word in words):
-                yield hits[place]
-            at = text.find(rarest, end)
+        hits, text, offsets = self._hits, self.text, self._offsets
+        longest = sorted(words, key=len)[-_COUNTED_WORDS:]
+        rarest = longest[0] if len(longest) == 1 else min(longest, key=text.count)
+        position = text.find(rarest)
+        while position >= 0:
+            index = bisect_right(offsets, position) - 1
+            end = offsets[index + 1]
+            if all(text.find(word, offsets[index], end) >= 0 for word in words):
+                yield hits[index]
+            position = text.find(rarest, end)
 
-    def keep_only(self, stays: Callable[[_TextKey], bool]) -> None:
-        """Blank out the texts in this block of the search index for which `stays` returns False.
+    def keep_only(self, should_keep: Callable[[_TextKey], bool]) -> None:
+        """Blank out the texts in this block of the search index for which `should_keep` returns False.
 
-        stays: is called with `(operation id, attachment index)` of each text.
+        should_keep: is called with `(operation id, attachment index)` of each text.
         """
-        for at, (_, place) in enumerate(self._hits):
-            if not stays(place):
-                begin, end = self._begins[at : at + 2]
-                self.text = self.text[:begin] + "\n" * (end - begin) + self.text[end:]
+        for index, (_, key) in enumerate(self._hits):
+            if not should_keep(key):
+                start, end = self._offsets[index : index + 2]
+                self.text = self.text[:start] + "\n" * (end - start) + self.text[end:]
 
 
-def _find_step_end(council: Council, begin: int) -> int:
-    """Return the log position (exclusive) at which the indexing step that starts at `begin` ends.
+def _find_step_end(council: Council, start: int) -> int:
+    """Return the log position (exclusive) at which the indexing step that starts at `start` ends.
 
     A step ends early after an operation that adds to an archive, since one of those can have as much text as a thousand
     comments.
     """
     ids, archived = council.dag.ids, council.archives.said
-    end = min(begin + _BATCH_SIZE, len(ids))
-    return next((row + 1 for row in range(begin, end) if ids[row] in archived), end) if archived else end
+    end = min(start + _BATCH_SIZE, len(ids))
+    return next((row + 1 for row in range(start, end) if ids[row] in archived), end) if archived else end
 
 
 def _load_text(service: CouncilService, council: Council, id: bytes, index: int) -> str | None:
@@ -246,8 +246,8 @@ def _load_text(service: CouncilService, council: Council, id: bytes, index: int)
     Texts from an imported archive are converted to plain text. None if this node lacks the attachment, for example
     because it was erased.
     """
-    written = attachment_text(service, council, id, index)
-    return format_plain_text(written) if written is not None and id in council.archives.said else written
+    text = attachment_text(service, council, id, index)
+    return format_plain_text(text) if text is not None and id in council.archives.said else text
 
 
 def _list_archived_texts(archive: Archive, id: bytes, added: AddToArchive) -> Iterator[tuple[_TextKey, int]]:
@@ -259,8 +259,8 @@ def _list_archived_texts(archive: Archive, id: bytes, added: AddToArchive) -> It
     for text, (entry, page, day) in zip(added.texts, added.pages, strict=True):
         stored = archive.pages[entry, page]
         if (stored.operation, stored.text) == (id, text):
-            known = day is not None and is_valid_date(day)
-            time = datetime.fromisoformat(f"{day}T12:00Z").timestamp() * 1000 if known else archive.time
+            has_date = day is not None and is_valid_date(day)
+            time = datetime.fromisoformat(f"{day}T12:00Z").timestamp() * 1000 if has_date else archive.time
             yield (id, text), round(time)
 
 
@@ -279,8 +279,8 @@ def _list_texts(council: Council, id: bytes) -> Iterator[tuple[_TextKey, int]]:
         indexes = (version.body.title, version.body.text)
         yield from (((id, index), version.time) for index in indexes if index is not None)
     elif (ballot := council.box.ballots.get(id)) is not None:
-        asked = (ballot.body.title, ballot.body.text)
-        yield from (((id, index), ballot.body.deadline) for index in asked if index is not None)
+        ballot_texts = (ballot.body.title, ballot.body.text)
+        yield from (((id, index), ballot.body.deadline) for index in ballot_texts if index is not None)
     elif (added := council.archives.said.get(id)) is not None:
         if isinstance(added.body, AddToArchive) and (archive := council.archives.find(added.body.on)) is not None:
             yield from _list_archived_texts(archive, id, added.body)
@@ -294,19 +294,19 @@ def _list_texts(council: Council, id: bytes) -> Iterator[tuple[_TextKey, int]]:
         yield from () if annotation.body.text is None else [((id, annotation.body.text), annotation.time)]
 
 
-def _build_excerpt(written: str, word: str) -> tuple[str, str, str]:
+def _build_excerpt(text: str, word: str) -> tuple[str, str, str]:
     """Return the part of a text before the first match of `word`, the match itself, and the part after it.
 
     If there is no match, return the beginning of the text.
     """
-    flat = unicodedata.normalize("NFC", " ".join(written.split()))
-    found = find_word(flat, word)
-    if found is None:
+    flat = unicodedata.normalize("NFC", " ".join(text.split()))
+    span = find_word(flat, word)
+    if span is None:
         return flat[: 2 * _CONTEXT_CHARS], "", "…" if len(flat) > 2 * _CONTEXT_CHARS else ""
-    at, end = found
-    before, after = flat[max(0, at - _CONTEXT_CHARS) : at], flat[end : end + _CONTEXT_CHARS]
+    start, end = span
+    before, after = flat[max(0, start - _CONTEXT_CHARS) : start], flat[end : end + _CONTEXT_CHARS]
     return (
-        f"{'…' if at > _CONTEXT_CHARS else ''}{before}",
-        flat[at:end],
+        f"{'…' if start > _CONTEXT_CHARS else ''}{before}",
+        flat[start:end],
         f"{after}{'…' if end + _CONTEXT_CHARS < len(flat) else ''}",
     )

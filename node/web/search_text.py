@@ -37,14 +37,14 @@ class _SearchLetters(dict[int, str]):
     """A table for `str.translate` with the search form of each character, which is computed when first needed."""
 
     def __missing__(self, code: int) -> str:
-        parts = unicodedata.normalize("NFKD", chr(code))
-        kept = "".join(one for one in parts if unicodedata.combining(one) not in _OPTIONAL_MARKS)
-        digits = "".join(str(unicodedata.decimal(one, one)) for one in kept)
+        decomposed = unicodedata.normalize("NFKD", chr(code))
+        kept = "".join(char for char in decomposed if unicodedata.combining(char) not in _OPTIONAL_MARKS)
+        digits = "".join(str(unicodedata.decimal(char, char)) for char in kept)
         # Case folding also turns the Greek final sigma into the ordinary one.
-        found = " " if digits.isspace() else normalized_name(digits).translate(_SIMILAR_LETTERS)
+        normalized = " " if digits.isspace() else normalized_name(digits).translate(_SIMILAR_LETTERS)
         if len(self) < _MAX_CACHED_LETTERS:
-            self[code] = found
-        return found
+            self[code] = normalized
+        return normalized
 
 
 _LETTERS: Final = _SearchLetters()
@@ -62,11 +62,11 @@ def find_word(text: str, word: str) -> tuple[int, int] | None:
     text: in Unicode's composed form (NFC).
     word: a single word from `normalize_for_search`.
     """
-    at = (text.lower() if text.isascii() else text.translate(_LETTERS)).find(word)
-    if at < 0:
+    start = (text.lower() if text.isascii() else text.translate(_LETTERS)).find(word)
+    if start < 0:
         return None
     if text.isascii():
-        return at, at + len(word)
+        return start, start + len(word)
     ends = list(accumulate(len(_LETTERS[ord(letter)]) for letter in text))
-    last = bisect_right(ends, at + len(word) - 1)
-    return bisect_right(ends, at), bisect_right(ends, ends[last])
+    last = bisect_right(ends, start + len(word) - 1)
+    return bisect_right(ends, start), bisect_right(ends, ends[last])

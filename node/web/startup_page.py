@@ -25,21 +25,21 @@ _RETRY_SECONDS: Final = 60.0
 """The time in seconds until the next attempt to start the node."""
 _POLL_SECONDS: Final = 0.05
 """The time in seconds between two checks whether the server has to stop."""
-_MIN_FREE_BYTES: Final = 10_000_000  # bytes; with less, the database cannot be opened
+_MIN_FREE_BYTES: Final = 10_000_000  # With less free space, the database cannot be opened.
 _DISK_RULES: Final = {"store", "home-write"}
 """The rules of errors that stop a node whose disk is failing."""
-_STYLE: Final = Path(__file__).parent / "static" / "hall.css"
-_SCRIPT: Final = (
+_STYLE_SHEET: Final = Path(__file__).parent / "static" / "hall.css"
+_RELOAD_SCRIPT: Final = (
     "setInterval(() => fetch(location.href).then(({ status }) => status === 503 || location.reload(), () => {}), 5000)"
 )
 """A script that reloads the page as soon as the node answers."""
-_SOON_SCRIPT: Final = (
+_PROGRESS_SCRIPT: Final = (
     "setInterval(() => fetch(location.href).then(async (page) => page.status === 503 ? document.querySelector('main').replaceChildren("
     "...new DOMParser().parseFromString(await page.text(), 'text/html').querySelector('main').childNodes) : location.reload()).catch(() => {}), 500)"
 )
 """A script that shows the latest state of the start every half second, and reloads the page once the node answers."""
-_SCRIPTS: Final = " ".join(
-    f"'sha256-{b64encode(sha256(one.encode()).digest()).decode()}'" for one in (_SCRIPT, _SOON_SCRIPT)
+_SCRIPT_HASHES: Final = " ".join(
+    f"'sha256-{b64encode(sha256(script.encode()).digest()).decode()}'" for script in (_RELOAD_SCRIPT, _PROGRESS_SCRIPT)
 )
 _STARTING_TEXT: Final = gettext_noop("One moment. This page will open by itself.")
 _PROGRESS_TEXT: Final = gettext_noop(
@@ -71,28 +71,28 @@ _OTHER_FAULT: Final = (
 def describe_fault(fault: Exception) -> tuple[str, str]:
     """Return what is wrong and what to do, for a node that stopped with `fault`."""
     with suppress(OSError):
-        place = os.statvfs(os.environ.get("MOOT_HOME") or "/")
-        if place.f_bavail * place.f_frsize < _MIN_FREE_BYTES:
+        stats = os.statvfs(os.environ.get("MOOT_HOME") or "/")
+        if stats.f_bavail * stats.f_frsize < _MIN_FREE_BYTES:
             return _DISK_FULL
     return _DATA_DAMAGED if getattr(fault, "rule", "") in _DISK_RULES else _OTHER_FAULT
 
 
-def serve_explanation(words: tuple[str, str], details: str, span: float = _RETRY_SECONDS) -> None:
-    """Serve an error page in place of the council's pages for `span` seconds.
+def serve_explanation(explanation: tuple[str, str], details: str, seconds: float = _RETRY_SECONDS) -> None:
+    """Serve an error page in place of the council's pages for `seconds` seconds.
 
-    words: what is wrong and what to do, as `describe_fault` returns it.
+    explanation: what is wrong and what to do, as `describe_fault` returns it.
     details: the program's own message, for people who use a terminal.
     """
-    notify_systemd(b"READY=1")  # otherwise the installation would wait until this page is closed
+    notify_systemd(b"READY=1")  # Otherwise the package installation would wait until this page is closed.
     sockets = list_inherited_sockets(HALL_PORT) or _open_sockets()
 
     class Answer(_PageHandler):
         def page(self, language: Language) -> str:
-            return _render_explanation(language, words, details)
+            return _render_explanation(language, explanation, details)
 
     with ExitStack() as stack:
         _serve_pages(sockets, Answer, stack)
-        threading.Event().wait(span if sockets else 0)
+        threading.Event().wait(seconds if sockets else 0)
 
 
 @contextmanager
@@ -118,22 +118,24 @@ def serve_startup_page() -> Iterator[Callable[[], None]]:
 
     class Answer(_PageHandler):
         def page(self, language: Language) -> str:
-            head, done = escape(language.gettext(_STARTING_TEXT)), READ_PROGRESS.percent
-            reads = "" if done is None else escape(language.gettext(_PROGRESS_TEXT, number=language.number(done)))
-            return _render_document(language, f"<h1>{head}</h1><p>{reads}</p>", _SOON_SCRIPT)
+            heading, percent = escape(language.gettext(_STARTING_TEXT)), READ_PROGRESS.percent
+            progress = (
+                "" if percent is None else escape(language.gettext(_PROGRESS_TEXT, number=language.number(percent)))
+            )
+            return _render_document(language, f"<h1>{heading}</h1><p>{progress}</p>", _PROGRESS_SCRIPT)
 
     with ExitStack() as stack:
         _serve_pages(list_inherited_sockets(HALL_PORT), Answer, stack)
         yield stack.close
 
 
-def _serve_pages(sockets: Sequence[socket.socket], answer: type["_PageHandler"], stack: ExitStack) -> None:
+def _serve_pages(sockets: Sequence[socket.socket], handler: type["_PageHandler"], stack: ExitStack) -> None:
     """Answer all requests on these sockets until the stack is closed."""
-    for one in sockets:
-        server = ThreadingHTTPServer(("", 0), answer, bind_and_activate=False)
+    for sock in sockets:
+        server = ThreadingHTTPServer(("", 0), handler, bind_and_activate=False)
         server.socket.close()
-        one.setblocking(True)
-        server.socket, server.daemon_threads = one, True
+        sock.setblocking(True)
+        server.socket, server.daemon_threads = sock, True
         stack.callback(server.server_close)
         threading.Thread(target=server.serve_forever, args=(_POLL_SECONDS,), daemon=True).start()
         stack.callback(server.shutdown)
@@ -145,19 +147,19 @@ def exit_unsupported_python(*, node: bool) -> None:
     node: whether this process is the node. If so, and systemd started it, a page explains the problem first.
     """
     version = ".".join(map(str, sys.version_info[:2]))
-    typed = f"This package of Folkmoot has no parts for Python {version}: install a newer one."
+    message = f"This package of Folkmoot has no parts for Python {version}: install a newer one."
     if node and is_run_by_systemd():
-        serve_explanation(_PYTHON_TOO_NEW, typed)
-    sys.exit(f"moot: {typed}")
+        serve_explanation(_PYTHON_TOO_NEW, message)
+    sys.exit(f"moot: {message}")
 
 
 def _open_sockets() -> list[socket.socket]:
     """Return listening sockets for the default web port on 127.0.0.1 and ::1, skipping any that cannot be opened."""
-    found = []
+    sockets = []
     for family, host in ((socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::1")):
         with suppress(OSError):
-            found.append(socket.create_server((host, HALL_PORT), family=family))
-    return found
+            sockets.append(socket.create_server((host, HALL_PORT), family=family))
+    return sockets
 
 
 class _PageHandler(BaseHTTPRequestHandler):
@@ -176,12 +178,12 @@ class _PageHandler(BaseHTTPRequestHandler):
             "content-type": "text/html; charset=utf-8",
             "content-length": str(len(page)),
             "cache-control": "no-store",
-            "content-security-policy": f"default-src 'none'; style-src 'unsafe-inline'; script-src {_SCRIPTS}; connect-src 'self'; frame-ancestors 'none'",
+            "content-security-policy": f"default-src 'none'; style-src 'unsafe-inline'; script-src {_SCRIPT_HASHES}; connect-src 'self'; frame-ancestors 'none'",
             "x-content-type-options": "nosniff",
             "retry-after": "15",
         }.items():
             self.send_header(name, value)
-        with suppress(ConnectionError):  # the browser has disconnected
+        with suppress(ConnectionError):  # The browser may have disconnected.
             self.end_headers()
             self.wfile.write(page)
 
@@ -192,17 +194,17 @@ class _PageHandler(BaseHTTPRequestHandler):
         """Log nothing, since no one would read it."""
 
 
-def _render_explanation(language: Language, words: tuple[str, str], typed: str) -> str:
-    head, what, advised = map(escape, map(language.gettext, (_STOPPED_HEADING, *words)))
-    again = language.gettext(
+def _render_explanation(language: Language, explanation: tuple[str, str], details: str) -> str:
+    heading, problem, advice = map(escape, map(language.gettext, (_STOPPED_HEADING, *explanation)))
+    retry_note = language.gettext(
         "Everything saved so far is safe. Folkmoot tries again every minute, and this page will reload by itself."
     )
-    more = language.gettext("For someone who can use a terminal")
+    summary = language.gettext("For someone who can use a terminal")
     return _render_document(
         language,
-        f'<header><h1>{head}</h1><p class="lead">{what} {advised}</p></header><p>{escape(again)}</p>'
-        f'<details><summary>{escape(more)}</summary><p dir="ltr"><samp>{escape(typed)}</samp></p></details>',
-        _SCRIPT,
+        f'<header><h1>{heading}</h1><p class="lead">{problem} {advice}</p></header><p>{escape(retry_note)}</p>'
+        f'<details><summary>{escape(summary)}</summary><p dir="ltr"><samp>{escape(details)}</samp></p></details>',
+        _RELOAD_SCRIPT,
     )
 
 
@@ -210,6 +212,6 @@ def _render_document(language: Language, main: str, script: str) -> str:
     return (
         f'<!doctype html><html lang="{language.code.replace("_", "-")}" dir="{language.direction}"><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
-        f"<title>Folkmoot</title><style>{_STYLE.read_text()}</style>"
+        f"<title>Folkmoot</title><style>{_STYLE_SHEET.read_text()}</style>"
         f'<main id="main" class="narrow">{main}</main><script>{script}</script></html>\n'
     )

@@ -35,17 +35,22 @@ def _load_files() -> dict[str, bytes]:
 
     Our scripts are bundled with their imports, and the word lists for recovery words are added.
     """
-    own, features = (
+    core, features = (
         (path for path in _FOLDER.rglob("*") if path.suffix in _MEDIA_TYPES),
         node_features.feature_files("*.js"),
     )
-    places = {str(path.relative_to(_FOLDER)): path for path in own} | {path.name: path for path in features}
-    found = {name: places[name].read_bytes() for name in sorted(places)}
-    ours = {name: data.decode() for name, data in found.items() if name.endswith(".js") and "/" not in name}
-    ours["form_actions.js"] += "".join(f'export * from "./{path.name}";\n' for path in features)
-    words = {one.name: one.read_bytes().strip() + b"\n" for one in files("mnemonic").joinpath("wordlist").iterdir()}
-    lists = {"english.txt": words.pop("english.txt"), "languages.txt": b"".join(words[name] for name in sorted(words))}
-    return found | {name: bundle_script(name, ours).encode() for name in ours} | lists
+    paths = {str(path.relative_to(_FOLDER)): path for path in core} | {path.name: path for path in features}
+    contents = {name: paths[name].read_bytes() for name in sorted(paths)}
+    scripts = {name: data.decode() for name, data in contents.items() if name.endswith(".js") and "/" not in name}
+    scripts["form_actions.js"] += "".join(f'export * from "./{path.name}";\n' for path in features)
+    word_lists = {
+        file.name: file.read_bytes().strip() + b"\n" for file in files("mnemonic").joinpath("wordlist").iterdir()
+    }
+    lists = {
+        "english.txt": word_lists.pop("english.txt"),
+        "languages.txt": b"".join(word_lists[name] for name in sorted(word_lists)),
+    }
+    return contents | {name: bundle_script(name, scripts).encode() for name in scripts} | lists
 
 
 @cache

@@ -32,7 +32,8 @@ class HallStorage:
 
     def __init__(self, folder: Path) -> None:
         self.invitation_codes: Final = InvitationCodes(
-            # Behind a gateway and in a room, the whole world can try codes, and many computers together could guess nine digits.
+            # Behind a gateway or on a hosting server, anyone on the internet can try codes, and many computers
+            # together could guess nine digits.
             folder / "letters.json",
             length=lambda: 12 if (folder / "gate.json").exists() or (folder.parent / ROOM_FILE).exists() else 9,
         )

@@ -11,7 +11,7 @@ class UploadSlots:
     """Allows each member one upload at a time, since the node holds the whole file in memory."""
 
     def __init__(self) -> None:
-        self._running: set[Membership] = set()
+        self._uploading: set[Membership] = set()
 
     @contextlib.contextmanager
     def reserve(self, me: Membership) -> Iterator[None]:
@@ -19,10 +19,10 @@ class UploadSlots:
 
         Raises `Refused` if another upload of theirs is running.
         """
-        if me in self._running:
+        if me in self._uploading:
             raise Refused("upload", "Another file of this member is still being sent.")
-        self._running.add(me)
+        self._uploading.add(me)
         try:
             yield
         finally:
-            self._running.remove(me)
+            self._uploading.remove(me)

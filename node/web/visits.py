@@ -47,18 +47,18 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 BrowserRequest = Request[Any, Any, Any]
 
-_VISIT_TIMEOUT_MS: Final = 30 * 60_000  # ms
-_YEAR_SECONDS: Final = 365 * 86_400  # s
+_VISIT_TIMEOUT_MS: Final = 30 * 60_000
+_YEAR_SECONDS: Final = 365 * 86_400
 MEMBER_SUFFIX_LENGTH: Final = 16
 """The number of characters of a membership id, counted from its end, that cookies store in place of the whole id."""
 _MOTION_KINDS: Final = ("motion.move", *REQUEST_KINDS)
 """Kinds of operations that have pages of their own, on which members agree or refuse."""
-_FIRST_EVENING_MS: Final = 12 * 3_600_000
+_NEWCOMER_MS: Final = 12 * 3_600_000
 _ZONE_FACT: Final = "hall zone"
 _MAX_MUTED: Final = 100
 """The maximum number of people whom a browser can mute.
 
-No one mutes more, and browsers would not store a longer cookie.
+No one needs more, and browsers limit the length of a cookie.
 """
 
 
@@ -112,7 +112,7 @@ class Hall:
         self.mailboxes: Final = self.storage.mailboxes
         self.push_subscriptions: Final = self.storage.push_subscriptions
         self.signature_limiter: Final = self.storage.signature_limiter
-        local.service.list_unlisted_keys = self._new_keys
+        local.service.list_unlisted_keys = self._list_unlisted_keys
         settings = local.config.settings
         if has is None:
             self.storage.zone = (local.service.load_fact(_ZONE_FACT) or b"").decode()
@@ -120,47 +120,54 @@ class Hall:
             self.storage.mail_server = MailServer(settings.mail_server, settings.mail_from)
         self.mail_server: Final = self.storage.mail_server
         self.chat_connector: Final = ChatConnector(settings.chat_servers)
-        # Cookies ignore the port, and a computer may have several halls.
+        # Cookies are not separated by port, and a computer may run several halls, so local names include the port.
         names = ("moot", "letter", "seen", "unread", "language", "homes", "seen-pages")
-        # Safari and GNOME Web reject `Secure` cookies from http://localhost, and cookies with this prefix have to be
-        # `Secure` (RFC 6265bis, 4.1.3).
-        given = "__Host-{}" if place.secure else f"{{}}{place.host.partition(':')[2]}"
-        self._session, self._letter, self._seen, self._unread, self._language, self._homes, self._opened = map(
-            given.format, names
-        )
-        self._rolls: dict[bytes, tuple[EpochState, dict[bytes, Membership]]] = {}
+        # Safari and GNOME Web reject `Secure` cookies from http://localhost, and cookies with the prefix `__Host-` have
+        # to be `Secure` (RFC 6265bis, 4.1.3).
+        name_format = "__Host-{}" if place.secure else f"{{}}{place.host.partition(':')[2]}"
+        (
+            self._session_cookie,
+            self._invitation_cookie,
+            self._visit_cookie,
+            self._muted_cookie,
+            self._language,
+            self._households_cookie,
+            self._opened_cookie,
+        ) = map(name_format.format, names)
+        self._device_cache: dict[bytes, tuple[EpochState, dict[bytes, Membership]]] = {}
 
-    def _new_keys(self, council: Council) -> Iterator[UnlistedKeys]:
-        yield from (UnlistedKeys(one.membership, one.device) for one in self.list_new_phones(council))
+    def _list_unlisted_keys(self, council: Council) -> Iterator[UnlistedKeys]:
+        yield from (UnlistedKeys(phone.membership, phone.device) for phone in self.list_new_phones(council))
         yield from (
-            UnlistedKeys(one.membership, one.device, one.person) for one in self.key_renewals.list_waiting(council)
+            UnlistedKeys(renewal.membership, renewal.device, renewal.person)
+            for renewal in self.key_renewals.list_waiting(council)
         )
 
     def find_device(self, browser: BrowserRequest) -> bytes | None:
         """Return the device that is signed in with this browser, or None."""
-        return self.sessions.find_device(browser.cookies.get(self._session, ""))
+        return self.sessions.find_device(browser.cookies.get(self._session_cookie, ""))
 
     def is_signed_in(self, scope: Scope) -> bool:
         """Return whether a request comes from someone who is signed in."""
-        told = b"; ".join(value for name, value in scope.get("headers", ()) if name == b"cookie").decode("latin-1")
-        given = dict(one.strip().partition("=")[::2] for one in told.split(";"))
-        return self.sessions.find_device(given.get(self._session, "")) is not None
+        header = b"; ".join(value for name, value in scope.get("headers", ()) if name == b"cookie").decode("latin-1")
+        cookies = dict(pair.strip().partition("=")[::2] for pair in header.split(";"))
+        return self.sessions.find_device(cookies.get(self._session_cookie, "")) is not None
 
     def can_store_pages(self, browser: BrowserRequest) -> bool:
         """Return whether a browser may store pages for when the web server is offline.
 
         It may not if several people use it.
         """
-        return not self.sessions.is_brief(browser.cookies.get(self._session, ""))
+        return not self.sessions.is_brief(browser.cookies.get(self._session_cookie, ""))
 
     def find_membership(self, council: Council, device: bytes | None) -> Membership | None:
         """Return the membership for which a device acts in a council now, or None."""
         if device is None:
             return None
-        head, devices = self._rolls.get(council.id, (None, {}))
+        head, devices = self._device_cache.get(council.id, (None, {}))
         if head is not council.head:
             devices = {key: membership for membership, member in council.head.members.items() for key in member.devices}
-            self._rolls[council.id] = (council.head, devices)
+            self._device_cache[council.id] = (council.head, devices)
         return devices.get(device) or self._find_seat(council, device)
 
     def _find_seat(self, council: Council, device: bytes) -> Membership | None:
@@ -169,14 +176,14 @@ class Hall:
         Delegates sign in the parent council with a separate key, but their session belongs to their own device.
         """
         for seat, link in council.head.seats.items():
-            below = self.service.councils.get(link.council)
+            child = self.service.councils.get(link.council)
             mandate = link.mandates.get(council.id)
-            if below is None or mandate is None or self.service.clock() > mandate.until:
+            if child is None or mandate is None or self.service.clock() > mandate.until:
                 continue
-            person, speaks = mandate.delegates[0]
-            own = next((one for one in below.head.members.values() if device in one.devices), None)
+            person, signing_key = mandate.delegates[0]
+            owner = next((candidate for candidate in child.head.members.values() if device in candidate.devices), None)
             member = council.head.members.get(Membership(seat))
-            if own is not None and own.person == person and member is not None and speaks in member.devices:
+            if owner is not None and owner.person == person and member is not None and signing_key in member.devices:
                 return Membership(seat)
         return None
 
@@ -186,10 +193,11 @@ class Hall:
         Ordinary councils come first, then subgroups, then parent councils in which the owner is a delegate. Each of
         these parts is sorted by name.
         """
-        found = [(council, self.find_membership(council, device)) for council in self.service.councils.values()]
-        mine = [(council, me) for council, me in found if me is not None]
+        candidates = [(council, self.find_membership(council, device)) for council in self.service.councils.values()]
+        memberships = [(council, me) for council, me in candidates if me is not None]
         return sorted(
-            mine, key=lambda one: (_is_seat(*one), one[0].charter.chooses, one[0].charter.name.casefold(), one[0].id)
+            memberships,
+            key=lambda pair: (_is_seat(*pair), pair[0].charter.chooses, pair[0].charter.name.casefold(), pair[0].id),
         )
 
     def list_person_memberships(self, person: bytes) -> list[tuple[Council, Membership]]:
@@ -210,7 +218,7 @@ class Hall:
 
     def is_device_retired(self, device: bytes) -> bool:
         """Return whether a device was removed from any council here, and is in use in none."""
-        return any(self.is_device_removed(one, device) for one in self.service.councils.values())
+        return any(self.is_device_removed(council, device) for council in self.service.councils.values())
 
     def list_new_phones(self, council: Council) -> list[NewPhone]:
         """List the new phones that wait until a member of this council confirms them, the oldest first.
@@ -218,12 +226,14 @@ class Hall:
         A new phone asks all councils of its owner. If one of them has removed it since, it may have been lost, so the
         others are no longer asked.
         """
-        return [one for one in self.new_phones.list_waiting(council) if not self.is_device_retired(one.device)]
+        return [phone for phone in self.new_phones.list_waiting(council) if not self.is_device_retired(phone.device)]
 
     def is_device_locked_out(self, device: bytes) -> bool:
         """Return whether a device was removed from a council, and is neither in use in one nor awaiting admission."""
         councils = self.service.councils.values()
-        return self.is_device_retired(device) and not any(self._is_awaiting_admission(one, device) for one in councils)
+        return self.is_device_retired(device) and not any(
+            self._is_awaiting_admission(council, device) for council in councils
+        )
 
     def find_applicant_name(self, device: bytes) -> str | None:
         """Return the name of the person who has asked to join with this device and waits for the members, or None."""
@@ -236,9 +246,13 @@ class Hall:
     def find_returning_member(self, device: bytes) -> str | None:
         """Return the name of the member who is waiting for others to confirm `device` as their new phone, or None."""
         for council in self.service.councils.values():
-            keys = [(one.device, one.membership) for one in self.list_new_phones(council)]
-            proposed = [one.effect for one in council.pending().motions.values() if isinstance(one.effect, Rekey)]
-            keys += [(one.device, one.membership) for one in (*self.key_renewals.list_waiting(council), *proposed)]
+            keys = [(phone.device, phone.membership) for phone in self.list_new_phones(council)]
+            proposed = [
+                motion.effect for motion in council.pending().motions.values() if isinstance(motion.effect, Rekey)
+            ]
+            keys += [
+                (change.device, change.membership) for change in (*self.key_renewals.list_waiting(council), *proposed)
+            ]
             for key, membership in keys:
                 if key == device:
                     return PeopleNames(self.service, council).person(membership).name
@@ -246,12 +260,12 @@ class Hall:
 
     def _is_awaiting_admission(self, council: Council, device: bytes) -> bool:
         pending = council.pending()
-        asked: list[object] = [
+        requests: list[object] = [
             *_list_open_requests(council).values(),
-            *(one.effect for one in pending.motions.values()),
+            *(motion.effect for motion in pending.motions.values()),
         ]
-        asked += [*self.list_new_phones(council), *self.key_renewals.list_waiting(council)]
-        return any(getattr(one, "device", None) == device for one in asked)
+        requests += [*self.list_new_phones(council), *self.key_renewals.list_waiting(council)]
+        return any(getattr(request, "device", None) == device for request in requests)
 
     def get_visit(self, browser: BrowserRequest, council: str) -> "Visit":
         """Identify the member who sent a request to a council's pages, and return both as a `Visit`.
@@ -261,18 +275,18 @@ class Hall:
         council: the council's id, as in the page's address.
         """
         try:
-            found = self.service.councils.get(parse_operation_id(council))
+            loaded = self.service.councils.get(parse_operation_id(council))
         except Malformed:
-            found = None
+            loaded = None
         device = self.find_device(browser)
-        me = None if found is None else self.find_membership(found, device)
-        if found is None or me is None or device is None:
+        me = None if loaded is None else self.find_membership(loaded, device)
+        if loaded is None or me is None or device is None:
             raise AccessDenied
-        return Visit(self, browser, found, me, device)
+        return Visit(self, browser, loaded, me, device)
 
     def end_session(self, browser: BrowserRequest) -> None:
         """End a browser's session."""
-        self.sessions.end_session(browser.cookies.get(self._session, ""))
+        self.sessions.end_session(browser.cookies.get(self._session_cookie, ""))
 
     def get_last_visit(self, browser: BrowserRequest) -> tuple[int | None, Cookie]:
         """Return when this browser's previous visit ended (ms, None if there was none), and an updated cookie.
@@ -280,10 +294,10 @@ class Hall:
         A visit ends after half an hour without a request. The cookie stores the current time for the next call.
         """
         now = self.local.clock()
-        before, last = self._read_visit_times(browser) or (0, now)
-        if now - last > _VISIT_TIMEOUT_MS:
-            before = last
-        return before or None, self._build_cookie(self._seen, f"{before}.{now}", _YEAR_SECONDS)
+        previous_visit, last_request = self._read_visit_times(browser) or (0, now)
+        if now - last_request > _VISIT_TIMEOUT_MS:
+            previous_visit = last_request
+        return previous_visit or None, self._build_cookie(self._visit_cookie, f"{previous_visit}.{now}", _YEAR_SECONDS)
 
     def get_last_home_view(self, browser: BrowserRequest) -> int:
         """Return when someone last opened the home page with this browser, in ms. 0 if never."""
@@ -295,17 +309,19 @@ class Hall:
         The first is the end of the previous visit, and the second is the time of the latest request.
         """
         try:
-            before, last = (int(part) for part in self._read_cookie(browser, self._seen).split("."))
+            previous_visit, last_request = (
+                int(part) for part in self._read_cookie(browser, self._visit_cookie).split(".")
+            )
         except ValueError:
             return None
-        return before, last
+        return previous_visit, last_request
 
     def get_opened_pages(self, browser: BrowserRequest) -> dict[str, int]:
         """Return which pages a browser opened lately, from its cookie: hash of the path -> when it was last opened.
 
         The hashes are those of `get_page_key`, and the times are in ms since 1970.
         """
-        return parse_opened_pages(self._read_cookie(browser, self._opened))
+        return parse_opened_pages(self._read_cookie(browser, self._opened_cookie))
 
     def build_opened_cookie(self, browser: BrowserRequest, path: str) -> Cookie:
         """Return the browser's cookie of recently opened pages, with the page at `path` added as opened now.
@@ -313,21 +329,21 @@ class Hall:
         With it, the home page can tell which items the reader has already seen.
         """
         opened = {**self.get_opened_pages(browser), get_page_key(path): self.local.clock()}
-        return self._build_cookie(self._opened, format_opened_pages(opened), _YEAR_SECONDS)
+        return self._build_cookie(self._opened_cookie, format_opened_pages(opened), _YEAR_SECONDS)
 
     def list_muted_suffixes(self, browser: BrowserRequest) -> list[str]:
         """List the people whose comments a browser hides, by the ends of their membership ids.
 
         Only the browser stores them, so that the web server has no list of who reads whom.
         """
-        return list(filter(None, self._read_cookie(browser, self._unread).split(".")))
+        return list(filter(None, self._read_cookie(browser, self._muted_cookie).split(".")))
 
-    def build_muted_cookie(self, ends: list[str]) -> Cookie:
+    def build_muted_cookie(self, suffixes: list[str]) -> Cookie:
         """Return the cookie that lists the members whose comments a browser hides.
 
-        ends: the last characters of each one's membership id. Only the last `_MAX_MUTED` entries are kept.
+        suffixes: the last characters of each one's membership id. Only the last `_MAX_MUTED` entries are kept.
         """
-        return self._build_cookie(self._unread, ".".join(ends[-_MAX_MUTED:]), _YEAR_SECONDS)
+        return self._build_cookie(self._muted_cookie, ".".join(suffixes[-_MAX_MUTED:]), _YEAR_SECONDS)
 
     def get_households(self, browser: BrowserRequest) -> str:
         """Return the cookie that says which members pay as one household, such as `a1.b2-c3.d4` for two couples.
@@ -336,14 +352,14 @@ class Hall:
         `node.features.money.debts_queries.parse_households` reads the format. Neither the accounts nor the web server
         store households.
         """
-        return self._read_cookie(browser, self._homes)
+        return self._read_cookie(browser, self._households_cookie)
 
-    def build_households_cookie(self, homes: str) -> Cookie:
+    def build_households_cookie(self, households: str) -> Cookie:
         """Return the cookie that stores which members pay as one household.
 
-        homes: the households, as `get_households` returns them.
+        households: the households, as `get_households` returns them.
         """
-        return self._build_cookie(self._homes, homes, _YEAR_SECONDS)
+        return self._build_cookie(self._households_cookie, households, _YEAR_SECONDS)
 
     async def check_proof(self, check: Callable[[], bool]) -> None:
         """Verify a visitor's signature by calling `check`. Raises `AccessDenied` if that returns false.
@@ -356,31 +372,31 @@ class Hall:
 
     def find_browser_invitation(self, browser: BrowserRequest) -> InvitationCode | None:
         """Return the invitation whose code this browser has entered, or None."""
-        return self.find_invitation(browser.cookies.get(self._letter, ""))
+        return self.find_invitation(browser.cookies.get(self._invitation_cookie, ""))
 
     def find_invitation(self, digits: str) -> InvitationCode | None:
         """Look up the numeric code that someone typed to join a council, and return the invitation that it stands for.
 
         None if the code is unknown or has expired, or if the invitation was withdrawn.
         """
-        letter = self.invitation_codes.find(digits)
-        council = None if letter is None else self.service.councils.get(letter.council)
-        if letter is None or council is None:
+        code = self.invitation_codes.find(digits)
+        council = None if code is None else self.service.councils.get(code.council)
+        if code is None or council is None:
             return None
-        invitation = council.pending().invitations.get(letter.invitation)
-        return None if invitation is not None and invitation.withdrawn else letter
+        invitation = council.pending().invitations.get(code.invitation)
+        return None if invitation is not None and invitation.withdrawn else code
 
-    def check_uses_left(self, letter: InvitationCode) -> str | None:
+    def check_uses_left(self, code: InvitationCode) -> str | None:
         """Return None if an invitation can be used again, and otherwise an error code such as "ticket-used".
 
         Pending requests to join count as uses, since a new request could take their place.
         """
-        if letter.membership:
+        if code.membership:
             return None
-        pending = self.service.councils[letter.council].pending()
-        invitation = pending.invitations.get(letter.invitation)
-        asked = sum(one == letter.invitation for one, _, _ in pending.requests.values())
-        if invitation is None or invitation.used + asked < invitation.uses:
+        pending = self.service.councils[code.council].pending()
+        invitation = pending.invitations.get(code.invitation)
+        requested = sum(invitation_id == code.invitation for invitation_id, _, _ in pending.requests.values())
+        if invitation is None or invitation.used + requested < invitation.uses:
             return None
         return "ticket-used" if invitation.uses == 1 else "ticket-crowded"
 
@@ -415,14 +431,14 @@ class Hall:
 
     def build_session_cookie(self, cookie: str) -> Cookie:
         """Return the session cookie with the value `cookie`. An empty value deletes it from the browser."""
-        return self._build_cookie(self._session, cookie, None if cookie else 0)
+        return self._build_cookie(self._session_cookie, cookie, None if cookie else 0)
 
     def build_invitation_cookie(self, digits: str, seconds: int) -> Cookie:
         """Return the cookie that stores an invitation code (`digits`) for a number of seconds.
 
         When the page is added to the home screen, an iPhone copies cookies, but not the stored keys.
         """
-        return self._build_cookie(self._letter, digits, seconds)
+        return self._build_cookie(self._invitation_cookie, digits, seconds)
 
     def _read_cookie(self, browser: BrowserRequest, name: str) -> str:
         """Return the value of the request's cookie `name`, or an empty string if there is none.
@@ -454,8 +470,8 @@ def _is_seat(council: Council, me: Membership) -> bool:
 class Visit:
     """A request by a signed-in member to the pages of a council.
 
-    me: her membership.
-    device: the key of her browser.
+    me: the member's membership id.
+    device: the public key of the member's browser.
     """
 
     hall: Hall
@@ -471,9 +487,9 @@ class Visit:
 
     @cached_property
     def person(self) -> bytes:
-        """The reader's personal public key, which is derived from her 24 recovery words.
+        """The reader's personal public key, which is derived from their 24 recovery words.
 
-        If she represents another council here, it is her own key, and not that council's.
+        For a delegate who represents another council here, it is the delegate's own key, and not that council's.
         """
         member, seat = self.council.head.members[self.me], self.council.head.seats.get(self.me)
         mandate = None if seat is None else seat.mandates.get(self.council.id)
@@ -486,8 +502,8 @@ class Visit:
         In a parent council these are the member councils, which can owe each other money, and whose delegates confirm
         for them.
         """
-        found = [self.names.person(one) for one in self.council.head.members]
-        return sorted(found, key=lambda one: one.name.casefold())
+        people = [self.names.person(membership) for membership in self.council.head.members]
+        return sorted(people, key=lambda person: person.name.casefold())
 
     @property
     def is_for_download(self) -> bool:
@@ -501,7 +517,7 @@ class Visit:
         On the first evening, no one is asked to write down recovery words or to change the home screen.
         """
         since = self.council.branch.links[self.council.head.members[self.me].since].operation
-        return self.hall.local.clock() - self.council.time_of(since) < _FIRST_EVENING_MS
+        return self.hall.local.clock() - self.council.time_of(since) < _NEWCOMER_MS
 
     def get_actions(self, id: str, who: bytes | None = None) -> MemberActions:
         """Return the actions that the reader can take or undo on an open item. They determine the buttons of its page.
@@ -536,13 +552,13 @@ class Visit:
         envelope = self.service.find_envelope(self.council.id, id)
         kind = None if envelope is None else envelope.operation.kind
         if kind == "ballot.cast" and envelope is not None:
-            voted = envelope.operation.body.get("ballot")  # of any type if the vote has no effect
-            id = voted if isinstance(voted, bytes) and voted in ballots else id
+            ballot_id = envelope.operation.body.get("ballot")  # In a vote without effect, this can have any type.
+            id = ballot_id if isinstance(ballot_id, bytes) and ballot_id in ballots else id
         if id in ballots or id in talk.proposals:
             return f"{self.path}/{'b' if id in ballots else 'p'}/{format_operation_id(id)}"
-        there = features.find_in_features(self.service.faults, "pages", "find_page_path", self.council, id)
-        if there is not None:
-            return f"{self.path}/{there}"
+        feature_path = features.find_in_features(self.service.faults, "pages", "find_page_path", self.council, id)
+        if feature_path is not None:
+            return f"{self.path}/{feature_path}"
         if self.council.book.entry(id) is not None:
             return f"{self.path}/w/{format_operation_id(id)}"
         has_page = kind in _MOTION_KINDS and id not in self.council.without_effect

@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 __all__ = ["GatewayAccess", "load_certificate", "serve_hall_pages"]
 
 log: Final = logging.getLogger("folkmoot.hall")
-_CHECK_SECONDS: Final = 600.0  # seconds
+_CHECK_SECONDS: Final = 600.0
 _HTTP: Final = 80
 _HTTPS: Final = 443
 _MAX_CONNECTIONS: Final = 256
@@ -86,16 +86,16 @@ class GatewayAccess(Protocol):
         """
 
 
-async def _reload_renewed_certificate(secured: "ssl.SSLContext", folder: Path) -> None:
+async def _reload_renewed_certificate(context: "ssl.SSLContext", folder: Path) -> None:
     """Load the certificate in `folder` again each time it is renewed, while the node runs.
 
-    secured: the TLS context that uses it.
+    context: the TLS context that uses it.
     """
-    seen = find_certificate_times(folder)
+    mtimes = find_certificate_times(folder)
     while True:
         await trio.sleep(_CHECK_SECONDS)
-        if seen != (seen := find_certificate_times(folder)):
-            apply_certificate(secured, folder)
+        if mtimes != (mtimes := find_certificate_times(folder)):
+            apply_certificate(context, folder)
             log.info("The hall has a new certificate.")
 
 
@@ -106,8 +106,8 @@ def _find_usable_certificate(folder: Path) -> "ssl.SSLContext | None":
     """
     try:
         return load_certificate(folder)
-    except Refused as damaged:
-        log.warning("%s", damaged.message)
+    except Refused as error:
+        log.warning("%s", error.message)
         return None
 
 
@@ -118,12 +118,12 @@ def _open_local_sockets(open_sockets: Callable[[], list[socket.socket]], links: 
     """
     try:
         return open_sockets()
-    except Refused as taken:
-        if taken.rule != "hall-taken":
+    except Refused as error:
+        if error.rule != "hall-taken":
             raise
-        if links.why != taken.message:
-            log.error("%s", taken.message)
-            links.why = taken.message
+        if links.why != error.message:
+            log.error("%s", error.message)
+            links.why = error.message
         return []
 
 
@@ -134,8 +134,8 @@ def _open_http_socket() -> socket.socket | None:
     """
     try:
         return open_listener(_HTTP, "hall_port", "0.0.0.0")
-    except Refused as taken:
-        log.info("People who open the hall with http:// are not redirected to https: %s", taken.message)
+    except Refused as error:
+        log.info("People who open the hall with http:// are not redirected to https: %s", error.message)
         return None
 
 
@@ -164,62 +164,63 @@ async def serve_hall_pages(
     """
     faults = local.arrival_counts.faults
     sockets = _open_local_sockets(open_sockets, links)
-    own = HallAddress.for_localhost(sockets[0].getsockname()[1] if sockets else local_port)
-    named = HallAddress.from_config(local.config, own)
-    crowd = ConnectionLimits(
-        _MAX_CONNECTIONS, _MAX_CONNECTIONS, _MEMBER_CONNECTIONS, _SPARE_CONNECTIONS
-    )  # all visitors come from this computer, or through a local program that has its own limits
+    local_address = HallAddress.for_localhost(sockets[0].getsockname()[1] if sockets else local_port)
+    public_address = HallAddress.from_config(local.config, local_address)
+    # All these visitors come from this computer, or through a local proxy that has its own limits.
+    limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_CONNECTIONS, _MEMBER_CONNECTIONS, _SPARE_CONNECTIONS)
 
     halls: dict[HallAddress, Hall] = {}
     visited = trio.Event()
 
-    def hall(place: HallAddress) -> "Hall":
-        if place not in halls:
-            # Most nodes have no visitors for days, so the modules of the pages are imported for the first one.
+    def get_hall(address: HallAddress) -> "Hall":
+        if address not in halls:
+            # Most nodes have no visitors for days, so the modules of the pages are imported at the first request.
             with paused_gc():
                 from node.web.visits import Hall
 
-                has = next((one.storage for one in halls.values()), None)
-                halls[place] = Hall(local, place, links, named, has)
+                storage = next((other.storage for other in halls.values()), None)
+                halls[address] = Hall(local, address, links, public_address, storage)
                 visited.set()
-        return halls[place]
+        return halls[address]
 
     @cache
-    def application(place: HallAddress) -> Application:
+    def get_application(address: HallAddress) -> Application:
         with paused_gc():
             from node.web.app import build_application
 
-            return build_application(hall(place))
+            return build_application(get_hall(address))
 
-    async def at_home(scope: Scope, receive: Receive, send: Send) -> None:
-        # Another program on this computer may have the certificate, and forward requests for the hall's name.
+    async def handle_local(scope: Scope, receive: Receive, send: Send) -> None:
+        # A reverse proxy on this computer may hold the certificate and forward requests for the public host name.
         hosts = [value.decode("latin-1").lower() for name, value in scope.get("headers", ()) if name == b"host"]
-        await application(named if hosts == [named.host] else own)(scope, receive, send)
+        await get_application(public_address if hosts == [public_address.host] else local_address)(scope, receive, send)
 
-    async def arrive(place: HallAddress, scope: Scope, receive: Receive, send: Send) -> None:
-        await application(place)(scope, receive, send)
+    async def handle_request(address: HallAddress, scope: Scope, receive: Receive, send: Send) -> None:
+        await get_application(address)(scope, receive, send)
 
-    first, certificates = named, CertificateSelector(tls_context)
-    lent: dict[str, HallAddress] = {}
-    opened = listener is not None
+    initial_address, certificates = public_address, CertificateSelector(tls_context)
+    gateway_addresses: dict[str, HallAddress] = {}
+    is_listening = listener is not None
 
-    async def by_name(scope: Scope, receive: Receive, send: Send) -> None:
+    async def route_by_host(scope: Scope, receive: Receive, send: Send) -> None:
         """Route a direct connection to the pages for its `Host` header.
 
         In the local network, phones also connect directly under the host names that gateways lend.
         """
         hosts = [value.decode("latin-1").lower() for name, value in scope.get("headers", ()) if name == b"host"]
-        await arrive(lent.get("".join(hosts), first if listener else named), scope, receive, send)
+        await handle_request(
+            gateway_addresses.get("".join(hosts), initial_address if listener else public_address), scope, receive, send
+        )
 
-    def unprotected(request: bytes) -> bytes:
+    def build_notice(request: bytes) -> bytes:
         from node.web.server.https_redirect import build_https_notice
 
-        return build_https_notice(named.origin, request)
+        return build_https_notice(public_address.origin, request)
 
-    def sent_on(request: bytes) -> bytes:
+    def build_redirect(request: bytes) -> bytes:
         from node.web.server.https_redirect import build_https_redirect
 
-        return build_https_redirect(named.origin, request)
+        return build_https_redirect(public_address.origin, request)
 
     async def serve_gateway_names(gateways: GatewayAccess) -> None:
         """Serve phones at each host name that a gateway (a public relay server) has assigned to this computer.
@@ -227,27 +228,29 @@ async def serve_hall_pages(
         Listeners are started and stopped as the names change. The last name is the current one, and pages at former
         names link to it.
         """
-        nonlocal named
-        before, open_sockets = (named, links.outside), dict[str, trio.CancelScope]()
-        async with trio.open_nursery() as gates:
-            ward = IsolatedNursery(gates, "hall", faults)
+        nonlocal public_address
+        original, scopes = (public_address, links.outside), dict[str, trio.CancelScope]()
+        async with trio.open_nursery() as gateway_nursery:
+            isolated = IsolatedNursery(gateway_nursery, "hall", faults)
             while True:
                 changed, names = gateways.changed, gateways.certificate_folders
-                for name in open_sockets.keys() - names.keys():
-                    open_sockets.pop(name).cancel()
-                for name in names.keys() - open_sockets.keys():
-                    open_sockets[name] = trio.CancelScope()
-                    ward.keep_running(serve_gateway_name, gateways, name, within=open_sockets[name])
-                places = list(dict.fromkeys([*([before[0]] if before[0] != own else []), *map(HallAddress, names)]))
-                lent.clear()
-                lent.update({place.host: place for place in map(HallAddress, names)})
+                for name in scopes.keys() - names.keys():
+                    scopes.pop(name).cancel()
+                for name in names.keys() - scopes.keys():
+                    scopes[name] = trio.CancelScope()
+                    isolated.keep_running(serve_gateway_name, gateways, name, within=scopes[name])
+                addresses = list(
+                    dict.fromkeys([*([original[0]] if original[0] != local_address else []), *map(HallAddress, names)])
+                )
+                gateway_addresses.clear()
+                gateway_addresses.update({address.host: address for address in map(HallAddress, names)})
                 if names:
-                    named, links.outside = places[-1], places[-1].origin
-                elif named != before[0]:
-                    named, links.outside = before[0], before[1] or links.origin
-                links.former_url = places[0].origin if names and len(places) > 1 else ""
-                for one in halls.values():
-                    one.public_address = named
+                    public_address, links.outside = addresses[-1], addresses[-1].origin
+                elif public_address != original[0]:
+                    public_address, links.outside = original[0], original[1] or links.origin
+                links.former_url = addresses[0].origin if names and len(addresses) > 1 else ""
+                for open_hall in halls.values():
+                    open_hall.public_address = public_address
                 await changed.wait()
 
     async def serve_gateway_name(gateways: GatewayAccess, name: str) -> None:
@@ -255,8 +258,8 @@ async def serve_hall_pages(
 
         Phones connect through the gateway, or directly in the local network.
         """
-        nonlocal opened
-        context, crowd = (
+        nonlocal is_listening
+        context, limits = (
             None,
             ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_CLIENT_TOKEN, _MEMBER_CONNECTIONS, _SPARE_CONNECTIONS),
         )
@@ -265,42 +268,42 @@ async def serve_hall_pages(
             if context is None:
                 await changed.wait()
         with certificates.use_certificate(name, context):
-            if not opened:
-                opened = True
+            if not is_listening:
+                is_listening = True
                 IsolatedNursery(nursery, "hall", faults).keep_running(indoors, name)
-            async with trio.open_nursery() as gate:
-                app = partial(arrive, HallAddress(name))
-                IsolatedNursery(gate, "hall", faults).keep_running(fresh, gateways, name, context)
-                await serve_http(app, gateways.open_listener(name), faults, certificate=context, limits=crowd)
+            async with trio.open_nursery() as name_nursery:
+                app = partial(handle_request, HallAddress(name))
+                IsolatedNursery(name_nursery, "hall", faults).keep_running(fresh, gateways, name, context)
+                await serve_http(app, gateways.open_listener(name), faults, certificate=context, limits=limits)
 
-    async def answer_phones(entry: socket.socket) -> None:
+    async def serve_direct(sock: socket.socket) -> None:
         """Answer phones that connect directly to this computer, and not through a gateway."""
         serve = partial(
             serve_http,
-            by_name,
+            route_by_host,
             faults=faults,
             certificate=certificates.default_context,
             limits=ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_ADDRESS, _MEMBER_CONNECTIONS, _SPARE_CONNECTIONS),
         )
-        await nursery.start(partial(serve, entry, unprotected=unprotected))
-        if ":" not in named.host and (plain := _open_http_socket()) is not None:
-            await nursery.start(partial(serve, plain, unprotected=sent_on))
+        await nursery.start(partial(serve, sock, unprotected=build_notice))
+        if ":" not in public_address.host and (http_socket := _open_http_socket()) is not None:
+            await nursery.start(partial(serve, http_socket, unprotected=build_redirect))
 
     async def indoors(name: str) -> None:
         """Listen for phones in the local network that connect directly, bypassing the gateway (a public relay server).
 
         They do so if the router resolves the host name `name` to this computer. Retry until the port can be opened.
         """
-        setting, entry = local.config.settings.hall_indoors, None
+        setting, sock = local.config.settings.hall_indoors, None
         port = int(name.partition(":")[2] or _HTTPS) if setting is UNSET else setting
-        while entry is None:
+        while sock is None:
             try:
-                entry = open_listener(port, "hall_indoors", "0.0.0.0")
-            except Refused as refused:
-                links.shut = refused.message
+                sock = open_listener(port, "hall_indoors", "0.0.0.0")
+            except Refused as error:
+                links.shut = error.message
                 await trio.sleep(_CHECK_SECONDS)
-        await answer_phones(entry)
-        links.indoors, links.shut = entry.getsockname()[1], ""
+        await serve_direct(sock)
+        links.indoors, links.shut = sock.getsockname()[1], ""
 
     async def fresh(gateways: GatewayAccess, name: str, context: "ssl.SSLContext") -> None:
         """Reload the certificate of a host name from a gateway into its TLS context, whenever it is renewed."""
@@ -311,10 +314,10 @@ async def serve_hall_pages(
 
     async with trio.open_nursery() as nursery:
 
-        async def answer(sockets: Iterable[socket.socket]) -> None:
-            for one in sockets:
-                await nursery.start(partial(serve_http, at_home, one, faults, limits=crowd))
-            links.origin, links.outside = own.origin, links.outside or own.origin
+        async def serve_local(sockets: Iterable[socket.socket]) -> None:
+            for sock in sockets:
+                await nursery.start(partial(serve_http, handle_local, sock, faults, limits=limits))
+            links.origin, links.outside = local_address.origin, links.outside or local_address.origin
 
         async def notify_phones() -> None:
             """Keep sending push messages that tell members on their phones when they are asked to answer something.
@@ -325,7 +328,7 @@ async def serve_hall_pages(
                 await visited.wait()
             from node.web.notifications.push_messages import keep_sending_push_messages
 
-            await keep_sending_push_messages(hall(own))
+            await keep_sending_push_messages(get_hall(local_address))
 
         async def post_to_chats() -> None:
             """Keep announcing open votes and results in the councils' group chats.
@@ -336,8 +339,8 @@ async def serve_hall_pages(
                 await visited.wait()
             from node.web.notifications.chat_messages import keep_posting, list_unreachable_chats
 
-            links.unreachable_chats = partial(list_unreachable_chats, hall(own))
-            await keep_posting(hall(own))
+            links.unreachable_chats = partial(list_unreachable_chats, get_hall(local_address))
+            await keep_posting(get_hall(local_address))
 
         async def warm_caches() -> None:
             """Keep computing the data that pages cache, such as the search index, before a request needs it.
@@ -348,14 +351,14 @@ async def serve_hall_pages(
                 await visited.wait()
             from node.web.server.cache_warmup import keep_caches_warm
 
-            await keep_caches_warm(local.service, hall(own).search_index)
+            await keep_caches_warm(local.service, get_hall(local_address).search_index)
 
         async def regain_local_port() -> None:
             """Wait until another program has released the port for `localhost`, and then serve the pages there."""
             while True:
                 await trio.sleep(_PORT_RETRY_SECONDS)
                 if sockets := _open_local_sockets(open_sockets, links):
-                    return await answer(sockets)
+                    return await serve_local(sockets)
 
         IsolatedNursery(nursery, "hall", faults).keep_running(warm_caches)
         if listener is not None:
@@ -363,21 +366,21 @@ async def serve_hall_pages(
             IsolatedNursery(nursery, "hall", faults).keep_running(
                 _reload_renewed_certificate, tls_context, local.config.hall_path
             )
-            await answer_phones(listener)
-            links.outside, links.indoors = named.origin, listener.getsockname()[1]
-        for one in list_default_sockets(own):
-            await nursery.start(partial(serve_http, build_redirect_app(own), one, faults, limits=crowd))
+            await serve_direct(listener)
+            links.outside, links.indoors = public_address.origin, listener.getsockname()[1]
+        for sock in list_default_sockets(local_address):
+            await nursery.start(partial(serve_http, build_redirect_app(local_address), sock, faults, limits=limits))
         if sockets:
-            await answer(sockets)
+            await serve_local(sockets)
         else:
             IsolatedNursery(nursery, "hall", faults).keep_running(regain_local_port)
         if gateways is not None:
             IsolatedNursery(nursery, "hall", faults).keep_running(serve_gateway_names, gateways)
-        if local.config.settings.mail_server and (server := hall(own).mail_server) is not None:
+        if local.config.settings.mail_server and (server := get_hall(local_address).mail_server) is not None:
             from node.web.notifications.email_digests import keep_sending_digests
 
             links.unsent = lambda: server.error
-            IsolatedNursery(nursery, "hall", faults).keep_running(keep_sending_digests, hall(own), server)
+            IsolatedNursery(nursery, "hall", faults).keep_running(keep_sending_digests, get_hall(local_address), server)
         IsolatedNursery(nursery, "hall", faults).keep_running(notify_phones)
         IsolatedNursery(nursery, "hall", faults).keep_running(post_to_chats)
         task_status.started()

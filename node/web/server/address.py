@@ -34,12 +34,12 @@ class HallAddress:
         return f"{'https' if self.secure else 'http'}://{self.host}"
 
     @classmethod
-    def from_config(cls, config: Config, own: "HallAddress") -> "HallAddress":
+    def from_config(cls, config: Config, local_address: "HallAddress") -> "HallAddress":
         """Return the address at which phones find the pages.
 
-        It is the name in the settings. If they have none, it is `own`, the address that works only on this computer.
+        This is the host name in the settings or, without one, `local_address`, which only works on this computer.
         """
-        return cls(config.settings.hall.lower()) if config.settings.hall else own
+        return cls(config.settings.hall.lower()) if config.settings.hall else local_address
 
     @classmethod
     def for_localhost(cls, port: int) -> "HallAddress":
@@ -62,10 +62,10 @@ def apply_certificate(context: ssl.SSLContext, folder: Path) -> None:
     chain, key = folder / _CERTIFICATE_FILE, folder / _KEY_FILE
     try:
         context.load_cert_chain(chain, key)
-    except (OSError, ssl.SSLError) as fault:
+    except (OSError, ssl.SSLError) as error:
         raise Refused(
-            "certificate", f"{chain} and {key} are not a certificate with its key ({fault}). Install them again."
-        ) from fault
+            "certificate", f"{chain} and {key} are not a certificate with its key ({error}). Install them again."
+        ) from error
 
 
 def find_certificate_times(folder: Path) -> tuple[int, int] | None:

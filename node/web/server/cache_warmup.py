@@ -32,12 +32,12 @@ async def keep_caches_warm(service: CouncilService, index: SearchIndex) -> None:
 
     index: the search index of the councils, which is kept up to date too.
     """
-    read = set[bytes]()
+    warmed = set[bytes]()
     while True:
         changed = service.changed
         for council in list(service.councils.values()):
-            if council.id not in read:
-                read.add(council.id)
+            if council.id not in warmed:
+                warmed.add(council.id)
                 for _ in warm_first_page(service, council):
                     await trio.sleep(_STEP_PAUSE_SECONDS)
             for _ in refresh_caches(service, council, index):

@@ -10,31 +10,31 @@ from node.systemd_notify import HALL_PORT, list_inherited_sockets
 from node.web.server.address import HallAddress
 
 
-def list_default_sockets(own: HallAddress) -> list[socket.socket]:
+def list_default_sockets(address: HallAddress) -> list[socket.socket]:
     """Return the sockets that systemd passed in for the default port of the web pages.
 
     Empty if the pages use that port, so that no redirect is needed.
 
-    own: the address at which the pages are served.
+    address: the address at which the pages are served.
     """
-    return [] if own == HallAddress.for_localhost(HALL_PORT) else list_inherited_sockets(HALL_PORT)
+    return [] if address == HallAddress.for_localhost(HALL_PORT) else list_inherited_sockets(HALL_PORT)
 
 
-def build_redirect_app(own: HallAddress) -> Application:
-    """Return an ASGI app for the default port that redirects each request to the same path at the address `own`.
+def build_redirect_app(address: HallAddress) -> Application:
+    """Return an ASGI app for the default port that redirects each request to the same path at `address`.
 
-    own: the address at which this node is configured to serve its web pages.
+    address: the address at which this node is configured to serve its web pages.
     """
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
             return
-        to = own.origin.encode() + scope["raw_path"]
+        location = address.origin.encode() + scope["raw_path"]
         await send(
             {
                 "type": "http.response.start",
                 "status": 307,
-                "headers": [(b"location", to), (b"cache-control", b"no-store")],
+                "headers": [(b"location", location), (b"cache-control", b"no-store")],
             }
         )
         await send({"type": "http.response.body", "body": b"", "more_body": False})

@@ -20,9 +20,9 @@ def build_https_redirect(origin: str, request: bytes) -> bytes:
 
     origin: the https origin of the pages.
     """
-    asked = _REQUEST_LINE.match(request)
-    place = asked[1].decode("ascii") if asked else "/"
-    return _build_response(origin, request, "308 Permanent Redirect", f"location: {origin}{place}\r\n")
+    match = _REQUEST_LINE.match(request)
+    path = match[1].decode("ascii") if match else "/"
+    return _build_response(origin, request, "308 Permanent Redirect", f"location: {origin}{path}\r\n")
 
 
 def build_https_notice(origin: str, request: bytes) -> bytes:
@@ -34,19 +34,21 @@ def build_https_notice(origin: str, request: bytes) -> bytes:
     return _build_response(origin, request, "403 Forbidden")
 
 
-def _build_response(origin: str, request: bytes, status: str, more: str = "") -> bytes:
-    asked = next((line for line in request.splitlines() if line.lower().startswith(_LANGUAGE_HEADER)), _LANGUAGE_HEADER)
-    language = load_language(parse_accept_language(asked[len(_LANGUAGE_HEADER) :].decode("latin-1")))
-    why = language.gettext(
+def _build_response(origin: str, request: bytes, status: str, extra_headers: str = "") -> bytes:
+    header = next(
+        (line for line in request.splitlines() if line.lower().startswith(_LANGUAGE_HEADER)), _LANGUAGE_HEADER
+    )
+    language = load_language(parse_accept_language(header[len(_LANGUAGE_HEADER) :].decode("latin-1")))
+    explanation = language.gettext(
         "This page needs a secure connection (https). Without one, anyone on the same network could change it on its way to you, and vote in your name. Open this address instead:"
     )
     page = (
         f'<!doctype html><html lang="{language.code}" dir="{language.direction}"><meta charset="utf-8">'
         f'<meta name="viewport" content="width=device-width"><title>{escape(origin)}</title>'
-        f'<p>{escape(why)} <a href="{escape(origin)}/">{escape(origin)}</a></p></html>\n'
+        f'<p>{escape(explanation)} <a href="{escape(origin)}/">{escape(origin)}</a></p></html>\n'
     ).encode()
     head = (
-        f"HTTP/1.1 {status}\r\n{more}content-type: text/html; charset=utf-8\r\ncache-control: no-store\r\n"
+        f"HTTP/1.1 {status}\r\n{extra_headers}content-type: text/html; charset=utf-8\r\ncache-control: no-store\r\n"
         "content-security-policy: default-src 'none'\r\nx-content-type-options: nosniff\r\n"
         f"content-length: {len(page)}\r\nconnection: close\r\n\r\n"
     )

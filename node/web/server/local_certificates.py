@@ -15,27 +15,27 @@ class CertificateSelector:
     own: the certificate for the group's own host name, as opposed to the names that a gateway lends.
     """
 
-    def __init__(self, own: ssl.SSLContext | None) -> None:
-        self.default_context = own or ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    def __init__(self, own_context: ssl.SSLContext | None) -> None:
+        self.default_context = own_context or ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         """The TLS context for the port to which the phones connect."""
-        self._of: dict[str, ssl.SSLContext] = {}
-        others = None if own else ssl.ALERT_DESCRIPTION_UNRECOGNIZED_NAME
+        self._contexts: dict[str, ssl.SSLContext] = {}
+        unknown_name_alert = None if own_context else ssl.ALERT_DESCRIPTION_UNRECOGNIZED_NAME
 
-        def choose(phone: ssl.SSLObject, name: str | None, _: ssl.SSLContext) -> int | None:
-            chosen = self._of.get((name or "").lower())
-            if chosen is None:
-                return others
-            phone.context = chosen
+        def select_context(connection: ssl.SSLObject, name: str | None, _: ssl.SSLContext) -> int | None:
+            context = self._contexts.get((name or "").lower())
+            if context is None:
+                return unknown_name_alert
+            connection.context = context
             return None
 
-        self.default_context.sni_callback = choose
+        self.default_context.sni_callback = select_context
 
     @contextmanager
     def use_certificate(self, name: str, context: ssl.SSLContext) -> Iterator[None]:
         """Context manager: serve the host `name` with the certificate in `context`. A port in `name` is ignored."""
         host = name.partition(":")[0]
-        self._of[host] = context
+        self._contexts[host] = context
         try:
             yield
         finally:
-            del self._of[host]
+            del self._contexts[host]

@@ -35,17 +35,17 @@ class RequestGuard:
 
     It also adds the security headers to the responses.
 
-    place: the address of this web server, which those headers have to match.
+    address: the address of this web server, which those headers have to match.
     """
 
-    def __init__(self, app: Application, place: HallAddress) -> None:
+    def __init__(self, app: Application, address: HallAddress) -> None:
         self._app = app
-        self._place = place
+        self._address = address
         self._headers = {
             **_SECURITY_HEADERS,
-            b"content-security-policy": CONTENT_SECURITY_POLICY.format(origin=place.origin).encode(),
+            b"content-security-policy": CONTENT_SECURITY_POLICY.format(origin=address.origin).encode(),
         }
-        if place.secure:
+        if address.secure:
             self._headers[b"strict-transport-security"] = b"max-age=31536000"
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
@@ -54,73 +54,76 @@ class RequestGuard:
         A wrong `Host` gets status 421. A request other than GET or HEAD gets 403 unless its `Origin` is this server,
         and one whose body stalls gets 408. WebSockets are closed. Every HTTP response gets the security headers.
         """
-        begun = False
+        has_responded = False
 
-        async def guarded(message: Any) -> None:
-            nonlocal begun
-            begun = True
+        async def send_with_headers(message: Any) -> None:
+            nonlocal has_responded
+            has_responded = True
             if message["type"] == "http.response.start":
-                given = {name.lower() for name, _ in message["headers"]}
-                own = [(name, value) for name, value in self._headers.items() if name not in given]
-                message = {**message, "headers": [*message["headers"], *own]}
+                present = {name.lower() for name, _ in message["headers"]}
+                added = [(name, value) for name, value in self._headers.items() if name not in present]
+                message = {**message, "headers": [*message["headers"], *added]}
             await send(message)
 
         if scope["type"] == "websocket":
-            return await send({"type": "websocket.close"})  # there are none, and the checks below do not cover them
+            # The pages use no WebSockets, and the checks below do not cover them.
+            return await send({"type": "websocket.close"})
         if scope["type"] != "http":
             return await self._app(scope, receive, send)
-        if (refused := self._find_refusal(scope)) is not None:
-            return await _send_response(guarded, *refused)
-        with trio.CancelScope() as reading:
-            await self._app(scope, _limit_receive_time(receive, reading), guarded)
-        if reading.cancelled_caught and not begun:
-            slow = {"rule": "slow", "message": describe_refusal("slow", _get_language(scope))}
-            await _send_response(guarded, 408, msgspec.json.encode(slow), b"application/json")
+        if (refusal := self._find_refusal(scope)) is not None:
+            return await _send_response(send_with_headers, *refusal)
+        with trio.CancelScope() as cancel_scope:
+            await self._app(scope, _limit_receive_time(receive, cancel_scope), send_with_headers)
+        if cancel_scope.cancelled_caught and not has_responded:
+            error = {"rule": "slow", "message": describe_refusal("slow", _get_language(scope))}
+            await _send_response(send_with_headers, 408, msgspec.json.encode(error), b"application/json")
         return None
 
     def _find_refusal(self, scope: Scope) -> tuple[int, bytes] | None:
         hosts = [value for name, value in scope["headers"] if name == b"host"]
-        if [host.decode("latin-1").lower() for host in hosts] != [self._place.host]:
-            # Otherwise any page could direct its own domain name to this hall, and read the responses.
-            elsewhere = gettext_noop("This hall has a different address. Open %(address)s")
-            return 421, _get_language(scope).gettext(elsewhere, address=self._place.origin).encode()
+        if [host.decode("latin-1").lower() for host in hosts] != [self._address.host]:
+            # Otherwise any site could point its domain name at this server and read the responses (DNS rebinding).
+            message = gettext_noop("This hall has a different address. Open %(address)s")
+            return 421, _get_language(scope).gettext(message, address=self._address.origin).encode()
         origins = [value for name, value in scope["headers"] if name == b"origin"]
-        if scope["method"] not in _SAFE_METHODS and origins != [self._place.origin.encode()]:
+        if scope["method"] not in _SAFE_METHODS and origins != [self._address.origin.encode()]:
             return 403, b"This hall takes only what its own pages send."
         return None
 
 
-def _limit_receive_time(receive: Receive, reading: trio.CancelScope) -> Receive:
-    """Return a version of `receive` that cancels `reading` if the rest of a request does not arrive in time."""
-    whole = False
+def _limit_receive_time(receive: Receive, cancel_scope: trio.CancelScope) -> Receive:
+    """Return a version of `receive` that cancels `cancel_scope` if the rest of a request does not arrive in time."""
+    is_complete = False
 
-    async def next_part() -> Any:
-        nonlocal whole
-        if whole:
-            return await receive()  # waits until the browser disconnects, which may take hours
-        with trio.move_on_after(_RECEIVE_SECONDS) as waiting:
+    async def receive_with_timeout() -> Any:
+        nonlocal is_complete
+        if is_complete:
+            return await receive()  # This waits until the browser disconnects, which may take hours.
+        with trio.move_on_after(_RECEIVE_SECONDS) as timeout:
             message = await receive()
-        if waiting.cancelled_caught:
-            reading.cancel()
+        if timeout.cancelled_caught:
+            cancel_scope.cancel()
             await trio.lowlevel.checkpoint()
-        whole = not message.get("more_body", False)
+        is_complete = not message.get("more_body", False)
         return message
 
-    return next_part
+    return receive_with_timeout
 
 
 def _get_language(scope: Scope) -> Language:
-    asked = next((value for name, value in scope["headers"] if name == b"accept-language"), b"")
-    return load_language(parse_accept_language(asked.decode("latin-1")))
+    header = next((value for name, value in scope["headers"] if name == b"accept-language"), b"")
+    return load_language(parse_accept_language(header.decode("latin-1")))
 
 
 async def send_too_busy(scope: Scope, send: Send) -> None:
     """Send status 503 with a request to try again in a minute, to a client that exceeds the limit on connections."""
-    words = gettext_noop("Too many people are using the hall right now. Try again in a minute.")
-    await _send_response(send, 503, _get_language(scope).gettext(words).encode())
+    message = gettext_noop("Too many people are using the hall right now. Try again in a minute.")
+    await _send_response(send, 503, _get_language(scope).gettext(message).encode())
 
 
-async def _send_response(send: Send, status: int, body: bytes, sort: bytes = b"text/plain; charset=utf-8") -> None:
-    headers = [(b"content-type", sort), (b"content-length", b"%d" % len(body))]
+async def _send_response(
+    send: Send, status: int, body: bytes, content_type: bytes = b"text/plain; charset=utf-8"
+) -> None:
+    headers = [(b"content-type", content_type), (b"content-length", b"%d" % len(body))]
     await send({"type": "http.response.start", "status": status, "headers": headers})
     await send({"type": "http.response.body", "body": body, "more_body": False})

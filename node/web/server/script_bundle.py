@@ -23,30 +23,30 @@ def bundle_script(name: str, scripts: Mapping[str, str]) -> str:
     """
     order: list[str] = []
     _add_with_imports(name, scripts, order)
-    parts = [_wrap_script(one, _bind_imports(scripts[one], order)) for one in order[:-1]]
+    parts = [_wrap_script(module, _bind_imports(scripts[module], order)) for module in order[:-1]]
     return "\n".join([*parts, _bind_imports(scripts[name], order)])
 
 
 def _add_with_imports(name: str, scripts: Mapping[str, str], order: list[str]) -> None:
     """Append a script to `order`, after all scripts that it imports."""
-    for used in [used for _, used in _IMPORT.findall(scripts[name])] + _EXPORT_ALL.findall(scripts[name]):
-        if used not in order:
-            _add_with_imports(used, scripts, order)
+    for imported in [imported for _, imported in _IMPORT.findall(scripts[name])] + _EXPORT_ALL.findall(scripts[name]):
+        if imported not in order:
+            _add_with_imports(imported, scripts, order)
     order.append(name)
 
 
-def _bind_imports(text: str, order: Sequence[str]) -> str:
+def _bind_imports(source: str, order: Sequence[str]) -> str:
     """Return a script in which imports are replaced by references to the bundled modules (`order`) before it."""
-    text = _IMPORT.sub(
-        lambda found: f"const {found[1].replace(' as ', ': ')} = {_get_variable_name(found[2])};" if found[1] else "",
-        text,
+    source = _IMPORT.sub(
+        lambda match: f"const {match[1].replace(' as ', ': ')} = {_get_variable_name(match[2])};" if match[1] else "",
+        source,
     )
-    return _DYNAMIC_IMPORT.sub(lambda found: _get_variable_name(found[1]) if found[1] in order else found[0], text)
+    return _DYNAMIC_IMPORT.sub(lambda match: _get_variable_name(match[1]) if match[1] in order else match[0], source)
 
 
-def _wrap_script(name: str, text: str) -> str:
-    exports = [f"...{_get_variable_name(other)}" for other in _EXPORT_ALL.findall(text)] + _EXPORT.findall(text)
-    body = _EXPORT.sub("", _EXPORT_ALL.sub("", text))
+def _wrap_script(name: str, source: str) -> str:
+    exports = [f"...{_get_variable_name(other)}" for other in _EXPORT_ALL.findall(source)] + _EXPORT.findall(source)
+    body = _EXPORT.sub("", _EXPORT_ALL.sub("", source))
     return f"const {_get_variable_name(name)} = (() => {{\n{body}\nreturn {{ {', '.join(exports)} }};\n}})();"
 
 

@@ -15,12 +15,12 @@ _DIGEST_SIZE = sha256().digest_size
 class TemplateCache(BytecodeCache):
     """A Jinja bytecode cache for the templates in `folder`.
 
-    way: the source file that configures the Jinja environment. If it changes, all templates are compiled again.
+    config_file: the source file that configures the Jinja environment. If it changes, all templates are compiled again.
     """
 
-    def __init__(self, folder: Path, way: Path) -> None:
+    def __init__(self, folder: Path, config_file: Path) -> None:
         self._folder = folder / "__pycache__"
-        self._way = __version__.encode() + way.read_bytes()
+        self._fingerprint = __version__.encode() + config_file.read_bytes()
 
     def load_bytecode(self, bucket: Bucket) -> None:
         """Load a compiled template if it is intact and up to date.
@@ -28,9 +28,9 @@ class TemplateCache(BytecodeCache):
         It has to be made from the same text by the same version of the program.
         """
         with suppress(OSError):
-            found = self._get_path(bucket).read_bytes()
-            if found[:_DIGEST_SIZE] == self._hash_bytecode(found[_DIGEST_SIZE:]):
-                bucket.bytecode_from_string(found[_DIGEST_SIZE:])
+            cached = self._get_path(bucket).read_bytes()
+            if cached[:_DIGEST_SIZE] == self._hash_bytecode(cached[_DIGEST_SIZE:]):
+                bucket.bytecode_from_string(cached[_DIGEST_SIZE:])
 
     def dump_bytecode(self, bucket: Bucket) -> None:
         """Store a compiled template for the next start.
@@ -38,15 +38,15 @@ class TemplateCache(BytecodeCache):
         If the program was installed by another user, the web server may not be allowed to write there.
         """
         if not sys.dont_write_bytecode:
-            there, made = self._get_path(bucket), bucket.bytecode_to_string()
-            part = there.with_suffix(f".{getpid()}")
+            path, bytecode = self._get_path(bucket), bucket.bytecode_to_string()
+            temporary = path.with_suffix(f".{getpid()}")
             with suppress(OSError):
-                there.parent.mkdir(exist_ok=True)
-                part.write_bytes(self._hash_bytecode(made) + made)
-                part.replace(there)
+                path.parent.mkdir(exist_ok=True)
+                temporary.write_bytes(self._hash_bytecode(bytecode) + bytecode)
+                temporary.replace(path)
 
-    def _hash_bytecode(self, made: bytes) -> bytes:
-        return sha256(self._way + made).digest()
+    def _hash_bytecode(self, bytecode: bytes) -> bytes:
+        return sha256(self._fingerprint + bytecode).digest()
 
     def _get_path(self, bucket: Bucket) -> Path:
         return self._folder / f"{bucket.key}.jinja"
