@@ -709,46 +709,48 @@ class OldPaths(MetaPathFinder, Loader):
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return an import spec for a module that was moved, or whose contents were renamed. Return None for all
-        others, which Python then imports as usual.
+        """Return an import spec for a module that was moved, or whose contents were renamed.
+
+        Return None for all other modules, which Python then imports as usual.
 
         fullname: the name of the module to import.
         path, target: not used.
         """
         if not fullname.startswith(self._prefix):
             return None
-        inside = fullname.removeprefix(self._prefix)
-        if inside in MOVED:
+        relative = fullname.removeprefix(self._prefix)
+        if relative in MOVED:
             return ModuleSpec(fullname, self)
-        if inside in RENAMED:
+        if relative in RENAMED:
             spec = PathFinder.find_spec(fullname, path)
             assert spec is not None
             assert isinstance(spec.loader, SourceFileLoader)
-            spec.loader = _WithEarlierNames(fullname, spec.loader.path)
+            spec.loader = _AliasLoader(fullname, spec.loader.path)
             return spec
         return None
 
     def exec_module(self, module: ModuleType) -> None:
-        """Import the module from its new path, and put it into `sys.modules` in place of `module`, which Python has
-        created empty for the old path.
+        """Import a moved module from its new path, and register it in `sys.modules` under its old path.
+
+        module: the empty module that Python has created for the old path.
         """
-        old = module.__name__.removeprefix(self._prefix)
-        found = import_module(self._prefix + MOVED[old])
-        _add_earlier_names(found, old)
-        sys.modules[module.__name__] = found
+        old_path = module.__name__.removeprefix(self._prefix)
+        moved = import_module(self._prefix + MOVED[old_path])
+        _add_aliases(moved, old_path)
+        sys.modules[module.__name__] = moved
 
 
-class _WithEarlierNames(SourceFileLoader):
+class _AliasLoader(SourceFileLoader):
     """A loader for a module that never moved, but whose contents were renamed. It adds the former names as aliases."""
 
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
-        _add_earlier_names(module, module.__name__.partition(".")[2])
+        _add_aliases(module, module.__name__.partition(".")[2])
 
 
-def _add_earlier_names(module: ModuleType, path: str) -> None:
-    for before, now in RENAMED.get(path, {}).items():
-        setattr(module, before, getattr(module, now))
+def _add_aliases(module: ModuleType, path: str) -> None:
+    for old_name, new_name in RENAMED.get(path, {}).items():
+        setattr(module, old_name, getattr(module, new_name))
 
 
 def keep_old_paths(package: str) -> None:

@@ -25,8 +25,8 @@ __all__ = [
 ]
 
 MAX_DEPTH: Final = 16
-_LOWEST: Final = -(1 << 63)
-_HIGHEST: Final = (1 << 64) - 1
+_MIN_INT: Final = -(1 << 63)
+_MAX_INT: Final = (1 << 64) - 1
 
 
 def _refuse_tag(*_: object) -> Any:
@@ -59,68 +59,68 @@ def _encode_long_head(major: int, argument: int) -> bytes:
     return bytes([major << 5 | 27]) + argument.to_bytes(8, "big")
 
 
-def _write_value(value: Any, put: Callable[[bytes], None], depth: int) -> None:
+def _write_value(value: Any, write: Callable[[bytes], None], depth: int) -> None:
     """Write the canonical bytes of `value`, piece by piece.
 
-    This is the most frequently executed loop here, so it compares types by identity and reads heads from tables.
+    This is the encoder's hot loop, so it compares types by identity and reads heads from tables.
 
-    put: called with each piece.
+    write: called with each piece.
     depth: how many levels of lists and maps may still be nested.
     """
     kind = type(value)
     if kind is bytes:
         size = len(value)
-        put(_BYTES[size] if size < 256 else _encode_long_head(2, size))
-        put(value)
+        write(_BYTES[size] if size < 256 else _encode_long_head(2, size))
+        write(value)
     elif kind is int:
         if 0 <= value < 256:
-            put(_UNSIGNED[value])
-        elif not _LOWEST <= value <= _HIGHEST:
+            write(_UNSIGNED[value])
+        elif not _MIN_INT <= value <= _MAX_INT:
             raise Malformed("integer", "the data contains an integer outside -2^63 to 2^64-1.")
         elif value > 0:
-            put(_encode_long_head(0, value))
+            write(_encode_long_head(0, value))
         else:
-            put(_NEGATIVE[~value] if value >= -256 else _encode_long_head(1, ~value))
+            write(_NEGATIVE[~value] if value >= -256 else _encode_long_head(1, ~value))
     elif kind is str:
         raw = value.encode()
         size = len(raw)
-        put(_TEXT[size] if size < 256 else _encode_long_head(3, size))
-        put(raw)
+        write(_TEXT[size] if size < 256 else _encode_long_head(3, size))
+        write(raw)
     elif kind is list:
         if not depth:
             raise Malformed("nesting", f"the data is nested deeper than {MAX_DEPTH} levels.")
         size = len(value)
-        put(_LIST[size] if size < 256 else _encode_long_head(4, size))
+        write(_LIST[size] if size < 256 else _encode_long_head(4, size))
         for item in value:
             kind = type(item)
             # Handle the most frequent items without another call.
             if kind is bytes:
                 size = len(item)
-                put(_BYTES[size] if size < 256 else _encode_long_head(2, size))
-                put(item)
+                write(_BYTES[size] if size < 256 else _encode_long_head(2, size))
+                write(item)
             elif kind is int and 0 <= item < 256:
-                put(_UNSIGNED[item])
+                write(_UNSIGNED[item])
             else:
-                _write_value(item, put, depth - 1)
+                _write_value(item, write, depth - 1)
     elif kind is dict:
         if not depth:
             raise Malformed("nesting", f"the data is nested deeper than {MAX_DEPTH} levels.")
         size = len(value)
-        put(_MAP[size] if size < 256 else _encode_long_head(5, size))
+        write(_MAP[size] if size < 256 else _encode_long_head(5, size))
         for key, name in sorted([(_encode_map_key(name), name) for name in value]):
-            put(key)
+            write(key)
             item = value[name]
             kind = type(item)
             if kind is bytes:
                 size = len(item)
-                put(_BYTES[size] if size < 256 else _encode_long_head(2, size))
-                put(item)
+                write(_BYTES[size] if size < 256 else _encode_long_head(2, size))
+                write(item)
             elif kind is int and 0 <= item < 256:
-                put(_UNSIGNED[item])
+                write(_UNSIGNED[item])
             else:
-                _write_value(item, put, depth - 1)
+                _write_value(item, write, depth - 1)
     elif kind is bool or value is None:
-        put(_SIMPLE[value])
+        write(_SIMPLE[value])
     else:
         raise Malformed("type", f"the data contains a {kind.__name__}, which the format does not allow.")
 
@@ -137,7 +137,7 @@ def _encode_text(text: str) -> bytes:
     return (_TEXT[len(raw)] if len(raw) < 256 else _encode_long_head(3, len(raw))) + raw
 
 
-_encode_short_text = lru_cache(maxsize=1024)(_encode_text)  # the same field names appear many times
+_encode_short_text = lru_cache(maxsize=1024)(_encode_text)  # The same field names appear many times.
 
 
 def _encode_canonical(value: object) -> bytes:
@@ -147,8 +147,7 @@ def _encode_canonical(value: object) -> bytes:
 
 
 def measure_canonical_size(value: Any, room: int = MAX_DEPTH) -> int:
-    """Return the size of the canonical encoding of a parsed list or map in bytes, or 0 if this function cannot
-    determine it.
+    """Return the size in bytes of a parsed list's or map's canonical encoding, or 0 if it cannot be determined.
 
     If the value was parsed from exactly this many bytes, these were canonical, because every other encoding is longer:
     it has longer heads, a repeated key, or data after the value. The order of keys makes no difference to the size, so
@@ -163,10 +162,10 @@ def measure_canonical_size(value: Any, room: int = MAX_DEPTH) -> int:
     size = len(value)
     size = 1 if size < 24 else measure_head(size)
     if kind is dict:
-        names = _measure_map_keys(tuple(value))
-        if names < 0:
+        keys_size = _measure_map_keys(tuple(value))
+        if keys_size < 0:
             return 0
-        size += names
+        size += keys_size
         items = value.values()
     for item in items:
         kind = type(item)
@@ -178,10 +177,10 @@ def measure_canonical_size(value: Any, room: int = MAX_DEPTH) -> int:
         elif item is None or kind is bool:
             size += 1
         else:
-            inner = measure_canonical_size(item, room - 1)
-            if not inner:
+            nested_size = measure_canonical_size(item, room - 1)
+            if not nested_size:
                 return 0
-            size += inner
+            size += nested_size
     return size
 
 
@@ -233,7 +232,7 @@ def parse_prefix(data: bytes) -> Any:
 def decode(data: bytes, limit: int) -> Any:
     """Return the value whose canonical encoding is `data`. Raises `Malformed` for anything else.
 
-    limit: the greatest accepted length, bytes.
+    limit: the maximum length of `data` in bytes.
     """
     if len(data) > limit:
         raise Malformed("size", f"the data has {len(data)} bytes, more than the {limit} allowed.")
@@ -246,8 +245,9 @@ def decode(data: bytes, limit: int) -> Any:
 
 
 def parse_all(pieces: Sequence[bytes]) -> list[Any]:
-    """Parse many pieces of CBOR at once, each of which is exactly one value. This takes less time than calling
-    `parse_prefix` for each. Raises `Malformed` if there are too few values.
+    """Parse many pieces of CBOR at once, each of which is exactly one value.
+
+    This is faster than calling `parse_prefix` for each. Raises `Malformed` if there are too few values.
 
     The pieces are parsed as one list, in which one piece could extend into the next. But no value takes fewer bytes
     than its canonical form. So if all canonical forms are as long as their pieces, each value came from its own piece

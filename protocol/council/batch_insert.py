@@ -24,43 +24,42 @@ __all__ = ["insert_simple_operations"]
 
 
 def insert_simple_operations(council: Council, said: Iterable[Operation]) -> int:
-    """Insert comments, accounting operations and operations of unknown kinds into the log of `council`, faster than one
-    by one.
+    """Insert a batch of comments, accounting operations and operations of unknown kinds into a council's log.
 
     Inserting stops at the first one that only `Council.insert` can check. Returns how many were inserted. They are the
-    newest rows of the log, in this order. The rest was not touched.
+    newest rows of the log, in this order. The rest are left untouched.
 
     said: operations with valid signatures, in order.
     """
-    remarks: list[tuple[OperationId, CommentRecord]] = []
+    comments: list[tuple[OperationId, CommentRecord]] = []
 
     @cache
-    def at(author: bytes, epoch: int) -> Standing | None:
-        found = council.standings.at(author, epoch)
-        return None if found is None or found.until is not None else found
+    def find_write_right(author: bytes, epoch: int) -> Standing | None:
+        write_right = council.standings.at(author, epoch)
+        return None if write_right is None or write_right.until is not None else write_right
 
-    def standing(operation: Operation, epoch: int) -> int | None:
-        found = at(operation.author, epoch)
-        if found is None:
+    def accept(operation: Operation, epoch: int) -> int | None:
+        write_right = find_write_right(operation.author, epoch)
+        if write_right is None:
             return None
         if operation.kind in ACCOUNTING_KINDS:
-            return found.number if _insert_accounting_operation(council, operation, found, epoch) else None
+            return write_right.number if _insert_accounting_operation(council, operation, write_right, epoch) else None
         if operation.kind in OPERATION_KINDS:
-            remark = _build_comment(operation, found)
-            if remark is None:
+            comment = _build_comment(operation, write_right)
+            if comment is None:
                 return None
-            remarks.append((operation.id, remark))
-        return found.number
+            comments.append((operation.id, comment))
+        return write_right.number
 
-    count = council.dag.extend(said, standing)
-    council.talk.remark_all(remarks)
+    count = council.dag.extend(said, accept)
+    council.talk.remark_all(comments)
     return count
 
 
-def _insert_accounting_operation(council: Council, operation: Operation, by: Standing, epoch: int) -> bool:
+def _insert_accounting_operation(council: Council, operation: Operation, write_right: Standing, epoch: int) -> bool:
     """Add an accounting operation to the council's accounts if it has an effect. Return whether it did.
 
-    by: its author's right to write to the log.
+    write_right: its author's right to write to the log.
     epoch: the number of the epoch (a numbered, signed state of the council) on which it builds.
     """
     try:
@@ -68,9 +67,9 @@ def _insert_accounting_operation(council: Council, operation: Operation, by: Sta
     except Malformed:
         return False
     intake = council.fold.intake
-    if by.membership is None or intake.judge(body, operation.deps, by.membership, epoch) is not None:
+    if write_right.membership is None or intake.judge(body, operation.deps, write_right.membership, epoch) is not None:
         return False
-    intake.add(SignedEntry(operation.id, operation.depth, operation.time, by.membership, body))
+    intake.add(SignedEntry(operation.id, operation.depth, operation.time, write_right.membership, body))
     return True
 
 

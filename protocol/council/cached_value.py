@@ -9,25 +9,25 @@ T = TypeVar("T")
 
 
 class CachedValue(Generic[T]):
-    """A value that is stored until something changes from which it was computed. All callers share it, so they must not
-    change it.
+    """A value that is cached until one of the inputs from which it was computed changes.
+
+    All callers share the value, so they must not modify it.
     """
 
     def __init__(self) -> None:
-        self._found: tuple[tuple[object, ...], T] | None = None
+        self._entry: tuple[tuple[object, ...], T] | None = None
 
     def of(self, parts: tuple[object, ...], work_out: Callable[[], T]) -> T:
-        """Return the cached value, after calling `work_out` to compute it again if any of `parts` has changed since the
-        last call.
+        """Return the cached value, recomputing it with `work_out` if any of `parts` has changed since the last call.
 
         parts: everything from which the value is computed. Each is a number, or an object that is never changed but
         replaced.
         """
-        known = self._found
-        if known is None or not all(map(_is_same, parts, known[0])):
-            known = self._found = parts, work_out()
-        return known[1]
+        entry = self._entry
+        if entry is None or not all(map(_is_same, parts, entry[0])):
+            entry = self._entry = parts, work_out()
+        return entry[1]
 
 
-def _is_same(one: object, other: object) -> bool:
-    return one is other or (type(one) is int and one == other)
+def _is_same(first: object, second: object) -> bool:
+    return first is second or (type(first) is int and first == second)

@@ -54,17 +54,17 @@ def check_classes(classes: Classes) -> None:
 
     For example, a member is in two classes, or the classes' shares of the votes do not add up to 1.
     """
-    names = [one.name for one in classes.of]
+    names = [group.name for group in classes.of]
     if names != sorted(set(names)) or any(not name.strip() for name in names):
         raise Malformed("charter-classes", "classes need different names, in alphabetical order.")
-    if sum(1 for one in classes.of if not one.members) != 1:
+    if sum(1 for group in classes.of if not group.members) != 1:
         raise Malformed(
             "charter-classes", "exactly one class has to be without named members, so that everyone else is in it."
         )
-    named = [member for one in classes.of for member in one.members]
-    if len(set(named)) != len(named) or any(one.members != sorted(one.members) for one in classes.of):
+    members = [member for group in classes.of for member in group.members]
+    if len(set(members)) != len(members) or any(group.members != sorted(group.members) for group in classes.of):
         raise Malformed("charter-classes", "someone is in two classes, or the members of a class are out of order.")
-    shares = [Fraction(*one.share) for one in classes.of if one.share is not None]
+    shares = [Fraction(*group.share) for group in classes.of if group.share is not None]
     if classes.by == "each" and shares:
         raise Malformed("charter-classes", "if each class needs a majority, classes cannot have shares.")
     if classes.by == "shares" and (len(shares) != len(names) or sum(shares) != 1):
@@ -76,12 +76,12 @@ def divide_roll(classes: Classes, roll: Mapping[Membership, Any]) -> Division:
 
     roll: the members to divide.
     """
-    place = {member: one.name for one in classes.of for member in one.members}
-    rest = next(one.name for one in classes.of if not one.members)
-    out: dict[str, set[Membership]] = {one.name: set() for one in classes.of}
+    class_of = {member: group.name for group in classes.of for member in group.members}
+    default = next(group.name for group in classes.of if not group.members)
+    division: dict[str, set[Membership]] = {group.name: set() for group in classes.of}
     for membership in roll:
-        out[place.get(format_operation_id(membership), rest)].add(membership)
-    return {name: frozenset(members) for name, members in out.items()}
+        division[class_of.get(format_operation_id(membership), default)].add(membership)
+    return {name: frozenset(members) for name, members in division.items()}
 
 
 def compute_class_weights(classes: Classes, division: Division) -> dict[Membership, Fraction]:
@@ -89,8 +89,10 @@ def compute_class_weights(classes: Classes, division: Division) -> dict[Membersh
 
     division: class name -> its members, at least one. If a class is missing, the others divide its share among them.
     """
-    shares = {one.name: Fraction(*one.share) for one in classes.of if one.share is not None and one.name in division}
-    whole = sum(shares.values())
-    shares = {name: one / whole for name, one in shares.items()}
-    each = compute_person_weights({name: len(members) for name, members in division.items()}, shares)
-    return {membership: each[name] for name, members in division.items() for membership in members}
+    shares = {
+        group.name: Fraction(*group.share) for group in classes.of if group.share is not None and group.name in division
+    }
+    total = sum(shares.values())
+    shares = {name: share / total for name, share in shares.items()}
+    weights = compute_person_weights({name: len(members) for name, members in division.items()}, shares)
+    return {membership: weights[name] for name, members in division.items() for membership in members}

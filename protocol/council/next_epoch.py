@@ -1,6 +1,4 @@
-"""The epoch (a numbered, signed state of the council) that follows the latest one: compose its record from the
-operations on which it builds, and check whether an incoming epoch is the same.
-"""
+"""Compose a council's next epoch (a numbered, signed state), and check whether an incoming epoch matches it."""
 
 from collections.abc import Mapping, Sequence
 from typing import Final, Literal
@@ -40,19 +38,17 @@ class Succession:
             [],
             None,
         )
-        """The record that was last composed, after the values from which it follows: the latest epoch, the ids of the
-        operations on which the next one builds, and the new operations that can change the council.
+        """The inputs and the result of the last `_compose`: the latest epoch, the ids of the operations on which the
+        next one builds, the new operations that can change the council, and the composed record.
         """
 
     def read(self, envelope: Envelope, body: EpochBody) -> EpochClaim | RefusedOperation:
-        """Return the contents of an operation that claims to carry an epoch (a numbered, signed state of the council),
-        or why it does not.
-        """
+        """Parse an operation that claims to carry an epoch (a signed state of the council), or return a refusal."""
         try:
-            record, seals = envelope.contents[body.record], envelope.contents[body.signatures]
-            if record is None or seals is None:
+            record, signatures = envelope.contents[body.record], envelope.contents[body.signatures]
+            if record is None or signatures is None:
                 return RefusedOperation(Refusal("epoch-parts", "the epoch lacks its record or its signatures."))
-            return read_epoch_claim(body.number, record.data, *unpack_signatures(seals.data))
+            return read_epoch_claim(body.number, record.data, *unpack_signatures(signatures.data))
         except Malformed as error:
             return RefusedOperation(Refusal(error.rule, error.message))
 
@@ -68,8 +64,8 @@ class Succession:
         deps: the ids of the operations on which its operation directly builds.
         """
         links, head = self._branch.links, self._branch.head
-        # The operation may only name the basis: former members may carry a record, but not add anything to the log with
-        # it.
+        # The operation's deps must be exactly the basis. Former members may publish an epoch, but must not be able to
+        # bring other operations into the log with it.
         if claim.basis != deps:
             return RefusedOperation(
                 Refusal("epoch-basis", "the epoch's operation does not have exactly the epoch's basis as its deps.")
@@ -84,7 +80,7 @@ class Succession:
             return RivalEpoch(claim.number, claim.digest, Digest(ours))
         if claim.previous != head.digest or claim.number != head.number + 1:
             return RefusedOperation(Refusal("epoch-previous", "the epoch does not follow the previous one."))
-        if max(self._dag.epoch[self._dag.rows[named]] for named in claim.basis) != head.number:
+        if max(self._dag.epoch[self._dag.rows[id]] for id in claim.basis) != head.number:
             return RefusedOperation(Refusal("epoch-basis", "the epoch's basis does not contain the previous epoch."))
         return "next" if self._branch.signed(claim) else _UNSIGNED
 
@@ -96,9 +92,9 @@ class Succession:
         claim: the epoch's record with its signatures.
         """
         # This is as strict as an insertion, since tellers must only agree on what can be inserted.
-        rows = [self._dag.rows.get(named) for named in claim.basis]
-        held, head = [row for row in rows if row is not None and self._dag.is_kept(row)], self._branch.head
-        if len(set(held)) != len(claim.basis) or max(self._dag.epoch[row] for row in held) != head.number:
+        rows = [self._dag.rows.get(id) for id in claim.basis]
+        kept, head = [row for row in rows if row is not None and self._dag.is_kept(row)], self._branch.head
+        if len(set(kept)) != len(claim.basis) or max(self._dag.epoch[row] for row in kept) != head.number:
             return None
         outcome = self.judge(claim)
         return outcome if isinstance(outcome, ComposedEpoch) and outcome.previous == head.digest else None
@@ -110,10 +106,10 @@ class Succession:
 
         basis: the ids of the operations on which the epoch builds.
         """
-        head, named, facts = self._branch.head, tuple(sorted(basis)), self._fold.fresh(basis)
-        before, its, taken, _ = self._composed
-        if before is not head or its != named or taken != facts:
-            self._composed = head, named, facts, self._compose(head, named, facts)
+        head, sorted_basis, facts = self._branch.head, tuple(sorted(basis)), self._fold.fresh(basis)
+        cached_head, cached_basis, cached_facts, _ = self._composed
+        if cached_head is not head or cached_basis != sorted_basis or cached_facts != facts:
+            self._composed = head, sorted_basis, facts, self._compose(head, sorted_basis, facts)
         return self._composed[3]
 
     def _compose(

@@ -112,14 +112,14 @@ def _get_effect(motion: GoverningOperation) -> Effect:
 
 
 def _convert_accounting_operation(
-    written: SignedEntry[AccountingBody] | None,
+    operation: SignedEntry[AccountingBody] | None,
 ) -> tuple[int, int, Membership, Body] | None:
-    """Return an accounting operation as `(depth in the log, time, author, body)`, or None if `written` is None.
+    """Return an accounting operation as `(depth in the log, time, author, body)`, or None if `operation` is None.
 
     `Discussion.take` returns other operations in this form, so `OperationFold._unapply` can treat both alike when it
     takes an operation out of the council's state.
     """
-    return None if written is None else (written.depth, written.time, written.author, written.body)
+    return None if operation is None else (operation.depth, operation.time, operation.author, operation.body)
 
 
 def _build_ballot_operation(held: _LimboOperation, deps: tuple[bytes, ...]) -> BallotOperation:
@@ -145,20 +145,20 @@ class OperationFold:
         self.motions: dict[bytes, GoverningOperation] = {}
         """Every motion among the kept operations, decided or not."""
         self.seats = SeatBook(branch.seats_at)
-        self._fitting = ValidityChecker(self.talk, self.seats, self.motions, self._is_request, charters.__getitem__)
-        clerk = CouncilLookup(
+        self._validity = ValidityChecker(self.talk, self.seats, self.motions, self._is_request, charters.__getitem__)
+        lookup = CouncilLookup(
             branch.links.__getitem__,
             charters.__getitem__,
             self.talk.proposal_of.get,
             self._past_holds,
             self._past_meets,
-            self._fitting.judge_effect,
+            self._validity.judge_effect,
             self._find_recall_supporter,
             self._list_serving_tellers,
             branch.persons,
             self._past_among,
         )
-        self.box = BallotBox(council, clerk)
+        self.box = BallotBox(council, lookup)
         self._erasures = Erasures(dag, branch, self.talk, self.box, self._get_coming_state, self.membership_of)
         self.rota = Rota(self.talk)
         self.orders = Orders()
@@ -169,7 +169,7 @@ class OperationFold:
         self.surveys = Surveys()
         self.signups = Signups(dag, branch)
         self.postings = Postings()
-        self.meetings = Meetings(self._members_after)
+        self.meetings = Meetings(self._get_members_at)
         self.beside = Annotations(self.talk, self.box, self.meetings)
         self._subjects: tuple[Subject[Any], ...] = (
             self.rota,
@@ -185,36 +185,33 @@ class OperationFold:
             self.beside,
         )
         self._subject_of: dict[type[Body], Subject[Any]] = {
-            sort: subject for subject in self._subjects for sort in subject.sorts
+            body_type: subject for subject in self._subjects for body_type in subject.sorts
         }
-        # motion -> every assent that it ever had, and its author
+        # Maps a motion to every assent that it ever had, with the assent's author.
         self._assents: dict[bytes, dict[bytes, Membership]] = {}
-        # Not a lambda, since a council is saved as it is for the next start.
+        # This must not be a lambda, because the council is pickled for the next start.
         precedence = Precedence(dag, branch, charters, self._get_assents, self.box.closes_of)
         rights = AccountingRights(dag, standings, branch, charters, precedence)
         self.intake = Intake(rights, Book(rights, ClosedPeriods(dag, branch, rights)))
         self.replacing: set[bytes] = set()
         """The operations by which members offered and signed a replacement of the tellers."""
-        self._petitions: dict[bytes, bytes] = {}  # assent to a recall -> the motion
+        self._petitions: dict[bytes, bytes] = {}  # Maps an assent to a recall to its motion.
         self.brought: dict[bytes, bytes] = {}
         """Files that prove decisions of councils above this one (traces): the operation that published one -> the
         ballot in the highest council.
         """
         self.news: list[LogEvent] = []
         """Further events that an insertion caused. The caller that reports them clears the list."""
-        # governing operations that are kept and that no epoch has absorbed yet
-        self._fresh: dict[int, GoverningOperation] = {}
+        # The governing operations that the log keeps and that no epoch has absorbed yet.
+        self._unabsorbed: dict[int, GoverningOperation] = {}
         self._limbo: dict[int, _LimboOperation] = {}
-        self._removable: dict[
-            int, _LimboOperation
-        ] = {}  # operations about ballots, seats and subjects, which may go to limbo
+        # The applied operations about ballots, seats and subjects, in case they go to limbo later.
+        self._removable: dict[int, _LimboOperation] = {}
         self._pending: EpochState | None = None
         self._outlook: _PendingState | None = None
 
     def _get_assents(self, motion: bytes) -> Mapping[bytes, Membership]:
-        """Return the operations by which members ever supported a motion, including withdrawn ones: the id of each ->
-        its author.
-        """
+        """Return all assents that a motion ever had, including withdrawn ones: assent id -> its author."""
         return self._assents[motion]
 
     def __getstate__(self) -> dict[str, object]:
@@ -222,14 +219,12 @@ class OperationFold:
         return {**self.__dict__, "_pending": None, "_outlook": None}
 
     def pending(self) -> EpochState:
-        """Return the state of the latest epoch (a numbered, signed state of the council), together with the later
-        operations that may change the council in the next one.
-        """
+        """Return the latest epoch's state, together with the later operations that may change the council."""
         if self._branch.head.charter.in_turn:
             return self.outlook().pending
         if self._pending is None:
-            rows = sorted(self._fresh, key=lambda row: (self._dag.depth[row], self._dag.ids[row]))
-            self._pending = absorb_operations(self._branch.head, [self._fresh[row] for row in rows])
+            rows = sorted(self._unabsorbed, key=lambda row: (self._dag.depth[row], self._dag.ids[row]))
+            self._pending = absorb_operations(self._branch.head, [self._unabsorbed[row] for row in rows])
         return self._pending
 
     def outlook(self) -> _PendingState:
@@ -241,32 +236,33 @@ class OperationFold:
         It is cached until an operation arrives that can change the council, or any other whose depth in the log is at
         most `result.settled`, since even a comment can change the order in which members learned of other operations.
         """
-        known, dag = self._outlook, self._dag
-        if known is None or any(depth <= known.settled for depth in dag.depth[known.rows :]):
-            course, settled = self._build_sequence(dag.heads())
-            pending = replace(absorb_operations(self._branch.head, self.fresh(dag.heads())), motions=course.motions())
-            known = _PendingState(len(dag.ids), settled, course, pending)
-        elif known.rows != len(dag.ids):
-            known = replace(known, rows=len(dag.ids))
-        self._outlook = None if known.course.unknown else known
-        return known
+        cached, dag = self._outlook, self._dag
+        if cached is None or any(depth <= cached.settled for depth in dag.depth[cached.rows :]):
+            sequence, settled = self._build_sequence(dag.heads())
+            pending = replace(absorb_operations(self._branch.head, self.fresh(dag.heads())), motions=sequence.motions())
+            cached = _PendingState(len(dag.ids), settled, sequence, pending)
+        elif cached.rows != len(dag.ids):
+            cached = replace(cached, rows=len(dag.ids))
+        self._outlook = None if cached.course.unknown else cached
+        return cached
 
     def course(self, basis: Iterable[bytes]) -> DecisionSequence:
-        """Return the decisions that an epoch (a numbered, signed state of the council) would apply, one by one, under
-        the rules `folkmoot/3`.
+        """Return the sequence of decisions that the next epoch would apply, under the rules `folkmoot/3` and newer.
 
         basis: the operations on which the epoch builds.
         """
-        named = set(basis)
-        return self.outlook().course if named == set(self._dag.heads()) else self._build_sequence(named)[0]
+        ids = set(basis)
+        return self.outlook().course if ids == set(self._dag.heads()) else self._build_sequence(ids)[0]
 
     def _build_sequence(self, basis: Iterable[bytes]) -> tuple[DecisionSequence, int]:
-        notice = CausalOrder(self._dag, self._dag.gather(basis), self._find_author, self._is_retraction_row)
-        rows = [row for row in notice.order() if row in self._fresh]
-        return DecisionSequence(self._branch.head, [self._fresh[row] for row in rows], notice), notice.settled(rows)
+        causal_order = CausalOrder(self._dag, self._dag.gather(basis), self._find_author, self._is_retraction_row)
+        rows = [row for row in causal_order.order() if row in self._unabsorbed]
+        return DecisionSequence(
+            self._branch.head, [self._unabsorbed[row] for row in rows], causal_order
+        ), causal_order.settled(rows)
 
     def _is_retraction_row(self, row: int) -> bool:
-        fact = self._fresh.get(row)
+        fact = self._unabsorbed.get(row)
         return fact is not None and is_retraction(fact)
 
     def _find_author(self, row: int) -> Membership | None:
@@ -274,26 +270,25 @@ class OperationFold:
         return standing.membership if standing.role == "device" else None
 
     def fresh(self, basis: Iterable[bytes]) -> list[GoverningOperation]:
-        """Return the operations that can change the council, such as motions, assents and departures, and that no epoch
-        (a numbered, signed state of the council) includes yet.
+        """Return the operations that can change the council, such as motions, and that no epoch includes yet.
 
         basis: the operations on which the next epoch would build. Only these and those in their past are considered.
         """
-        return [self._fresh[row] for row in self._dag.gather(basis) if row in self._fresh]
+        return [self._unabsorbed[row] for row in self._dag.gather(basis) if row in self._unabsorbed]
 
     def absorbed(self, basis: Iterable[bytes]) -> EpochState:
-        """Return the state of the latest epoch (a numbered, signed state of the council), with newer operations such as
-        motions and assents recorded in it as pending. None of them has taken effect yet.
+        """Return the latest epoch's state with newer operations, such as motions, recorded as pending but not applied.
 
         basis: the operations on which the next epoch builds.
         """
         return absorb_operations(self._branch.head, self.fresh(basis))
 
     def said_at(self, operations: Iterable[bytes]) -> int:
-        """Return when the last of these operations was signed, by its author's clock, ms. Operations that an epoch (a
-        numbered, signed state of the council) includes are ignored. Returns 0 if no others are left.
+        """Return when the last of these operations was signed, in ms by its author's clock.
+
+        Operations that an epoch (a signed state of the council) includes are ignored. Return 0 if no others are left.
         """
-        facts = (self._fresh.get(self._dag.rows.get(one, -1)) for one in operations)
+        facts = (self._unabsorbed.get(self._dag.rows.get(id, -1)) for id in operations)
         return max((fact.time for fact in facts if fact is not None), default=0)
 
     def entered(self, rows: Iterable[int]) -> None:
@@ -304,7 +299,7 @@ class OperationFold:
         rows: the operations that the new epoch includes, by their numbers in the log.
         """
         for row in rows:
-            self._fresh.pop(row, None)
+            self._unabsorbed.pop(row, None)
             self._removable.pop(row, None)
         self._pending = self._outlook = None
         self.signups.note_epoch()
@@ -318,7 +313,7 @@ class OperationFold:
         if row is None:
             return None
         standing = self._standings.all[self._dag.standing[row]]
-        # A request belongs to the member whom it admitted.
+        # The id of a request to join becomes the applicant's membership id.
         return Membership(operation) if standing.role == "invitation" else standing.membership
 
     def erased(self, operation: bytes) -> frozenset[int]:
@@ -334,7 +329,7 @@ class OperationFold:
     def _list_serving_tellers(self) -> frozenset[bytes]:
         return self._branch.head.serving()
 
-    def _members_after(self, deps: Sequence[bytes]) -> Collection[Membership]:
+    def _get_members_at(self, deps: Sequence[bytes]) -> Collection[Membership]:
         """Return the members of the council as of the operations `deps`, on which another one directly builds."""
         dag = self._dag
         return self._branch.links[max(dag.epoch[dag.rows[dep]] for dep in deps)].members
@@ -343,17 +338,20 @@ class OperationFold:
         rows = self._dag.rows
         return self._dag.past_holds([rows[dep] for dep in deps], [rows[id] for id in wanted])
 
-    def _past_meets(self, deps: Sequence[bytes], some: Container[bytes], since: bytes) -> bool:
+    def _past_meets(self, deps: Sequence[bytes], candidates: Container[bytes], since: bytes) -> bool:
         rows = self._dag.rows
-        return self._dag.past_meets([rows[dep] for dep in deps], some, self._dag.depth[rows[since]])
+        return self._dag.past_meets([rows[dep] for dep in deps], candidates, self._dag.depth[rows[since]])
 
-    def _past_among(self, deps: Sequence[bytes], some: Collection[bytes]) -> set[bytes]:
+    def _past_among(self, deps: Sequence[bytes], candidates: Collection[bytes]) -> set[bytes]:
         dag = self._dag
-        return {dag.ids[row] for row in dag.past_among([dag.rows[dep] for dep in deps], {dag.rows[id] for id in some})}
+        return {
+            dag.ids[row] for row in dag.past_among([dag.rows[dep] for dep in deps], {dag.rows[id] for id in candidates})
+        }
 
     def enter(self, row: int, envelope: Envelope, epoch: int, standing: Standing, body: Body) -> Refusal | None:
-        """Add a new operation to the state, or put it aside if the log does not have to keep it (limbo). Return why it
-        has no effect, as far as that is known.
+        """Add a new operation to the state, or put it aside if the log does not have to keep it (limbo).
+
+        Return why it has no effect, as far as that is known, or None.
 
         row: its number in the log.
         epoch: the number of the latest epoch (a numbered, signed state of the council) on which it builds.
@@ -361,7 +359,7 @@ class OperationFold:
         """
         operation = envelope.operation
         if type(body) is Comment and standing.membership is not None and self._dag.is_kept(row):
-            # The same as `_apply` without what other operations need, since most operations are comments.
+            # Most operations are comments, so they take this shortcut, which has the same result as `_apply`.
             return self._add_comment(operation, standing.membership, body)
         held = self._build_held_operation(envelope, epoch, standing.membership, body)
         if self._dag.is_kept(row):
@@ -373,7 +371,11 @@ class OperationFold:
         self, envelope: Envelope, epoch: int, membership: Membership | None, body: Body
     ) -> _LimboOperation:
         operation = envelope.operation
-        parts = {place: c.data for place, c in enumerate(envelope.contents) if c is not None and not c.salt}
+        parts = {
+            index: content.data
+            for index, content in enumerate(envelope.contents)
+            if content is not None and not content.salt
+        }
         subject: Membership | None = None
         if isinstance(body, Erasure):
             subject = self.membership_of(body.operation)
@@ -389,7 +391,7 @@ class OperationFold:
         """Return why an operation would have no effect if it arrived now, or None. Not for operations by tellers.
 
         epoch: the number of the latest epoch (a numbered, signed state of the council) on which it builds.
-        membership: its author's.
+        membership: its author's membership.
         """
         held = self._build_held_operation(envelope, epoch, membership, body)
         fact, deps = held.fact, envelope.operation.deps
@@ -403,7 +405,7 @@ class OperationFold:
             return self._judge_for_subject(subject, fact, deps)
         if isinstance(body, ACCOUNTING_BODIES):
             return self.intake.judge(body, deps, membership, epoch)
-        return self._fitting.judge(fact, deps)
+        return self._validity.judge(fact, deps)
 
     def _add_comment(self, operation: Operation, author: Membership, body: Comment) -> Refusal | None:
         refusal = self.talk.judge(body, operation.deps, author, None)
@@ -438,15 +440,15 @@ class OperationFold:
             self.replacing.add(fact.id)
         if held.deps is not None:
             if isinstance(fact.body, _BALLOT_BODIES):
-                answer = self.box.take_in(_build_ballot_operation(held, held.deps))
-                refusal = answer if isinstance(answer, Refusal) else None
+                result = self.box.take_in(_build_ballot_operation(held, held.deps))
+                refusal = result if isinstance(result, Refusal) else None
                 if refusal is None:
                     self._removable[row] = held
-                if isinstance(answer, Decision | BallotAcceptance | EffectVote):
-                    fact = replace(fact, body=answer)
-                if isinstance(answer, Decision):
-                    self.erase(answer.ballot)  # if the ballot was withdrawn, its author's erasure takes effect now
-                    self.free(answer.ballot)
+                if isinstance(result, Decision | BallotAcceptance | EffectVote):
+                    fact = replace(fact, body=result)
+                if isinstance(result, Decision):
+                    self.erase(result.ballot)  # A withdrawn ballot's erasure can take effect now.
+                    self.free(result.ballot)
             elif isinstance(fact.body, Apply | Carry):
                 carried = self.seats.take_in(
                     SeatOperation(fact.id, fact.epoch, fact.membership, fact.body, held.deps, held.parts)
@@ -462,7 +464,7 @@ class OperationFold:
             elif isinstance(fact.body, ACCOUNTING_BODIES):
                 refusal = self.intake.judge(fact.body, held.deps, fact.membership, fact.epoch)
             else:
-                refusal = self._fitting.judge(fact, held.deps)
+                refusal = self._validity.judge(fact, held.deps)
             if refusal is not None:
                 self.without_effect[fact.id] = refusal
                 return refusal
@@ -470,7 +472,7 @@ class OperationFold:
             self.brought[fact.id] = fact.body.ballot
             self._removable[row] = replace(held, parts={})
         if isinstance(fact.body, GOVERNING_BODIES):
-            self._fresh[row] = fact
+            self._unabsorbed[row] = fact
             self._pending = self._outlook = None
             if isinstance(fact.body, Move | Assent) and fact.membership is not None:
                 motion = fact.body.motion if isinstance(fact.body, Assent) else fact.id
@@ -533,11 +535,12 @@ class OperationFold:
             self.erase(version)
 
     def _unapply(self, row: int) -> None:
-        """Remove the operation with the number `row` in the log from the state because the log no longer keeps it. This
-        does not happen to operations that an epoch (a numbered, signed state of the council) includes.
+        """Remove the operation in the log's row `row` from the state, because the log no longer keeps it.
+
+        This never happens to operations that an epoch (a numbered, signed state of the council) includes.
         """
         operation, dag = self._dag.ids[row], self._dag
-        fact = self._fresh.pop(row, None)
+        fact = self._unabsorbed.pop(row, None)
         self._pending = self._outlook = None
         self.motions.pop(operation, None)
         self.brought.pop(operation, None)
@@ -550,14 +553,16 @@ class OperationFold:
         self.seats.discard(operation)
         for subject in self._subjects:
             subject.discard(operation)
-        written = self.intake.discard(operation)
+        accounting = self.intake.discard(operation)
         if row in self._removable:
             self._limbo[row] = self._removable.pop(row)
             return
-        said = _convert_accounting_operation(written) or self.talk.take(operation, None if fact is None else fact.body)
-        if fact is None and said is not None:
+        removed = _convert_accounting_operation(accounting) or self.talk.take(
+            operation, None if fact is None else fact.body
+        )
+        if fact is None and removed is not None:
             author = self._standings.all[dag.standing[row]]
-            fact = GoverningOperation(operation, dag.epoch[row], said[1], author.key, said[2], said[3])
+            fact = GoverningOperation(operation, dag.epoch[row], removed[1], author.key, removed[2], removed[3])
         if fact is not None:
             self._limbo[row] = _LimboOperation(fact, dag.depth[row], None)
 

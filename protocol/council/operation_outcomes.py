@@ -51,9 +51,7 @@ class AttachmentsErased(msgspec.Struct, frozen=True, gc=False):
 
 
 class OperationsForgotten(msgspec.Struct, frozen=True, gc=False):
-    """Event: these valid operations were removed from the log because no one needs them any more. The node can delete
-    them.
-    """
+    """Event: these valid operations were dropped from the log as no longer needed, so the node can delete them."""
 
     operations: tuple[OperationId, ...]
 

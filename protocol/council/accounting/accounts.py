@@ -23,7 +23,7 @@ __all__ = [
 ]
 
 MEMBER_ACCOUNT: Final = "member"
-"""The type of a member's account. The account is named by the id of her membership."""
+"""The type of a member's account. The account is named by the member's membership id."""
 COMMON_ACCOUNT: Final = "ours"
 """The type of the accounts that belong to the whole council: the one with an empty name, and those of funds that it set
 apart, such as `kitchen`.
@@ -62,12 +62,12 @@ class Account(NamedTuple):
     name: bytes
 
     @staticmethod
-    @lru_cache(maxsize=4096)  # a book names the same few accounts again and again
+    @lru_cache(maxsize=4096)  # The same few accounts occur in most entries.
     def of(sort: str, name: bytes) -> "Account":
         """Return the account that a line of an accounting entry refers to.
 
         sort: the account's type, such as `member`.
-        name: such as the id of a membership. Names are normalized, so `Kitchen` and `kitchen` are the same account.
+        name: the account's name, or an id. Names are normalized, so `Kitchen` and `kitchen` are the same account.
         """
         return Account(
             sort, name if sort in (MEMBER_ACCOUNT, COUNCIL_ACCOUNT) else normalize_name(name.decode()).encode()
@@ -93,32 +93,34 @@ def is_supported_entry(body: Entry) -> bool:
     if is_between_members(body):
         return body.unit == MINUTES or is_money(body.unit)
     if body.unit == MINUTES:
-        return len(body.lines) == _LINES_OF_PAIR and _is_valid_help(body)
-    known = is_money(body.unit) and all(_is_known_account(sort, name) for sort, name, _ in body.lines)
-    return known and sum(sort == MEMBER_ACCOUNT and amount < 0 for sort, _, amount in body.lines) < _LINES_OF_PAIR
+        return len(body.lines) == _LINES_OF_PAIR and _is_supported_hours_entry(body)
+    is_known = is_money(body.unit) and all(_is_known_account(kind, name) for kind, name, _ in body.lines)
+    return is_known and sum(kind == MEMBER_ACCOUNT and amount < 0 for kind, _, amount in body.lines) < _LINES_OF_PAIR
 
 
-def _is_valid_help(body: Entry) -> bool:
+def _is_supported_hours_entry(body: Entry) -> bool:
     """Return whether an entry of hours has one of the forms that this program understands.
 
     Either a member gave the hours to another member, to the whole council or to another council, or another council
     gave them to a member or to the whole council.
     """
-    (down, had, _), (up, gave, _) = sorted(body.lines, key=lambda line: line[2])
-    if up == COUNCIL_ACCOUNT:
-        return len(gave) == _MEMBERSHIP_SIZE and (down == MEMBER_ACCOUNT or (down, had) == (COMMON_ACCOUNT, b""))
-    return up == MEMBER_ACCOUNT and (
-        down == MEMBER_ACCOUNT
-        or (down, had) == (COMMON_ACCOUNT, b"")
-        or (down == COUNCIL_ACCOUNT and len(had) == _MEMBERSHIP_SIZE)
+    (debit_kind, debtor, _), (credit_kind, creditor, _) = sorted(body.lines, key=lambda line: line[2])
+    if credit_kind == COUNCIL_ACCOUNT:
+        return len(creditor) == _MEMBERSHIP_SIZE and (
+            debit_kind == MEMBER_ACCOUNT or (debit_kind, debtor) == (COMMON_ACCOUNT, b"")
+        )
+    return credit_kind == MEMBER_ACCOUNT and (
+        debit_kind == MEMBER_ACCOUNT
+        or (debit_kind, debtor) == (COMMON_ACCOUNT, b"")
+        or (debit_kind == COUNCIL_ACCOUNT and len(debtor) == _MEMBERSHIP_SIZE)
     )
 
 
-def _is_known_account(sort: str, name: bytes) -> bool:
-    if sort == MEMBER_ACCOUNT or (sort == COMMON_ACCOUNT and not name):
+def _is_known_account(kind: str, name: bytes) -> bool:
+    if kind == MEMBER_ACCOUNT or (kind == COMMON_ACCOUNT and not name):
         return True
     try:
         text = name.decode()
     except UnicodeDecodeError:
         return False
-    return sort in (COMMON_ACCOUNT, PLACE_ACCOUNT, HOUSEHOLD_ACCOUNT) and text != "" and text == text.strip()
+    return kind in (COMMON_ACCOUNT, PLACE_ACCOUNT, HOUSEHOLD_ACCOUNT) and text != "" and text == text.strip()

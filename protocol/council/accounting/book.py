@@ -27,7 +27,7 @@ from .units import MINUTES, is_money
 __all__ = ["Book", "SignedEntry"]
 
 C = TypeVar("C", bound=AccountingBody)
-_NOTHING: Final = frozenset[bytes]()
+_NO_IDS: Final = frozenset[bytes]()
 
 
 class Book:
@@ -40,49 +40,47 @@ class Book:
         self._periods = periods
         self.changes = 0
         """A counter of operations that were added or removed."""
-        self._words: dict[bytes, SignedEntry[AccountingBody]] = {}
-        self._entries: dict[bytes, SignedEntry[Entry]] = {}  # those that this program can read
-        self._unread: set[bytes] = set()
+        self._operations: dict[bytes, SignedEntry[AccountingBody]] = {}
+        self._entries: dict[bytes, SignedEntry[Entry]] = {}  # Only those that this program can read.
+        self._unsupported: set[bytes] = set()
         self._closes: dict[bytes, SignedEntry[Close]] = {}
         self._bills: dict[bytes, SignedEntry[Bill]] = {}
-        self._evens: dict[bytes, SignedEntry[Even]] = {}
-        self._marked: dict[
-            bytes, list[tuple[bytes, bytes]]
-        ] = {}  # operation -> the entries that it marks, each with the hash of its line in a bank's file
-        self._about: defaultdict[bytes, set[bytes]] = defaultdict(set)  # an operation -> the operations that name it
-        self._read: list[SignedEntry[Entry]] = []
-        self._sorted = True
-        self._said = BookContents(
+        self._settlement_plans: dict[bytes, SignedEntry[Even]] = {}
+        # Maps an operation to the entries that it marks, each with the hash of its line in a bank statement.
+        self._marked: dict[bytes, list[tuple[bytes, bytes]]] = {}
+        # Maps an operation to the operations that refer to it.
+        self._referrers: defaultdict[bytes, set[bytes]] = defaultdict(set)
+        self._entry_list: list[SignedEntry[Entry]] = []
+        self._is_sorted = True
+        self._contents = BookContents(
             self._entries, self._list_confirmations, self._list_references_to, self._list_responses_in_time
         )
-        self._moves = ChangedEntries(rights)
-        self._ledger = Ledger(self._said, self._closes, rights, periods, self._moves.touch)
+        self._changed = ChangedEntries(rights)
+        self._ledger = Ledger(self._contents, self._closes, rights, periods, self._changed.touch)
 
     # --- adding operations ----------------------------------------------------------------------
 
     def add(self, written: SignedEntry[AccountingBody]) -> None:
-        """Add an accounting operation, such as an entry or its confirmation. The caller has checked that it is
-        valid.
-        """
+        """Add an accounting operation, such as an entry or a confirmation, that the caller has validated."""
         self.changes += 1
-        self._words[written.id] = written
-        named = _list_references(written.body)
-        for about in named:
-            self._about[about].add(written.id)
-        self._moves.came(written.id, named)
+        self._operations[written.id] = written
+        references = _list_references(written.body)
+        for target in references:
+            self._referrers[target].add(written.id)
+        self._changed.came(written.id, references)
         if _has_body_type(written, Entry):
             if written.body.mark is not None:
                 self._marked[written.id] = [(written.id, written.body.mark)]
             if is_supported_entry(written.body):
                 self._entries[written.id] = written
-                if self._read and get_log_position(written) < get_log_position(self._read[-1]):
-                    self._sorted = False  # rare, except for operations by people who were offline
-                self._read.append(written)
+                if self._entry_list and get_log_position(written) < get_log_position(self._entry_list[-1]):
+                    self._is_sorted = False  # This is rare, unless the author was offline.
+                self._entry_list.append(written)
                 self._note_changes(
                     (written.id,) if not is_household_credited(written.body) else (written.id, written.body.on or b"")
                 )
             else:
-                self._unread.add(written.id)
+                self._unsupported.add(written.id)
         elif isinstance(written.body, Sign | EntriesSeen):
             self._note_changes(written.body.entries)
         elif _has_body_type(written, Bill):
@@ -90,31 +88,29 @@ class Book:
         elif _has_body_type(written, Close):
             self._closes[written.id] = written
         elif _has_body_type(written, Even):
-            self._evens[written.id] = written
+            self._settlement_plans[written.id] = written
         elif _has_body_type(written, Mark):
             self._marked[written.id] = written.body.marks
 
     def discard(self, operation: bytes) -> SignedEntry[AccountingBody]:
-        """Remove an accounting operation that the log no longer keeps. Return it, so that it can be added again if it
-        comes back.
-        """
+        """Remove an accounting operation that the log has dropped, and return it so that it can be added again."""
         self.changes += 1
-        written = self._words.pop(operation)
-        named = _list_references(written.body)
-        for about in named:
-            self._about[about].discard(operation)
-        self._moves.came(operation, named)
+        removed = self._operations.pop(operation)
+        references = _list_references(removed.body)
+        for target in references:
+            self._referrers[target].discard(operation)
+        self._changed.came(operation, references)
         if self._entries.pop(operation, None) is not None:
-            self._read = [entry for entry in self._read if entry.id != operation]
-            self._note_changes((operation, getattr(written.body, "on", None) or b""))
-        elif isinstance(written.body, Sign | EntriesSeen):
-            self._note_changes(written.body.entries)
-        self._unread.discard(operation)
+            self._entry_list = [entry for entry in self._entry_list if entry.id != operation]
+            self._note_changes((operation, getattr(removed.body, "on", None) or b""))
+        elif isinstance(removed.body, Sign | EntriesSeen):
+            self._note_changes(removed.body.entries)
+        self._unsupported.discard(operation)
         self._bills.pop(operation, None)
         self._closes.pop(operation, None)
-        self._evens.pop(operation, None)
+        self._settlement_plans.pop(operation, None)
         self._marked.pop(operation, None)
-        return written
+        return removed
 
     def _note_changes(self, entries: Iterable[bytes]) -> None:
         """Make the ledger check again whether these records of hours or money (entries) belong in the balances.
@@ -122,7 +118,7 @@ class Book:
         The same goes for all operations that refer to them.
         """
         for id in entries:
-            self._ledger.touch((id, *self._about.get(id, ())))
+            self._ledger.touch((id, *self._referrers.get(id, ())))
 
     def begin(self) -> int:
         """Start tracking changes to accounting operations, and return the initial cursor to pass to `moved`.
@@ -130,7 +126,7 @@ class Book:
         Call this when reading all entries once; `moved` then reports which ones have to be read again.
         """
         self._ledger.closed()
-        return self._moves.begin(self._words)
+        return self._changed.begin(self._operations)
 
     def moved(self, number: int) -> tuple[int, set[bytes]]:
         """Return a new cursor, and the ids of the accounting operations that may have changed since cursor `number`.
@@ -142,20 +138,21 @@ class Book:
         number: a value that `begin` or an earlier call returned.
         """
         self._ledger.closed()
-        number, moved = self._moves.since(number)
-        found = set(moved)
+        number, moved = self._changed.since(number)
+        affected = set(moved)
         for id in moved:
-            found |= self._about.get(id, _NOTHING)
-            for named in self._list_referencing(id):
-                found |= {named, *self._list_referencing(named)}  # a member who disputes a part disputes the bill
-        return number, found
+            affected |= self._referrers.get(id, _NO_IDS)
+            for target in self._list_references_from(id):
+                # A member who disputes a share also disputes its bill.
+                affected |= {target, *self._list_references_from(target)}
+        return number, affected
 
-    def _list_referencing(self, id: bytes) -> Collection[bytes]:
-        return _list_references(self._words[id].body) if id in self._words else ()
+    def _list_references_from(self, id: bytes) -> Collection[bytes]:
+        return _list_references(self._operations[id].body) if id in self._operations else ()
 
     def word(self, id: bytes) -> SignedEntry[AccountingBody]:
         """Return the accounting operation with this id. It must have been added with `add`."""
-        return self._words[id]
+        return self._operations[id]
 
     # --- entries and bills ----------------------------------------------------------------------
 
@@ -164,10 +161,10 @@ class Book:
 
         Entries that only a newer program can read are left out. Do not change the result.
         """
-        if not self._sorted:
-            self._read.sort(key=get_log_position)
-            self._sorted = True
-        return self._read
+        if not self._is_sorted:
+            self._entry_list.sort(key=get_log_position)
+            self._is_sorted = True
+        return self._entry_list
 
     def entry(self, id: bytes) -> SignedEntry[Entry] | None:
         """Return the record of hours or money (entry) with this id.
@@ -181,15 +178,15 @@ class Book:
 
         Their balances then go down, and the receivers' go up. An entry for work raises the worker's balance instead.
         """
-        word = self._words.get(entry.body.on or b"")
-        return word is not None and isinstance(word.body, Gift)
+        target = self._operations.get(entry.body.on or b"")
+        return target is not None and isinstance(target.body, Gift)
 
     def unread(self) -> int:
         """Return how many records of hours or money (entries) are left out of the balances as unreadable.
 
         A newer program wrote them with accounts or units that this one does not know.
         """
-        return len(self._unread)
+        return len(self._unsupported)
 
     def bills(self) -> list[SignedEntry[Bill]]:
         """Return the bills in money that someone paid for several people, in the order of the log."""
@@ -202,9 +199,9 @@ class Book:
         member who owes it has confirmed it. As soon as one counts, the amount paid is the bill's `paid`. The payer's
         own share is the remainder. The entries can add up to more than the bill, which the web pages then point out.
         """
-        found = [self.entry(id) for id in self._about.get(bill.id, ())]
+        candidates = [self.entry(id) for id in self._referrers.get(bill.id, ())]
         return sorted(
-            (entry for entry in found if entry is not None and _is_bill_share(entry.body, bill.body)),
+            (entry for entry in candidates if entry is not None and _is_bill_share(entry.body, bill.body)),
             key=get_log_position,
         )
 
@@ -218,17 +215,20 @@ class Book:
         return bill if bill is not None and _is_bill_share(entry.body, bill.body) else None
 
     def receipts(self, id: bytes) -> list[tuple[bytes, int]]:
-        """Return the files with receipts that are attached to an entry or a bill, as (operation, position among its
-        attachments).
+        """Return the receipt files attached to an entry or a bill, as `(operation id, attachment index)`.
 
         The receipts of the entry itself are first, followed by those that people added later, in the order of the log.
         Some of them may have been erased.
         """
         later = [
-            word for word in map(self._words.__getitem__, self._about.get(id, ())) if isinstance(word.body, Receipt)
+            operation
+            for operation in map(self._operations.__getitem__, self._referrers.get(id, ()))
+            if isinstance(operation.body, Receipt)
         ]
-        words = [self._words[id], *sorted(later, key=get_log_position)]
-        return [(word.id, index) for word in words for index in getattr(word.body, "files", None) or ()]
+        operations = [self._operations[id], *sorted(later, key=get_log_position)]
+        return [
+            (operation.id, index) for operation in operations for index in getattr(operation.body, "files", None) or ()
+        ]
 
     def marks(self) -> dict[bytes, set[bytes]]:
         """Map the hash of each imported line of a bank statement to the ids of the accounting entries that record it.
@@ -236,13 +236,13 @@ class Book:
         A line has several entries if two people imported it independently. Only imports by treasurers are included, and
         no entry that its author has withdrawn.
         """
-        found = defaultdict[bytes, set[bytes]](set)
-        for word, marks in self._marked.items():
-            if self._rights.holds(word, keeper=True):
+        entries = defaultdict[bytes, set[bytes]](set)
+        for operation, marks in self._marked.items():
+            if self._rights.holds(operation, keeper=True):
                 for entry, mark in marks:
-                    if self.counts(entry) or self._words[entry].author not in self.said(entry, no=True):
-                        found[mark].add(entry)
-        return dict(found)
+                    if self.counts(entry) or self._operations[entry].author not in self.said(entry, no=True):
+                        entries[mark].add(entry)
+        return dict(entries)
 
     # --- confirmations --------------------------------------------------------------------------
 
@@ -272,40 +272,47 @@ class Book:
     def said(self, id: bytes, no: bool = False) -> set[Membership]:
         """Return the members who have confirmed a record of hours or money (an entry), its author included.
 
-        With `no`, return those who dispute it. A member may have done both. An author who disputes her own entry has
-        withdrawn it.
+        With `no`, return those who dispute it. A member may have done both. An author withdraws an entry by
+        disputing it.
         """
-        return {word.author for word in self._list_responses(id, no) if self._rights.holds(word.id)}
+        return {response.author for response in self._list_responses(id, no) if self._rights.holds(response.id)}
 
     def may_say(self, who: Membership, id: bytes) -> frozenset[Account]:
         """Return the accounts on whose behalf the member `who` could now confirm a record of hours or money (an entry).
 
-        Examples are her own account or, if she is a treasurer, the council's. Accounts that need no further
+        Examples are the member's own account or, for a treasurer, the council's. Accounts that need no further
         confirmation are left out.
         """
-        body, keeps = self._entries[id].body, who in self.keepers()
+        body, is_treasurer = self._entries[id].body, who in self.keepers()
         return frozenset(
             account
             for account in self.missing(id)
-            if (can_confirm(who, account, body) and (account.sort == MEMBER_ACCOUNT or body.unit == MINUTES or keeps))
-            or (keeps and not is_recipient(who, body) and can_treasurer_confirm(account, body, self._rights, None))
+            if (
+                can_confirm(who, account, body)
+                and (account.sort == MEMBER_ACCOUNT or body.unit == MINUTES or is_treasurer)
+            )
+            or (
+                is_treasurer
+                and not is_recipient(who, body)
+                and can_treasurer_confirm(account, body, self._rights, None)
+            )
         )
 
     def asked(self, who: Membership) -> list[SignedEntry[Entry]]:
         """Return the records of hours or money (entries) that a member is asked to confirm, the oldest first.
 
-        She is asked for herself or as a treasurer. Entries that will enter the balances without an answer
-        (`needs_no_answer`) are included. Left out are entries that she has disputed, withdrawn ones, and hours for the
-        whole council, which anyone may confirm.
+        Members are asked for their own account or as treasurers. Entries that will enter the balances without an answer
+        (`needs_no_answer`) are included. Entries that the member has disputed are left out, as are withdrawn ones and
+        hours for the whole council, which anyone may confirm.
         """
-        found = []
+        entries = []
         for entry in self.waiting():
-            mine = self.may_say(who, entry.id)
+            accounts = self.may_say(who, entry.id)
             if entry.body.unit == MINUTES:
-                mine = frozenset(account for account in mine if account.sort == MEMBER_ACCOUNT)
-            if mine and not self.said(entry.id, no=True) & {who, entry.author}:
-                found.append(entry)
-        return found
+                accounts = frozenset(account for account in accounts if account.sort == MEMBER_ACCOUNT)
+            if accounts and not self.said(entry.id, no=True) & {who, entry.author}:
+                entries.append(entry)
+        return entries
 
     # --- silence --------------------------------------------------------------------------------
 
@@ -334,7 +341,7 @@ class Book:
         entry, rights = self._entries[id], self._rights
         if not all(rights.can_object(name, rights.epoch) for name in list_debtors(entry.body)):
             return None
-        return {one.latest.author: one for one in measure_silence(entry, self._list_responses_in_time(id), rights)}
+        return {time.latest.author: time for time in measure_silence(entry, self._list_responses_in_time(id), rights)}
 
     def objection_end(self, id: bytes) -> int | None:
         """Return the deadline (ms) for objecting to a record of hours or money, or None if it is not known yet.
@@ -343,14 +350,14 @@ class Book:
         deadline is postponed if the tellers are offline for more than a day.
         """
         times = self.silent_times(id) or {}
-        return self._rights.choose_teller_time({teller: one.end for teller, one in times.items()})
+        return self._rights.choose_teller_time({teller: time.end for teller, time in times.items()})
 
     def is_unconfirmed(self, id: bytes) -> bool:
         """Return whether a record of hours or money is in the balances only because no one objected to it in time.
 
         At least one member whose balance it lowers has then not confirmed it.
         """
-        if not self.counts(id) or not self._said.is_unopposed(id, self._rights):
+        if not self.counts(id) or not self._contents.is_unopposed(id, self._rights):
             return False
         return not self.said(id).issuperset(list_debtors(self._entries[id].body))
 
@@ -367,10 +374,9 @@ class Book:
         return self._ledger.units()
 
     def balances(self, unit: str = MINUTES) -> Mapping[Account, int]:
-        """Return the balance of each account in a unit, from all entries that count. Accounts that are left out have
-        the balance 0.
+        """Return each account's balance in a unit, from all entries that count. Omitted accounts have the balance 0.
 
-        All balances add up to 0. A member with a positive balance has given more than she received, and a positive
+        All balances add up to 0. A member with a positive balance has given more than they received, and a positive
         balance of the council is what it can spend. For a `place` where money is kept, the amount there is the negative
         of the balance. Money in transit, which someone still has to confirm, is in accounts of the type `way`.
         """
@@ -388,7 +394,7 @@ class Book:
 
         They are not accounting entries, so they change no balance.
         """
-        return sorted(self._evens.values(), key=get_log_position)
+        return sorted(self._settlement_plans.values(), key=get_log_position)
 
     def settled(self, even: SignedEntry[Even]) -> frozenset[bytes]:
         """Return the ids of the entries that a settlement plan (`even`, a saved list of payments) covers.
@@ -396,7 +402,7 @@ class Book:
         These are the entries that counted towards the balances when the plan was saved.
         """
         self._ledger.closed()
-        return self._periods.counted_before(even.id, self._said)
+        return self._periods.counted_before(even.id, self._contents)
 
     # --- closed periods -------------------------------------------------------------------------
 
@@ -415,22 +421,21 @@ class Book:
 
         entries: the ids of entries that the operation itself would make count, without another confirmation.
         """
-        ruled = list(entries)
-        now = self._ledger.closing()
-        return self._periods.sum_up(self._said, ruled) if ruled else now
+        forced = list(entries)
+        current = self._ledger.closing()
+        return self._periods.sum_up(self._contents, forced) if forced else current
 
     def would_close(self, id: bytes) -> ClosedPeriod | None:
-        """Return the period that a `book.close` operation would close if its text were adopted now, or None if it would
-        close nothing.
+        """Return the period that a `book.close` operation would close if its text were adopted now, or None.
 
         It closes nothing if it is outdated: another period was closed since, or its balances are not those of the
         entries on which it builds, for example because someone else wrote at the same moment. It then has to be signed
         again, before anyone agrees to it.
 
-        id: that of the operation.
+        id: the id of the `book.close` operation.
         """
         self._ledger.closed()
-        return self._periods.close(self._closes[id], self._said, self._rights.epoch)
+        return self._periods.close(self._closes[id], self._contents, self._rights.epoch)
 
     def closes(self, version: bytes) -> list[SignedEntry[Close]]:
         """Return the `book.close` operations that end an accounting period if a proposal is adopted, in log order.
@@ -442,18 +447,18 @@ class Book:
     # --- helpers --------------------------------------------------------------------------------
 
     def _list_responses(self, id: bytes, no: bool = False) -> list[SignedEntry[AccountingBody]]:
-        words = [self._words[word] for word in self._about.get(id, ())]
-        found: list[SignedEntry[AccountingBody]] = [
-            word for word in words if _has_body_type(word, Sign) and word.body.no == no
+        operations = [self._operations[other_id] for other_id in self._referrers.get(id, ())]
+        responses: list[SignedEntry[AccountingBody]] = [
+            operation for operation in operations if _has_body_type(operation, Sign) and operation.body.no == no
         ]
-        return found if no else [self._words[id], *found]
+        return responses if no else [self._operations[id], *responses]
 
     def _list_objections(self, id: bytes) -> list[bytes]:
-        return [word.id for word in self._list_responses(id, no=True)]
+        return [objection.id for objection in self._list_responses(id, no=True)]
 
     def _list_responses_in_time(self, id: bytes) -> EntryResponses:
-        words = [self._words[word] for word in self._about.get(id, ())]
-        seen = [word for word in words if _has_body_type(word, EntriesSeen)]
+        operations = [self._operations[other_id] for other_id in self._referrers.get(id, ())]
+        seen = [operation for operation in operations if _has_body_type(operation, EntriesSeen)]
         return EntryResponses(seen, self._list_objections(id) if seen else ())
 
     def _list_references_to(self, id: bytes) -> Collection[bytes]:
@@ -461,26 +466,25 @@ class Book:
 
         This is a method and not a lambda, because the whole `Book` is pickled.
         """
-        return self._about.get(id, ())
+        return self._referrers.get(id, ())
 
     def _list_confirmations(self, id: bytes) -> list[Confirmation]:
-        return [(word.id, word.author) for word in self._list_responses(id)]
+        return [(response.id, response.author) for response in self._list_responses(id)]
 
 
-def _has_body_type(written: SignedEntry[AccountingBody], sort: type[C]) -> TypeGuard[SignedEntry[C]]:
-    return (
-        type(written.body) is sort
-    )  # `isinstance` takes ten times as long for a Struct, and this runs for each operation in a book
+def _has_body_type(operation: SignedEntry[AccountingBody], body_type: type[C]) -> TypeGuard[SignedEntry[C]]:
+    # `isinstance` takes ten times as long for a Struct, and this runs for each operation in a book.
+    return type(operation.body) is body_type
 
 
 def _is_bill_share(body: Entry, bill: Bill) -> bool:
-    paid = any(name == bill.by and amount > 0 and sort == MEMBER_ACCOUNT for sort, name, amount in body.lines)
-    return body.unit == bill.unit and paid
+    credits_payer = any(name == bill.by and amount > 0 and kind == MEMBER_ACCOUNT for kind, name, amount in body.lines)
+    return body.unit == bill.unit and credits_payer
 
 
 def _list_references(body: AccountingBody) -> Collection[bytes]:
     """Return the ids of the operations to which an accounting operation refers."""
-    if type(body) is Entry:  # nearly always
+    if type(body) is Entry:  # This is by far the most common case.
         return () if body.on is None else (body.on,)
     if type(body) is Sign or type(body) is EntriesSeen:
         return body.entries

@@ -18,8 +18,8 @@ class ChangedEntries:
 
     def __init__(self, rights: AccountingRights) -> None:
         self._rights = rights
-        self._moved: list[bytes] | None = None
-        self._loose = set[bytes]()  # operations that no epoch has absorbed
+        self._changed: list[bytes] | None = None
+        self._unabsorbed = set[bytes]()  # The operations that no epoch has absorbed yet.
         self._epoch = 0
 
     def came(self, word: bytes, about: Iterable[bytes]) -> None:
@@ -27,34 +27,34 @@ class ChangedEntries:
 
         about: the ids of the operations to which it refers, whose state may change with it.
         """
-        if self._moved is not None:
-            self._loose.add(word)
-            self._moved += word, *about
+        if self._changed is not None:
+            self._unabsorbed.add(word)
+            self._changed += word, *about
 
     def touch(self, entries: Iterable[bytes]) -> None:
         """Record that the accounting entries with these ids may have begun or ceased to affect the balances."""
-        if self._moved is not None:
-            self._moved += entries
+        if self._changed is not None:
+            self._changed += entries
 
     def begin(self, words: Iterable[bytes]) -> int:
         """Start recording changes to accounting operations, and return the initial cursor to pass to `since`.
 
         words: the ids of all existing accounting operations.
         """
-        if self._moved is None:
-            self._moved, self._epoch, self._loose = [], self._rights.epoch, self._rights.loose(words)
-        return len(self._moved)
+        if self._changed is None:
+            self._changed, self._epoch, self._unabsorbed = [], self._rights.epoch, self._rights.loose(words)
+        return len(self._changed)
 
     def since(self, number: int) -> tuple[int, list[bytes]]:
         """Return a new cursor, and the ids of the accounting operations that may have changed since cursor `number`.
 
         number: a value that `begin` or an earlier call returned.
         """
-        assert self._moved is not None, "whoever asks has begun"
+        assert self._changed is not None, "whoever asks has begun"
         if self._epoch != self._rights.epoch:
             # The confirmations of people who may no longer write lose their effect, except those that an epoch has
             # absorbed by then.
             self._epoch = self._rights.epoch
-            self._moved += self._loose
-            self._loose = self._rights.loose(self._loose)
-        return len(self._moved), self._moved[number:]
+            self._changed += self._unabsorbed
+            self._unabsorbed = self._rights.loose(self._unabsorbed)
+        return len(self._changed), self._changed[number:]

@@ -1,7 +1,7 @@
-"""The periods of a council's accounts that the council closed by adopting a text. They never change, even if members
-leave or lose a phone later.
+"""The accounting periods that a council has closed by adopting a text.
 
-Entries that arrive late, or whose authors did not know that the period was closed, belong to the next period.
+They never change, even if members leave or lose a phone later. Entries that arrive late, or whose authors did not know
+that the period was closed, belong to the next period.
 """
 
 from collections import Counter, defaultdict
@@ -25,7 +25,7 @@ Balances = Mapping[str, Counter[Account]]
 """The balances of all accounts: unit -> account -> balance. An account that is left out has the balance 0."""
 
 
-def _is_present(operation: bytes) -> bool:
+def _include_all(operation: bytes) -> bool:
     return True
 
 
@@ -48,7 +48,7 @@ class BookContents:
         id: bytes,
         rights: AccountingRights,
         at: int | None = None,
-        there: Callable[[bytes], bool] = _is_present,
+        there: Callable[[bytes], bool] = _include_all,
         *,
         ruled: bool = False,
         placed: bool = False,
@@ -66,7 +66,7 @@ class BookContents:
         return compute_entry_status(
             id,
             self.entries[id].body,
-            [one for one in self.yes(id) if there(one[0])],
+            [confirmation for confirmation in self.yes(id) if there(confirmation[0])],
             rights,
             at,
             ruled=ruled,
@@ -76,7 +76,7 @@ class BookContents:
         )
 
     def is_unopposed(
-        self, id: bytes, rights: AccountingRights, at: int | None = None, there: Callable[[bytes], bool] = _is_present
+        self, id: bytes, rights: AccountingRights, at: int | None = None, there: Callable[[bytes], bool] = _include_all
     ) -> bool:
         """Return whether a quorum of tellers has signed that no one objected to an accounting entry for three days.
 
@@ -87,7 +87,7 @@ class BookContents:
         return is_objection_period_over(self.entries[id], self.responses(id), rights, at, there)
 
     def takes_back(
-        self, id: bytes, rights: AccountingRights, at: int | None = None, there: Callable[[bytes], bool] = _is_present
+        self, id: bytes, rights: AccountingRights, at: int | None = None, there: Callable[[bytes], bool] = _include_all
     ) -> bool:
         """Return whether the accounting entry `id` is the first by which a treasurer reverses a charge to households.
 
@@ -98,20 +98,20 @@ class BookContents:
         there: a filter: operations for whose id it returns False are ignored.
         """
         body = self.entries[id].body
-        asked = self.entries.get(body.on or b"")
-        if asked is None or not (is_household_credited(body) and is_reversal(body, asked.body) and there(asked.id)):
+        charge = self.entries.get(body.on or b"")
+        if charge is None or not (is_household_credited(body) and is_reversal(body, charge.body) and there(charge.id)):
             return False
-        if not rights.lets_take_back(at) or is_household_credited(asked.body):
+        if not rights.lets_take_back(at) or is_household_credited(charge.body):
             return False
-        if self.compute_status(asked.id, rights, at, there).missing:
+        if self.compute_status(charge.id, rights, at, there).missing:
             return False
-        every = [self.entries[one] for one in self.on(asked.id) if one in self.entries and there(one)]
-        mine = [
+        referring = [self.entries[other] for other in self.on(charge.id) if other in self.entries and there(other)]
+        reversals = [
             entry
-            for entry in every
-            if is_reversal(entry.body, asked.body) and rights.holds(entry.id, keeper=True, at=at)
+            for entry in referring
+            if is_reversal(entry.body, charge.body) and rights.holds(entry.id, keeper=True, at=at)
         ]
-        return bool(mine) and min(mine, key=get_log_position).id == id
+        return bool(reversals) and min(reversals, key=get_log_position).id == id
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,7 +141,7 @@ def compute_balances_digest(balances: Balances) -> Digest:
 
     The hash covers a sorted list with one `[currency or unit, account type, account name, amount]` for each balance.
     """
-    rows = [[unit, *account, amount] for unit, some in balances.items() for account, amount in some.items()]
+    rows = [[unit, *account, amount] for unit, amounts in balances.items() for account, amount in amounts.items()]
     return digest(encode(sorted(rows)))
 
 
@@ -152,11 +152,11 @@ class ClosedPeriods:
         self._dag = dag
         self._branch = branch
         self._rights = rights
-        self._seen = 0
+        self._next_epoch = 0
         self.closed: list[ClosedPeriod] = []
         self.counted: set[bytes] = set()
         """The entries of all closed periods."""
-        self._before: dict[bytes, frozenset[bytes]] = {}
+        self._counted_before: dict[bytes, frozenset[bytes]] = {}
 
     @property
     def last(self) -> ClosedPeriod:
@@ -172,26 +172,29 @@ class ClosedPeriods:
         closes: all `book.close` operations, by id.
         said: the entries and confirmations in the accounts.
         """
-        found = set[bytes]()
-        for number in range(self._seen, len(self._branch.links)):
+        affected = set[bytes]()
+        for number in range(self._next_epoch, len(self._branch.links)):
             adopted = [
-                (one["version"], _get_decision(one))
-                for one in self._branch.links[number].effects
-                if one["kind"] == "adopt"
+                (effect["version"], _get_decision(effect))
+                for effect in self._branch.links[number].effects
+                if effect["kind"] == "adopt"
             ]
-            # Under newer rules in the order of the decisions, otherwise in the order in which the closes were written.
-            steps = [[one] for one in adopted] if self._rights.prompt(number) else [adopted]
-            for some, close in (
+            # Newer rules close periods in the order of the decisions, older ones in the log order of the closes.
+            steps = [[adoption] for adoption in adopted] if self._rights.prompt(number) else [adopted]
+            for adoptions, close in (
                 (step, close) for step in steps for close in sorted(closes.values(), key=get_log_position)
             ):
-                if any(close.body.on == version and self._is_known_to_deciders(by, close.id) for version, by in some):
+                if any(
+                    close.body.on == version and self._is_known_to_deciders(decision, close.id)
+                    for version, decision in adoptions
+                ):
                     period = self.close(close, said, number)
                     if period is not None:
                         self.closed.append(period)
                         self.counted |= period.entries
-                        found |= period.entries | period.there
-        self._seen = len(self._branch.links)
-        return found
+                        affected |= period.entries | period.there
+        self._next_epoch = len(self._branch.links)
+        return affected
 
     def _is_known_to_deciders(self, decision: bytes, close: bytes) -> bool:
         """Return whether the members who adopted a financial report knew the operation that closes its period.
@@ -234,32 +237,35 @@ class ClosedPeriods:
         """
         last, ruled = self.last, frozenset(ruled)
         epoch = self._rights.epoch if of is None else self._dag.epoch[self._dag.rows[of]]
-        holds = self._build_past_test(of, epoch)
+        is_in_past = self._build_ancestor_test(of, epoch)
         balances = defaultdict[str, Counter[Account]](Counter)
-        for unit, some in last.balances.items():
-            balances[unit].update(some)
-        counted, there = set[bytes](), set[bytes]()
+        for unit, amounts in last.balances.items():
+            balances[unit].update(amounts)
+        counted, partly_counted = set[bytes](), set[bytes]()
         for id in said.entries.keys() - self.counted:
-            if not holds(id):
+            if not is_in_past(id):
                 continue
-            before = id in last.there
-            now = said.compute_status(id, self._rights, epoch, holds, ruled=id in ruled, placed=before)
-            if before:
+            was_partly_counted = id in last.there
+            status = said.compute_status(
+                id, self._rights, epoch, is_in_past, ruled=id in ruled, placed=was_partly_counted
+            )
+            if was_partly_counted:
                 _add_balances(
                     balances, compute_entry_status(id, said.entries[id].body, (), self._rights, epoch, there=True), -1
                 )
-            _add_balances(balances, now, 1)
-            if not now.missing:
+            _add_balances(balances, status, 1)
+            if not status.missing:
                 counted.add(id)
-            elif now.lines:
-                there.add(id)
-        kept = {
-            unit: Counter({one: amount for one, amount in some.items() if amount}) for unit, some in balances.items()
+            elif status.lines:
+                partly_counted.add(id)
+        nonzero = {
+            unit: Counter({account: amount for account, amount in amounts.items() if amount})
+            for unit, amounts in balances.items()
         }
         return ClosedPeriod(
             entries=frozenset(counted),
-            balances={unit: some for unit, some in kept.items() if some},
-            there=frozenset(there),
+            balances={unit: amounts for unit, amounts in nonzero.items() if amounts},
+            there=frozenset(partly_counted),
         )
 
     def counted_before(self, of: bytes, said: BookContents) -> frozenset[bytes]:
@@ -270,17 +276,17 @@ class ClosedPeriods:
 
         said: the entries and confirmations in the accounts.
         """
-        if of not in self._before:
+        if of not in self._counted_before:
             epoch = self._dag.epoch[self._dag.rows[of]]
-            holds = self._build_past_test(of, epoch)
-            found = {id for period in self.closed if period.epoch <= epoch for id in period.entries}
-            for id in filter(holds, said.entries.keys() - found):
-                if not said.compute_status(id, self._rights, epoch, holds).missing:
-                    found.add(id)
-            self._before[of] = frozenset(found)
-        return self._before[of]
+            is_in_past = self._build_ancestor_test(of, epoch)
+            counted = {id for period in self.closed if period.epoch <= epoch for id in period.entries}
+            for id in filter(is_in_past, said.entries.keys() - counted):
+                if not said.compute_status(id, self._rights, epoch, is_in_past).missing:
+                    counted.add(id)
+            self._counted_before[of] = frozenset(counted)
+        return self._counted_before[of]
 
-    def _build_past_test(self, operation: bytes | None, epoch: int) -> Callable[[bytes], bool]:
+    def _build_ancestor_test(self, operation: bytes | None, epoch: int) -> Callable[[bytes], bool]:
         """Return a function that takes an operation's id, and returns whether that is an ancestor of `operation`.
 
         If `operation` is None, the function always returns True.
@@ -291,13 +297,13 @@ class ClosedPeriods:
         rows, absorbed = self._dag.rows, self._dag.absorbed
         if operation is None:
             return lambda id: True
-        todo = [rows[operation]]
+        stack = [rows[operation]]
         later = set[int]()
-        while todo:
-            for dep in self._dag.deps(todo.pop()):
+        while stack:
+            for dep in self._dag.deps(stack.pop()):
                 if absorbed[dep] > epoch and dep not in later:
                     later.add(dep)
-                    todo.append(dep)
+                    stack.append(dep)
         return lambda id: absorbed[rows[id]] <= epoch or rows[id] in later
 
 
@@ -309,6 +315,6 @@ def _get_decision(effect: Mapping[str, bytes]) -> bytes:
     return effect.get("ballot", effect["reason"])
 
 
-def _add_balances(balances: Mapping[str, Counter[Account]], standing: EntryStatus, times: int) -> None:
-    for account, amount in standing.lines:
-        balances[standing.unit][account] += times * amount
+def _add_balances(balances: Mapping[str, Counter[Account]], status: EntryStatus, sign: int) -> None:
+    for account, amount in status.lines:
+        balances[status.unit][account] += sign * amount

@@ -61,38 +61,38 @@ def compute_entry_status(
         or None for the latest.
     ruled: whether the council decided that the entry counts.
     there: whether a closed period already includes the lines about places.
-    back: whether the entry is a treasurer's reversal of a charge to households, which she can do alone.
+    back: whether the entry is a treasurer's reversal of a charge to households, which needs no second person.
     unopposed: returns whether no one objected in time, which replaces the confirmations of members.
     """
     missing, lines = set[Account](), []
-    for sort, name, amount in body.lines:
-        account = Account.of(sort, name)
+    for kind, name, amount in body.lines:
+        account = Account.of(kind, name)
         lines.append((account, amount))
-        if ruled or (amount > 0 and sort != PLACE_ACCOUNT):
+        if ruled or (amount > 0 and kind != PLACE_ACCOUNT):
             continue
-        keeper = sort != MEMBER_ACCOUNT and body.unit != MINUTES
-        by = {
+        needs_treasurer = kind != MEMBER_ACCOUNT and body.unit != MINUTES
+        confirmers = {
             member
-            for word, member in yes
-            if can_confirm(member, account, body) and rights.holds(word, keeper=keeper, at=at)
+            for operation, member in yes
+            if can_confirm(member, account, body) and rights.holds(operation, keeper=needs_treasurer, at=at)
         }
-        if not by and can_treasurer_confirm(account, body, rights, at):
-            by = {
+        if not confirmers and can_treasurer_confirm(account, body, rights, at):
+            confirmers = {
                 member
-                for word, member in yes
-                if not is_recipient(member, body) and rights.holds(word, keeper=True, at=at)
+                for operation, member in yes
+                if not is_recipient(member, body) and rights.holds(operation, keeper=True, at=at)
             }
-        needed = 1 if back else _count_needed_confirmations(sort, body)
-        if len(by) < needed and not (sort == MEMBER_ACCOUNT and unopposed()):
+        needed = 1 if back else _count_needed_confirmations(kind, body)
+        if len(confirmers) < needed and not (kind == MEMBER_ACCOUNT and unopposed()):
             missing.add(account)
     if not missing:
         return EntryStatus(body.unit, frozenset(), tuple(lines))
-    lying = [(account, amount) for account, amount in lines if account.sort == PLACE_ACCOUNT]
-    if not there and any(account in missing for account, _ in lying):
-        lying = []
-    on_its_way = -sum(amount for _, amount in lying)
-    way = [(Account(TRANSIT_ACCOUNT, id), on_its_way)] if on_its_way else []
-    return EntryStatus(body.unit, frozenset(missing), (*lying, *way))
+    place_lines = [(account, amount) for account, amount in lines if account.sort == PLACE_ACCOUNT]
+    if not there and any(account in missing for account, _ in place_lines):
+        place_lines = []
+    in_transit = -sum(amount for _, amount in place_lines)
+    transit_lines = [(Account(TRANSIT_ACCOUNT, id), in_transit)] if in_transit else []
+    return EntryStatus(body.unit, frozenset(missing), (*place_lines, *transit_lines))
 
 
 def can_confirm(who: Membership, account: Account, body: Entry) -> bool:
@@ -108,7 +108,7 @@ def can_confirm(who: Membership, account: Account, body: Entry) -> bool:
 
 def is_recipient(who: Membership, body: Entry) -> bool:
     """Return whether an accounting entry (`body`) credits money or hours to the account of the member `who`."""
-    return any(amount > 0 and (sort, name) == (MEMBER_ACCOUNT, who) for sort, name, amount in body.lines)
+    return any(amount > 0 and (kind, name) == (MEMBER_ACCOUNT, who) for kind, name, amount in body.lines)
 
 
 def can_treasurer_confirm(account: Account, body: Entry, rights: AccountingRights, at: int | None) -> bool:
@@ -126,21 +126,21 @@ def can_treasurer_confirm(account: Account, body: Entry, rights: AccountingRight
 
 def is_reversal(body: Entry, other: Entry) -> bool:
     """Return whether two accounting entries cancel out: the same unit and lines, but each amount has the other sign."""
-    return body.unit == other.unit and body.lines == [(sort, name, -amount) for sort, name, amount in other.lines]
+    return body.unit == other.unit and body.lines == [(kind, name, -amount) for kind, name, amount in other.lines]
 
 
 def is_household_credited(body: Entry) -> bool:
     """Return whether an accounting entry (`body`) credits the account of any household (people who pay together)."""
-    return any(to == HOUSEHOLD_ACCOUNT and amount > 0 for to, _, amount in body.lines)
+    return any(kind == HOUSEHOLD_ACCOUNT and amount > 0 for kind, _, amount in body.lines)
 
 
-def _count_needed_confirmations(sort: str, body: Entry) -> int:
+def _count_needed_confirmations(kind: str, body: Entry) -> int:
     """Return how many people have to confirm one line of an accounting entry.
 
     It takes two if the entry credits a household at the expense of the council or of another household, otherwise one.
 
-    sort: the type of the line's account.
+    kind: the type of the line's account.
     """
     return (
-        _HOUSEHOLD_CONFIRMATIONS if sort in (COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT) and is_household_credited(body) else 1
+        _HOUSEHOLD_CONFIRMATIONS if kind in (COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT) and is_household_credited(body) else 1
     )

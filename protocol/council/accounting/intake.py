@@ -28,7 +28,7 @@ class Intake:
     def __init__(self, rights: AccountingRights, book: Book) -> None:
         self._rights = rights
         self._book = book
-        # None: the book has been read
+        # This becomes None once the book has been loaded.
         self._unread_batches: list[Callable[[], Iterable[SignedEntry[AccountingBody]]]] | None = []
         self._entries: set[bytes] = set()
         self._others: set[bytes] = set()
@@ -44,14 +44,14 @@ class Intake:
 
         The first access loads the queued operations. From then on, new ones are added as they arrive.
         """
-        later, self._unread_batches = self._unread_batches, None
-        for words in later or ():
-            self._add_all(words)
+        batches, self._unread_batches = self._unread_batches, None
+        for load in batches or ():
+            self._add_all(load)
         return self._book
 
-    def _add_all(self, words: Callable[[], Iterable[SignedEntry[AccountingBody]]]) -> None:
-        for written in words():
-            self._book.add(written)
+    def _add_all(self, load: Callable[[], Iterable[SignedEntry[AccountingBody]]]) -> None:
+        for operation in load():
+            self._book.add(operation)
 
     def judge(
         self, body: AccountingBody, deps: tuple[bytes, ...], author: Membership | None, epoch: int
@@ -67,29 +67,31 @@ class Intake:
                 return Refusal("entries-teller", "only tellers can say when they received an entry.")
         elif author is None:
             return Refusal("voice", "a teller's key cannot sign what members say and decide.")
-        named: Iterable[bytes] = ()
+        referenced: Iterable[bytes] = ()
         match body:
             case Sign(entries=entries) | EntriesSeen(entries=entries) | Close(entries=list(entries)):
-                named = entries
+                referenced = entries
             case Mark(marks=marks):
-                named = [entry for entry, _ in marks]
+                referenced = [entry for entry, _ in marks]
             case Entry(lines=lines):
-                accounts = [(sort, name) for sort, name, _ in lines]
+                accounts = [(kind, name) for kind, name, _ in lines]
                 amounts = [amount for _, _, amount in lines]
                 if accounts != sorted(set(accounts)) or 0 in amounts or sum(amounts) != 0:
                     return Refusal(
                         "book-lines", "the amounts given and received are not equal, or someone is listed twice."
                     )
-                if not all(self._rights.joined(name, epoch) for sort, name in accounts if sort == MEMBER_ACCOUNT):
+                if not all(self._rights.joined(name, epoch) for kind, name in accounts if kind == MEMBER_ACCOUNT):
                     return _UNKNOWN_MEMBER
             case Bill(by=by) if not self._rights.joined(by, epoch):
                 return _UNKNOWN_MEMBER
             case Even(gives=gives):
-                if any(who == whom for who, whom, _ in gives):
+                if any(payer == payee for payer, payee, _ in gives):
                     return Refusal("book-even", "no one can give money to themselves.")
-                if not all(self._rights.joined(one, epoch) for who, whom, _ in gives for one in (who, whom)):
+                if not all(
+                    self._rights.joined(member, epoch) for payer, payee, _ in gives for member in (payer, payee)
+                ):
                     return _UNKNOWN_MEMBER
-        if not all(entry in deps and entry in self._entries for entry in named):
+        if not all(entry in deps and entry in self._entries for entry in referenced):
             return Refusal("book-entry", "it does not refer to an entry among its deps.")
         on = getattr(body, "on", None)
         if on is not None and on not in deps:
@@ -126,8 +128,8 @@ class Intake:
 
     def among(self, operations: Iterable[bytes]) -> list[SignedEntry[AccountingBody]]:
         """Return the accounting operations with these ids. Ids of other operations are ignored."""
-        found = [id for id in operations if id in self._entries or id in self._others]
-        return [self.book.word(id) for id in found]
+        ids = [id for id in operations if id in self._entries or id in self._others]
+        return [self.book.word(id) for id in ids]
 
     def discard(self, operation: bytes) -> SignedEntry[AccountingBody] | None:
         """Remove an operation, such as a payment, from the council's accounts because the log has dropped it.

@@ -1,6 +1,4 @@
-"""The balances of a council's accounts. They are updated on demand, and only for what has changed since they were last
-read.
-"""
+"""The balances of a council's accounts, updated on demand and only for the entries that have changed."""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
@@ -40,23 +38,22 @@ class Ledger:
         self._closes = closes
         self._rights = rights
         self._periods = periods
-        self._tell = tell
-        self._counting: dict[bytes, Entry] = {}  # entries that count
-        self._unconfirmed: dict[bytes, EntryStatus] = {}  # entries that someone still has to confirm
+        self._on_change = tell
+        self._counting: dict[bytes, Entry] = {}
+        self._unconfirmed: dict[bytes, EntryStatus] = {}
         self._balances: defaultdict[str, Counter[Account]] = defaultdict(Counter)
         self._between: defaultdict[str, Counter[tuple[Account, Account]]] = defaultdict(Counter)
-        self._outdated: dict[
-            bytes, None
-        ] = {}  # entries to update on demand, in order of arrival, which is also their order in memory
-        # entries with a confirmation that no epoch has absorbed, which may lose its effect
-        self._loose: set[bytes] = set()
+        # These entries are updated on demand, in order of arrival, which is also their order in memory.
+        self._outdated: dict[bytes, None] = {}
+        # These entries have a confirmation that no epoch has absorbed yet, so it may still lose its effect.
+        self._provisional: set[bytes] = set()
         self._epoch = 0
 
     def touch(self, entries: Iterable[bytes]) -> None:
         """Invalidate the cached status of the accounting entries with these ids."""
         touched = dict.fromkeys(entries)
         self._outdated.update(touched)
-        self._tell(touched)
+        self._on_change(touched)
 
     def counts(self, id: bytes) -> bool:
         """Return whether an accounting entry has taken effect, usually because everyone concerned has confirmed it."""
@@ -66,7 +63,7 @@ class Ledger:
     def missing(self, id: bytes) -> frozenset[Account]:
         """Return the accounts for which the accounting entry `id` still lacks a confirmation. Empty if it counts.
 
-        For example, a member confirms for her own account, and a treasurer for the bank account.
+        For example, members confirm for their own accounts, and a treasurer for the bank account.
         """
         self._update()
         return _NO_ACCOUNTS if id in self._counting else self._unconfirmed[id].missing
@@ -92,8 +89,8 @@ class Ledger:
         Only entries among members count for this.
         """
         self._update()
-        found: Mapping[tuple[Account, Account], int] = self._between.get(unit, {})
-        return {(a, b) if amount > 0 else (b, a): abs(amount) for (a, b), amount in found.items()}
+        debts: Mapping[tuple[Account, Account], int] = self._between.get(unit, {})
+        return {(a, b) if amount > 0 else (b, a): abs(amount) for (a, b), amount in debts.items()}
 
     def closing(self) -> ClosedPeriod:
         """Return the entries and balances of the current accounting period, as `book.close` would close it now.
@@ -103,8 +100,8 @@ class Ledger:
         self._update()
         return ClosedPeriod(
             entries=frozenset(self._counting.keys() - self._periods.counted),
-            balances={unit: Counter(some) for unit, some in self._balances.items() if some},
-            there=frozenset(id for id, standing in self._unconfirmed.items() if standing.lines),
+            balances={unit: Counter(amounts) for unit, amounts in self._balances.items() if amounts},
+            there=frozenset(id for id, status in self._unconfirmed.items() if status.lines),
         )
 
     def closed(self) -> list[ClosedPeriod]:
@@ -117,18 +114,18 @@ class Ledger:
     def _update(self) -> None:
         if self._epoch != self._rights.epoch:
             self._epoch = self._rights.epoch
-            self.touch(self._loose)
-            self._loose.clear()
+            self.touch(self._provisional)
+            self._provisional.clear()
             # Members who have left cannot confirm anything any more, so others may do it for them.
-            self.touch(id for id, one in self._unconfirmed.items() if any(map(self._has_owner_left, one.missing)))
+            self.touch(id for id, status in self._unconfirmed.items() if any(map(self._has_owner_left, status.missing)))
             self.touch(self._periods.follow(self._closes, self._said))
         if self._outdated:
-            fresh, self._outdated = self._outdated, {}
-            for id in fresh:
+            outdated, self._outdated = self._outdated, {}
+            for id in outdated:
                 self._remove_entry(id)
-                written = self._said.entries.get(id)
-                if written is not None:
-                    (self._add_pair_entry if is_between_members(written.body) else self._add_entry)(written)
+                entry = self._said.entries.get(id)
+                if entry is not None:
+                    (self._add_pair_entry if is_between_members(entry.body) else self._add_entry)(entry)
 
     def _has_owner_left(self, account: Account) -> bool:
         return account.sort == MEMBER_ACCOUNT and self._rights.away(account.name, None)
@@ -136,99 +133,106 @@ class Ledger:
     def _remove_entry(self, id: bytes) -> None:
         body = self._counting.pop(id, None)
         if body is None:
-            waited = self._unconfirmed.pop(id, None)
-            if waited is not None:
-                self._add_lines(waited.unit, waited.lines, -1)
+            status = self._unconfirmed.pop(id, None)
+            if status is not None:
+                self._add_lines(status.unit, status.lines, -1)
         elif is_between_members(body):
             self._add_pair_amounts(body, -1)
         else:
             self._add_lines(body.unit, _list_lines(body), -1)
 
-    def _add_entry(self, written: SignedEntry[Entry]) -> None:
-        id, body, periods = written.id, written.body, self._periods
-        standing = self._said.compute_status(
+    def _add_entry(self, entry: SignedEntry[Entry]) -> None:
+        id, body, periods = entry.id, entry.body, self._periods
+        status = self._said.compute_status(
             id, self._rights, ruled=id in periods.counted, placed=id in periods.last.there
         )
-        words = [*self._list_confirming_operations(id)]
+        operations = [*self._list_confirming_operations(id)]
         if self._said.takes_back(id, self._rights):
-            words += self._list_confirming_operations(body.on or b"")
-        if not all(map(self._rights.taken, words)):
-            self._loose.add(id)
-        if standing.missing:
-            self._unconfirmed[id] = standing
+            operations += self._list_confirming_operations(body.on or b"")
+        if not all(map(self._rights.taken, operations)):
+            self._provisional.add(id)
+        if status.missing:
+            self._unconfirmed[id] = status
         else:
             self._counting[id] = body
-        self._add_lines(standing.unit, standing.lines, 1)
+        self._add_lines(status.unit, status.lines, 1)
 
     def _list_confirming_operations(self, id: bytes) -> Iterator[bytes]:
-        """Yield the ids of the operations that can make the entry `id` count: confirmations, and tellers' statements
-        that no one has objected.
-        """
-        yield from (word for word, _ in self._said.yes(id))
-        yield from (word.id for word in self._said.responses(id).seen)
+        """Yield the ids of the operations that can make the entry `id` count.
 
-    def _add_pair_entry(self, written: SignedEntry[Entry]) -> None:
+        These are confirmations, and tellers' statements that no one has objected.
+        """
+        yield from (operation for operation, _ in self._said.yes(id))
+        yield from (statement.id for statement in self._said.responses(id).seen)
+
+    def _add_pair_entry(self, entry: SignedEntry[Entry]) -> None:
         """Add an entry between two members to the balances.
 
         The result is the same as that of `_add_entry`, in a fraction of the time. Nearly all entries are between two
         members.
         """
-        id, body, rights = written.id, written.body, self._rights
-        (_, one, amount), (_, other, _) = body.lines
-        had = one if amount < 0 else other
-        if written.author == had and rights.holds(id):
-            sure = rights.taken(id)
+        id, body, rights = entry.id, entry.body, self._rights
+        (_, first, amount), (_, second, _) = body.lines
+        debtor = first if amount < 0 else second
+        if entry.author == debtor and rights.holds(id):
+            is_final = rights.taken(id)
         else:
-            account = Account.of(MEMBER_ACCOUNT, had)
-            yes = [word for word, member in self._said.yes(id) if member == had and rights.holds(word)]
-            if not yes and can_treasurer_confirm(account, body, rights, None):
-                every = self._said.yes(id)
-                yes = [
-                    word for word, member in every if not is_recipient(member, body) and rights.holds(word, keeper=True)
+            account = Account.of(MEMBER_ACCOUNT, debtor)
+            confirming = [
+                operation for operation, member in self._said.yes(id) if member == debtor and rights.holds(operation)
+            ]
+            if not confirming and can_treasurer_confirm(account, body, rights, None):
+                confirmations = self._said.yes(id)
+                confirming = [
+                    operation
+                    for operation, member in confirmations
+                    if not is_recipient(member, body) and rights.holds(operation, keeper=True)
                 ]
-            sure = id in self._periods.counted or any(map(rights.taken, yes))
-            if not (sure or yes):
+            is_final = id in self._periods.counted or any(map(rights.taken, confirming))
+            if not (is_final or confirming):
                 if not self._said.is_unopposed(id, rights):
                     self._unconfirmed[id] = EntryStatus(body.unit, frozenset({account}), ())
                     return
-                sure = all(rights.taken(word.id) for word in self._said.responses(id).seen)
-        if not sure:
-            self._loose.add(id)
+                is_final = all(rights.taken(statement.id) for statement in self._said.responses(id).seen)
+        if not is_final:
+            self._provisional.add(id)
         self._counting[id] = body
         self._add_pair_amounts(body, 1)
 
-    def _add_pair_amounts(self, body: Entry, times: int) -> None:
+    def _add_pair_amounts(self, body: Entry, sign: int) -> None:
         """Add the amounts of an entry between two members to the balances, or subtract them.
 
-        times: 1 to add them, -1 to subtract them.
+        sign: 1 to add them, -1 to subtract them.
         """
-        (_, one, amount), (_, other, _) = body.lines
-        first, second = Account.of(MEMBER_ACCOUNT, one), Account.of(MEMBER_ACCOUNT, other)
-        balances, amount = self._balances[body.unit], times * amount
+        (_, first_id, amount), (_, second_id, _) = body.lines
+        first, second = Account.of(MEMBER_ACCOUNT, first_id), Account.of(MEMBER_ACCOUNT, second_id)
+        balances, amount = self._balances[body.unit], sign * amount
         _add_amount(balances, first, amount)
         _add_amount(balances, second, -amount)
         _add_amount(self._between[body.unit], (first, second), amount)
 
-    def _add_lines(self, unit: str, lines: Collection[tuple[Account, int]], times: int) -> None:
+    def _add_lines(self, unit: str, lines: Collection[tuple[Account, int]], sign: int) -> None:
         balances = self._balances[unit]
         for account, amount in lines:
-            _add_amount(balances, account, times * amount)
+            _add_amount(balances, account, sign * amount)
         if all(account.sort == MEMBER_ACCOUNT for account, _ in lines):
             between = self._between[unit]
-            down = [account for account, amount in lines if amount < 0]
-            for up, amount in lines:
+            debtors = [account for account, amount in lines if amount < 0]
+            for creditor, amount in lines:
                 if amount > 0:
-                    pair, way = ((up, down[0]), 1) if up < down[0] else ((down[0], up), -1)
-                    _add_amount(between, pair, times * way * amount)
+                    pair, direction = (
+                        ((creditor, debtors[0]), 1) if creditor < debtors[0] else ((debtors[0], creditor), -1)
+                    )
+                    _add_amount(between, pair, sign * direction * amount)
 
 
 def _list_lines(body: Entry) -> list[tuple[Account, int]]:
-    return [(Account.of(sort, name), amount) for sort, name, amount in body.lines]
+    return [(Account.of(kind, name), amount) for kind, name, amount in body.lines]
 
 
-def _add_amount(counts: Counter[Any], what: object, amount: int) -> None:
-    now = counts.get(what, 0) + amount
-    if now:
-        counts[what] = now
+def _add_amount(counts: Counter[Any], key: object, amount: int) -> None:
+    total = counts.get(key, 0) + amount
+    if total:
+        counts[key] = total
     else:
-        counts.pop(what, None)
+        counts.pop(key, None)

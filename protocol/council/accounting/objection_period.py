@@ -47,7 +47,7 @@ class SilentTime(NamedTuple):
 
     elapsed: that time, ms.
     latest: the teller's last `teller.entries` operation that lists the entry.
-    completed: the id of the one with which the three days were reached, or None.
+    completed: the id of the `teller.entries` operation that completed the three days, or None.
     """
 
     elapsed: int
@@ -65,7 +65,7 @@ class SilentTime(NamedTuple):
 
 def list_debtors(body: Entry) -> list[bytes]:
     """Return the membership ids of the members from whose accounts an accounting entry deducts hours or money."""
-    return [name for sort, name, amount in body.lines if sort == MEMBER_ACCOUNT and amount < 0]
+    return [name for kind, name, amount in body.lines if kind == MEMBER_ACCOUNT and amount < 0]
 
 
 def is_objection_period_over(
@@ -83,7 +83,7 @@ def is_objection_period_over(
     there: a filter: operations for whose id it returns False are ignored.
     """
     if not responses.seen:
-        return False  # always under older rules
+        return False  # Under older rules, tellers sign no such statements.
     times = measure_silence(entry, responses, rights, at, there)
     return rights.are_enough_tellers(
         {time.latest.author: time.completed for time in times if time.completed is not None}
@@ -97,8 +97,7 @@ def measure_silence(
     at: int | None = None,
     there: Callable[[bytes], bool] = lambda operation: True,
 ) -> Iterator[SilentTime]:
-    """Yield, for each teller, how long it has had an accounting entry without an objection, according to its valid
-    signed statements.
+    """Yield how long each teller has had an accounting entry without an objection, going by its valid statements.
 
     responses: the tellers' statements and members' objections.
     rights: who had the right to sign these.
@@ -108,21 +107,21 @@ def measure_silence(
     if not rights.lets_silence_count(entry.id):
         return
     debtors = list_debtors(entry.body)
-    counting = [
-        one
-        for one in responses.seen
-        if there(one.id)
-        and rights.lets_silence_count(one.id)
-        and rights.holds(one.id, at=at)
-        and all(rights.can_object(name, rights.epoch_of(one.id)) for name in debtors)
-        and not rights.builds_on_any(one.id, responses.objections)
+    valid = [
+        statement
+        for statement in responses.seen
+        if there(statement.id)
+        and rights.lets_silence_count(statement.id)
+        and rights.holds(statement.id, at=at)
+        and all(rights.can_object(name, rights.epoch_of(statement.id)) for name in debtors)
+        and not rights.builds_on_any(statement.id, responses.objections)
     ]
-    counting.sort(key=lambda one: (one.author, *get_log_position(one)))
-    for _, some in groupby(counting, key=lambda one: one.author):
-        stated = list(some)
+    valid.sort(key=lambda statement: (statement.author, *get_log_position(statement)))
+    for _, group in groupby(valid, key=lambda statement: statement.author):
+        statements = list(group)
         elapsed, completed = 0, None
-        for before, after in pairwise(stated):
+        for before, after in pairwise(statements):
             elapsed += min(max(after.body.at - before.body.at, 0), _DAY)
             if completed is None and elapsed >= OBJECTION_PERIOD:
                 completed = after.id
-        yield SilentTime(elapsed, stated[-1], completed)
+        yield SilentTime(elapsed, statements[-1], completed)

@@ -40,9 +40,9 @@ class AccountingRights:
         self._charters = charters
         self._precedence = precedence
         self._seen = 0
-        self._since: list[int] = []  # epochs from which on the treasurers are others than before
-        self._keepers: list[frozenset[Membership]] = []  # the treasurers from each of these epochs on
-        self._chosen = False
+        self._change_epochs: list[int] = []  # The epochs in which the treasurers changed.
+        self._treasurers: list[frozenset[Membership]] = []  # The treasurers after each of these changes.
+        self._has_elected = False
         self._joined: dict[bytes, int] = {}
 
     @property
@@ -59,7 +59,7 @@ class AccountingRights:
         return epoch > 0 and self._charters[epoch - 1].prompt
 
     def away(self, name: bytes, at: int | None) -> bool:
-        """Return whether a member has left the council, so that a treasurer can confirm entries in her place.
+        """Return whether a member has left the council, so that a treasurer can confirm entries in their place.
 
         This is always False under rules before `folkmoot/4`.
 
@@ -70,8 +70,7 @@ class AccountingRights:
         return self._charters[epoch].prompt and Membership(name) not in self._branch.links[epoch].members
 
     def lets_take_back(self, at: int | None) -> bool:
-        """Return whether the rules let a treasurer reverse, on her own, an entry that she can make on her own, such as
-        a charge to all households.
+        """Return whether the rules let a treasurer alone reverse an entry that needed no one else, such as a charge.
 
         at: the number of the epoch (signed state) whose rules apply, or None for the latest.
         """
@@ -100,8 +99,9 @@ class AccountingRights:
         return Membership(name) in self._branch.links[self.epoch].members
 
     def can_object(self, name: bytes, epoch: int) -> bool:
-        """Return whether a member was able to object to accounting entries: she had not left, was not absent, and had a
-        device.
+        """Return whether a member was able to object to accounting entries.
+
+        This requires that the member had not left, was not absent, and had a device.
 
         name: the id of the membership.
         epoch: the number of the council's signed state as of which this is judged.
@@ -111,7 +111,7 @@ class AccountingRights:
 
     def builds_on_any(self, operation: bytes, earlier: Iterable[bytes]) -> bool:
         """Return whether an operation builds on any of `earlier`, directly or not."""
-        return any(self._dag.builds_on(operation, [one]) for one in earlier)
+        return any(self._dag.builds_on(operation, [other]) for other in earlier)
 
     def are_enough_tellers(self, said: Mapping[bytes, bytes]) -> bool:
         """Return whether a quorum of tellers signed these operations.
@@ -123,7 +123,7 @@ class AccountingRights:
         """
         epochs = {teller: self.epoch_of(operation) for teller, operation in said.items()}
         return any(
-            self._choose_nth_value(number, {key: at for key, at in epochs.items() if at <= number}) is not None
+            self._select_quorum_value(number, {key: at for key, at in epochs.items() if at <= number}) is not None
             for number in set(epochs.values())
         )
 
@@ -134,19 +134,18 @@ class AccountingRights:
 
         times: the key of a teller -> the deadline by its clock, ms.
         """
-        return self._choose_nth_value(self.epoch, times)
+        return self._select_quorum_value(self.epoch, times)
 
-    def _choose_nth_value(self, epoch: int, values: Mapping[bytes, int]) -> int | None:
-        """Return the q-th smallest of the tellers' values, where q is their quorum, or None if fewer tellers have a
-        value.
+    def _select_quorum_value(self, epoch: int, values: Mapping[bytes, int]) -> int | None:
+        """Return the q-th smallest of the tellers' values, where q is their quorum, or None if there are too few.
 
         epoch: the number of the council's signed state whose tellers count.
         values: the key of a teller -> a number, such as a time.
         """
         link = self._branch.links[epoch]
-        found = sorted(values[teller.key] for teller in link.tellers if teller.key in values)
+        ordered = sorted(values[teller.key] for teller in link.tellers if teller.key in values)
         needed = TELLER_PROFILES[link.profile].q
-        return found[needed - 1] if len(found) >= needed else None
+        return ordered[needed - 1] if len(ordered) >= needed else None
 
     def epoch_of(self, operation: bytes) -> int:
         """Return the number of the epoch (a numbered, signed state of the council) on which an operation builds."""
@@ -157,28 +156,27 @@ class AccountingRights:
 
         Until the council elects its first treasurer, this is the founder.
         """
-        self._follow()
-        return self._keepers[bisect_right(self._since, epoch) - 1]
+        self._catch_up()
+        return self._treasurers[bisect_right(self._change_epochs, epoch) - 1]
 
     def joined(self, name: bytes, epoch: int) -> bool:
-        """Return whether someone was a member in the epoch (a numbered, signed state of the council) with this number
-        or in an earlier one.
+        """Return whether someone was a member in the given epoch (a signed state of the council) or an earlier one.
 
         name: the id of the membership.
         """
-        self._follow()
+        self._catch_up()
         return self._joined.get(name, epoch + 1) <= epoch
 
-    def _follow(self) -> None:
+    def _catch_up(self) -> None:
         links = self._branch.links
         while self._seen < len(links):
             link = links[self._seen]
             for member in link.members:
                 self._joined.setdefault(member, self._seen)
-            now = self._get_treasurers(link)
-            if not self._keepers or now != self._keepers[-1]:
-                self._since.append(self._seen)
-                self._keepers.append(now)
+            treasurers = self._get_treasurers(link)
+            if not self._treasurers or treasurers != self._treasurers[-1]:
+                self._change_epochs.append(self._seen)
+                self._treasurers.append(treasurers)
             self._seen += 1
 
     def _list_treasurer_effects(self, number: int) -> list[Mapping[str, Any]]:
@@ -188,17 +186,17 @@ class AccountingRights:
 
     def _get_treasurers(self, link: BranchEpoch) -> frozenset[Membership]:
         if self.prompt(link.number):
-            # Those elected last, however the office is written.
-            chosen = self._list_treasurer_effects(link.number)
-            self._chosen = self._chosen or bool(chosen)
-            held = frozenset(map(Membership, chosen[-1]["members"])) if chosen else self._keepers[-1]
-            return held & link.members.keys()
-        held = frozenset(
+            # The latest election counts, regardless of how it capitalizes the office.
+            elections = self._list_treasurer_effects(link.number)
+            self._has_elected = self._has_elected or bool(elections)
+            treasurers = frozenset(map(Membership, elections[-1]["members"])) if elections else self._treasurers[-1]
+            return treasurers & link.members.keys()
+        treasurers = frozenset(
             member for office, holders in link.offices.items() if is_treasurer_office(office) for member in holders
         )
-        self._chosen = self._chosen or bool(held)
+        self._has_elected = self._has_elected or bool(treasurers)
         founder = Membership(self._branch.links[0].operation)
-        return held if self._chosen else frozenset({founder} & link.members.keys())
+        return treasurers if self._has_elected else frozenset({founder} & link.members.keys())
 
     def taken(self, operation: bytes) -> bool:
         """Return whether an operation stays valid even if its author loses the right to sign it.
@@ -219,7 +217,7 @@ class AccountingRights:
         if head.history.waiting or head.acts:
             return set(operations)
         rows, absorbed = dag.rows, dag.absorbed
-        return {one for one in operations if absorbed[rows[one]] == NOT_ABSORBED}
+        return {id for id in operations if absorbed[rows[id]] == NOT_ABSORBED}
 
     def holds(self, operation: bytes, *, keeper: bool = False, at: int | None = None) -> bool:
         """Return whether an operation counts, because its author had the right to sign it.
@@ -234,28 +232,31 @@ class AccountingRights:
         standing = self._standings.all[self._dag.standing[row]]
         until = standing.until
         if until is None and not keeper:
-            return True  # nearly always
+            return True  # This is by far the most common case.
         if keeper:
-            member, epoch = standing.membership, self._find_right_epoch(standing.membership, operation, at)
+            member, epoch = standing.membership, self._find_treasurer_epoch(standing.membership, operation, at)
             if epoch is None:
                 return False
-            later = range(bisect_right(self._since, epoch), len(self._since))
-            end = next((self._since[place] for place in later if member not in self._keepers[place]), None)
-            until = min((one for one in (until, end) if one is not None), default=None)
+            later = range(bisect_right(self._change_epochs, epoch), len(self._change_epochs))
+            end = next((self._change_epochs[index] for index in later if member not in self._treasurers[index]), None)
+            until = min((number for number in (until, end) if number is not None), default=None)
         if until is None or until > (self.epoch if at is None else at):
             return True
-        taken = self._dag.absorbed[row]
-        if taken > until or not self.prompt(until) or (taken < until and not self._branch.links[until].late):
-            return taken <= until
-        ended = self._list_ending_effects(standing, until, as_treasurer=keeper)
-        return all(self._precedence.before(operation, effect, until) for effect in ended)
+        absorbed_in = self._dag.absorbed[row]
+        if (
+            absorbed_in > until
+            or not self.prompt(until)
+            or (absorbed_in < until and not self._branch.links[until].late)
+        ):
+            return absorbed_in <= until
+        endings = self._list_ending_effects(standing, until, as_treasurer=keeper)
+        return all(self._precedence.before(operation, effect, until) for effect in endings)
 
-    def _find_right_epoch(self, member: Membership | None, operation: bytes, at: int | None) -> int | None:
-        """Return the number of the epoch (signed state) that entitles a member to sign an operation as treasurer, or
-        None.
+    def _find_treasurer_epoch(self, member: Membership | None, operation: bytes, at: int | None) -> int | None:
+        """Return the number of the epoch that entitles a member to sign an operation as treasurer, or None.
 
         This is usually the epoch on which the operation builds. From version `folkmoot/4` of the rules on, it can also
-        be a later one that elected her, if she already knew of that decision when she signed.
+        be a later one that elected the member, if they already knew of that decision when they signed.
 
         at: the number of the latest epoch to consider, or None for all.
         """
@@ -263,33 +264,32 @@ class AccountingRights:
         if member in self.keepers(epoch):
             return epoch
         latest = self.epoch if at is None else at
-        later = range(bisect_right(self._since, epoch), bisect_right(self._since, latest))
-        chosen = (self._since[place] for place in later if member in self._keepers[place])
-        return next((number for number in chosen if self._is_election_known(member, operation, number)), None)
+        later = range(bisect_right(self._change_epochs, epoch), bisect_right(self._change_epochs, latest))
+        elected_in = (self._change_epochs[index] for index in later if member in self._treasurers[index])
+        return next((number for number in elected_in if self._is_election_known(member, operation, number)), None)
 
     def _is_election_known(self, member: Membership | None, operation: bytes, number: int) -> bool:
-        """Return whether a member, when she signed an operation, already knew of her election as treasurer.
+        """Return whether a member already knew of their election as treasurer when they signed an operation.
 
         This is always False under rules before `folkmoot/4`.
 
         number: the epoch (signed state) that records the election.
         """
-        choices = (
-            [one for one in self._list_treasurer_effects(number) if member in one["members"]]
+        elections = (
+            [election for election in self._list_treasurer_effects(number) if member in election["members"]]
             if self.prompt(number)
             else []
         )
-        return any(self._precedence.after(operation, one, number) for one in choices)
+        return any(self._precedence.after(operation, election, number) for election in elections)
 
     def _list_ending_effects(
         self, write_right: Standing, number: int, *, as_treasurer: bool
     ) -> list[Mapping[str, Any]]:
-        """Return the changes recorded in the council's signed state (epoch) `number` that ended one key's right to
-        write to the log.
+        """Return the changes in the epoch (signed state) `number` that ended a key's right to write to the log.
 
         as_treasurer: whether to include the changes that ended its owner's office as treasurer.
         """
-        mine = [
+        key_effects = [
             effect
             for effect in self._branch.links[number].effects
             if effect.get("membership") == write_right.membership
@@ -298,9 +298,9 @@ class AccountingRights:
                 or (effect["kind"], effect.get("device")) == ("revoke-device", write_right.key)
             )
         ]
-        others = [
-            one
-            for one in self._list_treasurer_effects(number)
-            if as_treasurer and write_right.membership not in one["members"]
+        elections = [
+            election
+            for election in self._list_treasurer_effects(number)
+            if as_treasurer and write_right.membership not in election["members"]
         ]
-        return mine + others
+        return key_effects + elections

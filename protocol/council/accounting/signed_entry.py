@@ -31,7 +31,8 @@ class SignedEntry(msgspec.Struct, Generic[B], frozen=True, gc=False):
 
 
 def get_log_position(written: SignedEntry[AccountingBody]) -> tuple[int, bytes]:
-    """Return the key by which accounting operations are sorted in the order of the log: `(depth, id)`. The depth of an
-    operation is 1 more than the highest depth among those on which it builds.
+    """Return the key by which accounting operations are sorted in log order: `(depth, id)`.
+
+    The depth of an operation is 1 more than the highest depth among those on which it builds.
     """
     return written.depth, written.id

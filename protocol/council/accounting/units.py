@@ -16,7 +16,7 @@ _WITHOUT_DECIMALS: Final = frozenset(
 _WITH_THREE_DECIMALS: Final = frozenset(["BHD", "IQD", "JOD", "KWD", "LYD", "OMR", "TND"])
 
 
-@lru_cache(maxsize=64)  # a book calls this for each entry
+@lru_cache(maxsize=64)  # This is called for each accounting entry.
 def is_money(unit: str) -> bool:
     """Return whether a unit is three capital letters, like the code of a currency: `EUR`.
 

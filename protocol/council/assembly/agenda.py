@@ -26,9 +26,9 @@ CHOICE_RULES: Final = frozenset(
     }
 )
 """The counting rules by which an item can let members choose among options."""
-_MAX_TITLE: Final = 1000
+_MAX_TITLE_BYTES: Final = 1000
 _DAY: Final = 86_400_000
-_ELSEWHERE: Final = Refusal("item-terms", "the vote on an item cannot set who is asked or how votes are weighed.")
+_FORBIDDEN_TERMS: Final = Refusal("item-terms", "the vote on an item cannot set who is asked or how votes are weighed.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,14 +59,19 @@ def read_agenda(body: CallAssembly, contents: tuple[ContentRef, ...]) -> tuple[A
 
 def check_item(item: AgendaItem, rules: AssemblyRules) -> Refusal | None:
     """Return why an agenda cannot have this item, or None. Whether its text exists is checked elsewhere."""
-    if not 1 <= item.title.size <= _MAX_TITLE:
-        return Refusal("call-titles", f"the title of an item has 1 to {_MAX_TITLE} bytes.")
-    majority = rules.find_majority(item.how) is not None
-    if not majority and item.how not in CHOICE_RULES:
+    if not 1 <= item.title.size <= _MAX_TITLE_BYTES:
+        return Refusal("call-titles", f"the title of an item has 1 to {_MAX_TITLE_BYTES} bytes.")
+    is_majority = rules.find_majority(item.how) is not None
+    if not is_majority and item.how not in CHOICE_RULES:
         return Refusal("call-item", f"an item requires {item.how!r}, which is no majority or counting rule.")
-    if majority and item.office is None and (item.version is not None or not item.changeable):
+    if is_majority and item.office is None and (item.version is not None or not item.changeable):
         return None
-    if not majority and item.version is None and not item.changeable and (item.office is None or item.office.strip()):
+    if (
+        not is_majority
+        and item.version is None
+        and not item.changeable
+        and (item.office is None or item.office.strip())
+    ):
         return None
     return Refusal("call-item", "texts are adopted by a majority, and offices are filled by a counting rule.")
 
@@ -85,26 +90,26 @@ def check_item_terms(
     effect: what the ballot would change, such as adopting a text.
     """
     if (body.text, body.proposal, body.classes, body.committee, body.endorses) != (None,) * 5:
-        return _ELSEWHERE
+        return _FORBIDDEN_TERMS
     if body.pins or body.supports or body.hidden or body.weights:
-        return _ELSEWHERE
+        return _FORBIDDEN_TERMS
     if title != item.title:
         return Refusal("item-title", "the vote has another title than the item on the agenda.")
     majority = rules.find_majority(item.how)
-    of = "heads" if majority is None or majority.of is None else majority.of
-    if of != body.of or (of != "heads" and body.secret):
+    counted = "heads" if majority is None or majority.of is None else majority.of
+    if counted != body.of or (counted != "heads" and body.secret):
         return Refusal("item-shares", "the vote counts something else than the agenda says, or cannot be secret.")
     if majority is None:
-        asked = body.question.rule == item.how
+        is_same_rule = body.question.rule == item.how
     else:
         settings = msgspec.to_builtins(msgspec.structs.replace(majority, of=None))
-        asked = body.question == BallotQuestion("majority-qualified/1", settings=settings)
-    if not asked:
+        is_same_rule = body.question == BallotQuestion("majority-qualified/1", settings=settings)
+    if not is_same_rule:
         return Refusal("item-question", "the vote is counted by another rule than the agenda says.")
     if not _is_announced(body, item, effect):
         return Refusal("item-effect", "the vote has another effect than the agenda says.")
-    after = 0 if body.again is None or rules.second is None else rules.second.after
-    if not 0 <= body.deadline - (begins + 1000 * (rules.vote + after)) <= _DAY:
+    delay = 0 if body.again is None or rules.second is None else rules.second.after
+    if not 0 <= body.deadline - (begins + 1000 * (rules.vote + delay)) <= _DAY:
         return Refusal("item-deadline", "the vote does not end at the assembly, or ends before people could take part.")
     return None
 

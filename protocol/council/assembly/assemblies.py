@@ -27,9 +27,9 @@ from .item_ballot import Item, ItemBallot, Proxies, build_proxy, build_proxy_vot
 __all__ = ["Assemblies", "Assembly", "check_second_call", "count_needed_callers", "has_result"]
 
 MAX_SUPPORTERS: Final = 40
-"""The most people that a call can need, however large the council is."""
+"""The maximum number of members needed to call an assembly, however large the council is."""
 
-_DURATION: Final = 2 * 86_400_000
+_MAX_DURATION_MS: Final = 2 * 86_400_000
 """The time within which an assembly ends, without a second call, ms."""
 
 
@@ -65,8 +65,8 @@ class Assembly:
 
     def discard(self, operation: bytes) -> None:
         """Forget an operation about this assembly, such as its cancellation, once the log no longer keeps it."""
-        for found in (self.supports, self.confirmed, self.proxies.kept, self.votes):
-            found.pop(operation, None)
+        for operations in (self.supports, self.confirmed, self.proxies.kept, self.votes):
+            operations.pop(operation, None)
         self.cancelled.discard(operation)
 
 
@@ -124,13 +124,15 @@ class Assemblies:
 
     # --- the call ---------------------------------------------------------------------------------
 
-    def _judge_call(self, paper: BallotOperation, body: CallAssembly, caller: Membership) -> Refusal | ApplyOperation:
-        link, charter = self._ask.link(paper.epoch), self._ask.charter(paper.epoch)
+    def _judge_call(
+        self, operation: BallotOperation, body: CallAssembly, caller: Membership
+    ) -> Refusal | ApplyOperation:
+        link, charter = self._ask.link(operation.epoch), self._ask.charter(operation.epoch)
         assert charter.assembly is not None
         if (
             body.epoch != link.digest
             or len(link.members) < charter.size.min
-            or any(one.seat for one in link.members.values())
+            or any(member.seat for member in link.members.values())
         ):
             return Refusal(
                 "call-epoch", "the call does not name its own epoch, or the council cannot hold assemblies then."
@@ -139,19 +141,23 @@ class Assemblies:
             return Refusal("call-chairs", "everyone who chairs the assembly has to be a member, listed once.")
         if len(body.titles) != len(body.items):
             return Refusal("call-titles", "the call does not have one title for each item.")
-        agenda = read_agenda(body, paper.contents)
-        fault = next(filter(None, (check_item(item, charter.assembly) for item in agenda)), None)
-        if fault is not None:
-            return fault
+        agenda = read_agenda(body, operation.contents)
+        refusal = next(filter(None, (check_item(item, charter.assembly) for item in agenda)), None)
+        if refusal is not None:
+            return refusal
         versions = [item.version for item in agenda if item.version is not None]
-        if any(self._ask.version_of(one) is None for one in versions) or not self._ask.past_holds(paper.deps, versions):
+        if any(self._ask.version_of(version) is None for version in versions) or not self._ask.past_holds(
+            operation.deps, versions
+        ):
             return Refusal("call-text", "the agenda names a text that the call does not build on.")
         needed = count_needed_callers(caller, link, charter)
-        after = 0 if charter.assembly.second is None else charter.assembly.second.after
-        ends = body.begins + _DURATION + 1000 * after
+        delay = 0 if charter.assembly.second is None else charter.assembly.second.after
+        ends = body.begins + _MAX_DURATION_MS + 1000 * delay
         proxies = Proxies(self._enrolments)
-        called = Assembly(paper.id, caller, paper.author, paper.epoch, paper.time, body, agenda, needed, ends, proxies)
-        return partial(self.all.__setitem__, paper.id, called)
+        assembly = Assembly(
+            operation.id, caller, operation.author, operation.epoch, operation.time, body, agenda, needed, ends, proxies
+        )
+        return partial(self.all.__setitem__, operation.id, assembly)
 
     def judge_support(self, paper: BallotOperation, body: Support, member: Membership) -> Refusal | ApplyOperation:
         """Return a function that records a member's support for calling an assembly.
@@ -172,8 +178,8 @@ class Assemblies:
             return Refusal("call-cancel", "only someone who called an assembly alone can cancel it.")
         return partial(assembly.cancelled.add, paper.id)
 
-    def _is_same_person(self, one: Membership, other: Membership) -> bool:
-        return self._ask.persons.first(one) == self._ask.persons.first(other)
+    def _is_same_person(self, first: Membership, second: Membership) -> bool:
+        return self._ask.persons.first(first) == self._ask.persons.first(second)
 
     def _count_missing_callers(self, assembly: Assembly, supports: Iterable[bytes], epoch: int) -> int:
         """Return how many more members have to support the invitation to an assembly.
@@ -184,7 +190,7 @@ class Assemblies:
         epoch: the number of the council's signed state whose members and charter apply.
         """
         link, charter, first = self._ask.link(epoch), self._ask.charter(epoch), self._ask.persons.first
-        voters = {first(who) for who, member in link.members.items() if member.has_vote}
+        voters = {first(membership) for membership, member in link.members.items() if member.has_vote}
         callers = {first(assembly.supports[support]) for support in supports} & voters
         author = link.members.get(assembly.caller)
         is_opener = assembly.caller in link.offices.get(charter.ballots.openers, ())
@@ -201,34 +207,34 @@ class Assemblies:
         epochs = assembly.epoch, self._ask.link(-1).number
         return max(self._count_missing_callers(assembly, assembly.supports, epoch) for epoch in epochs)
 
-    def _judge_confirmation(self, paper: BallotOperation, body: ConfirmCall) -> Refusal | ApplyOperation:
+    def _judge_confirmation(self, operation: BallotOperation, body: ConfirmCall) -> Refusal | ApplyOperation:
         assembly = self.all.get(body.call)
-        if assembly is None or body.call not in paper.deps:
+        if assembly is None or body.call not in operation.deps:
             return Refusal("call", "the call that the teller confirms is not among the operation's deps.")
-        if paper.author not in {teller.key for teller in self._ask.link(paper.epoch).tellers}:
+        if operation.author not in {teller.key for teller in self._ask.link(operation.epoch).tellers}:
             return Refusal("teller", "only a teller can confirm a call.")
-        supports = self._ask.past_among(paper.deps, assembly.supports)
+        supports = self._ask.past_among(operation.deps, assembly.supports)
         if self._count_missing_callers(assembly, supports, assembly.epoch):
             return Refusal("call-support", "too few members had called the assembly when the teller confirmed it.")
-        return partial(assembly.confirmed.__setitem__, paper.id, (paper.author, paper.time))
+        return partial(assembly.confirmed.__setitem__, operation.id, (operation.author, operation.time))
 
     # --- proxies ----------------------------------------------------------------------------------
 
-    def _judge_proxy(self, paper: BallotOperation, body: GiveProxy, author: Membership) -> Refusal | ApplyOperation:
+    def _judge_proxy(self, operation: BallotOperation, body: GiveProxy, author: Membership) -> Refusal | ApplyOperation:
         assembly = self.all.get(body.call)
-        if assembly is None or body.call not in paper.deps:
+        if assembly is None or body.call not in operation.deps:
             return Refusal("call", "the assembly is not among the operation's deps.")
-        members = self._ask.link(paper.epoch).members
+        members = self._ask.link(operation.epoch).members
         if body.to is not None and (body.to not in members or self._is_same_person(author, Membership(body.to))):
             return Refusal("proxy-member", "only another member can vote for someone.")
         earlier = assembly.proxies.kept.get(body.replaces or b"")
-        mine = earlier if earlier is not None and earlier.voter == author else None
-        fault = judge_revision(body, mine, paper.deps)
-        if fault is not None:
-            return fault
-        if self._ask.past_among(paper.deps, assembly.proxies.list_alike(author, body.revision)):
+        replaced = earlier if earlier is not None and earlier.voter == author else None
+        refusal = judge_revision(body, replaced, operation.deps)
+        if refusal is not None:
+            return refusal
+        if self._ask.past_among(operation.deps, assembly.proxies.list_alike(author, body.revision)):
             return Refusal("cast-revision", "the author had already changed this when it was signed.")
-        return partial(assembly.proxies.add, build_proxy(paper, body, author))
+        return partial(assembly.proxies.add, build_proxy(operation, body, author))
 
     def judge_vote(self, paper: BallotOperation, body: CastProxy, ballot: Ballot | None) -> Refusal | ApplyOperation:
         """Validate a proxy vote. Return a refusal, or a function that applies it.
@@ -293,44 +299,48 @@ class Assemblies:
                 "item-charter", "the rules for assemblies have changed since the call, or another council has joined."
             )
         if body.again is not None and (
-            fault := self._check_second_call(paper, body, body.again, assembly, charter.assembly)
+            refusal := self._check_second_call(paper, body, body.again, assembly, charter.assembly)
         ):
-            return fault
+            return refusal
         item, effect = assembly.agenda[body.item], read_effect(body.effect)
         title, begins = paper.contents[body.title], assembly.body.begins
-        fault = check_item_terms(body, title, item, begins, effect, charter.assembly)
-        if fault is not None:
-            return fault
+        refusal = check_item_terms(body, title, item, begins, effect, charter.assembly)
+        if refusal is not None:
+            return refusal
         if isinstance(effect, Adopt) and self._ask.version_of(item.version or b"") != effect.proposal:
             return Refusal("item-effect", "the vote has another effect than the agenda says.")
         version = effect.version if isinstance(effect, Adopt) else None
         notice = self._check_notice(paper, body, assembly, charter.assembly.notice)
         return notice or self._check_earlier_votes(paper, body, assembly, version)
 
-    def _check_notice(self, paper: BallotOperation, body: OpenItem, assembly: Assembly, notice: int) -> Refusal | None:
+    def _check_notice(
+        self, operation: BallotOperation, body: OpenItem, assembly: Assembly, notice: int
+    ) -> Refusal | None:
         """Return a refusal unless a vote's opening proves that enough tellers received the invitation in time.
 
         notice: how long before the assembly they must have received it, in seconds.
         """
         late = Refusal("item-notice", "not enough of the counting computers confirmed that they had the call in time.")
-        found = [assembly.confirmed[id] for id in body.noticed if id in assembly.confirmed and id in paper.deps]
-        tellers = {teller for teller, _ in found}
+        confirmations = [
+            assembly.confirmed[id] for id in body.noticed if id in assembly.confirmed and id in operation.deps
+        ]
+        tellers = {teller for teller, _ in confirmations}
         if body.noticed != sorted(set(body.noticed)) or len(tellers) < len(body.noticed):
             return late
-        if any(time > assembly.body.begins - 1000 * notice for _, time in found):
+        if any(time > assembly.body.begins - 1000 * notice for _, time in confirmations):
             return late
-        links = map(self._ask.link, range(assembly.epoch, paper.epoch + 1))
+        links = map(self._ask.link, range(assembly.epoch, operation.epoch + 1))
         return None if any(_is_quorum(tellers, link) for link in links) else late
 
     def _check_earlier_votes(
-        self, paper: BallotOperation, body: OpenItem, assembly: Assembly, version: bytes | None
+        self, operation: BallotOperation, body: OpenItem, assembly: Assembly, version: bytes | None
     ) -> Refusal | None:
         """Return a refusal if the operation that opens a vote builds on a result that already decided its agenda item.
 
         version: the id of the text to adopt.
         """
-        decided = self.list_results(assembly, (body.call, body.item, version), paper.epoch)
-        if self._ask.past_among(paper.deps, decided):
+        decided = self.list_results(assembly, (body.call, body.item, version), operation.epoch)
+        if self._ask.past_among(operation.deps, decided):
             return Refusal("item-decided", "the item was decided already. Only a changed text can be asked again.")
         return None
 
@@ -352,12 +362,12 @@ class Assemblies:
         return any(effect.get("by") == "members" for link in later for effect in link.effects)
 
     def _check_second_call(
-        self, paper: BallotOperation, body: OpenItem, again: bytes, assembly: Assembly, rules: AssemblyRules
+        self, operation: BallotOperation, body: OpenItem, certificate: bytes, assembly: Assembly, rules: AssemblyRules
     ) -> Refusal | None:
-        first = next((ballot for ballot in assembly.votes.values() if again in ballot.certificates), None)
-        if first is None or again not in paper.deps:
+        first = next((ballot for ballot in assembly.votes.values() if certificate in ballot.certificates), None)
+        if first is None or certificate not in operation.deps:
             return Refusal("item-again", "the first vote on this item is not among the operation's deps.")
-        return check_second_call(body, first.body, read_decision(first.certificates[again][1].record), rules)
+        return check_second_call(body, first.body, read_decision(first.certificates[certificate][1].record), rules)
 
 
 def check_second_call(
@@ -392,7 +402,7 @@ def count_needed_callers(caller: Membership, link: BranchEpoch, charter: Charter
 
 def _is_quorum(tellers: Collection[bytes], link: BranchEpoch) -> bool:
     """Return whether all these keys belong to tellers of the epoch `link`, and are enough for a quorum."""
-    return len(tellers) >= TELLER_PROFILES[link.profile].q and set(tellers) <= {one.key for one in link.tellers}
+    return len(tellers) >= TELLER_PROFILES[link.profile].q and set(tellers) <= {teller.key for teller in link.tellers}
 
 
 _NO_ASSEMBLIES: Final = Refusal("assembly-rules", "this council's charter does not allow assemblies.")

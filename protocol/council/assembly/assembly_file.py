@@ -162,16 +162,16 @@ def verify_assembly(file: AssemblyFile, known: frozenset[bytes] | None = None) -
     """
     certificates = [read_certificate(data) for data in file.certificates]
     openings = [_read_opening(certificate) for certificate in certificates]
-    if len({opening.call for opening in openings}) > 1 or len({one.fields()["ballot"] for one in certificates}) < len(
-        openings
-    ):
+    if len({opening.call for opening in openings}) > 1 or len(
+        {certificate.fields()["ballot"] for certificate in certificates}
+    ) < len(openings):
         raise Malformed("assembly-file", "the file has votes of different assemblies, or a vote twice.")
     votes = []
     for certificate, opening in zip(certificates, openings, strict=True):
         findings = verify_certificate(certificate, known)
         effect = _find_effect(file, certificate) if findings.refusal is None else None
         if effect is not None:
-            findings = replace(findings, unproved=tuple(one for one in findings.unproved if one != ONLY_VOTE))
+            findings = replace(findings, unproved=tuple(claim for claim in findings.unproved if claim != ONLY_VOTE))
         lapsed = "" if effect is None else effect.why
         votes.append(AssemblyVote(opening.item, certificate, findings, lapsed, effect is not None))
     votes.sort(key=lambda vote: (vote.item, _read_opening(vote.certificate).deadline))
@@ -192,16 +192,18 @@ def _find_effect(file: AssemblyFile, certificate: Certificate) -> _Effect | None
 
     certificate: the vote's signed result.
     """
-    found: dict[bytes, _Effect] = {}
-    for record, seals in file.epochs:
-        round, signatures = unpack_signatures(seals)
+    effects: dict[bytes, _Effect] = {}
+    for record, packed in file.epochs:
+        round, signatures = unpack_signatures(packed)
         message = epoch_message(digest(record), round)
         tellers = {
-            key for key, one in signatures if key in certificate.tellers and verify(key, EPOCH_DOMAIN, message, one)
+            key
+            for key, signature in signatures
+            if key in certificate.tellers and verify(key, EPOCH_DOMAIN, message, signature)
         }
         if len(tellers) >= TELLER_PROFILES[certificate.charter["tellers"]].q:
-            found |= {one.record: one for one in _read_effects(record)}
-    return found.get(digest(certificate.record))
+            effects |= {effect.record: effect for effect in _read_effects(record)}
+    return effects.get(digest(certificate.record))
 
 
 def _read_effects(record: bytes) -> list[_Effect]:
@@ -227,7 +229,11 @@ def _list_doubtful_results(votes: Iterable[AssemblyVote]) -> list[str]:
         if vote.findings.refusal is None and has_result(body, vote.certificate.fields()):
             version = None if body.effect is None else body.effect.get("version")
             decided.setdefault((vote.item, version), []).append(vote)
-    return [f"Item {item + 1} {doubt}" for (item, _), same in decided.items() if (doubt := _describe_doubt(same))]
+    return [
+        f"Item {item + 1} {doubt}"
+        for (item, _), item_votes in decided.items()
+        if (doubt := _describe_doubt(item_votes))
+    ]
 
 
 def _describe_doubt(votes: Sequence[AssemblyVote]) -> str:
@@ -238,7 +244,7 @@ def _describe_doubt(votes: Sequence[AssemblyVote]) -> str:
     votes: the votes that decided the item, all on the same version of its text.
     """
     if len(votes) > 1:
-        if sum(not one.lapsed for one in votes) <= 1:
+        if sum(not vote.lapsed for vote in votes) <= 1:
             return "was decided by two votes. The council's epochs show that only one of them counts."
         return "was decided by two votes. The file does not show which of them counts."
     if votes[0].lapsed == ITEM_DECIDED:

@@ -74,8 +74,8 @@ def check_assembly_rules(rules: AssemblyRules, *, shares: bool) -> None:
 
     shares: whether members can have different shares.
     """
-    named = [rules.of, *([rules.second.of] if rules.second is not None else [])]
-    if any((of is None) is shares for of in [*named, *(majority.settings.of for majority in rules.majorities)]):
+    quorum_bases = [rules.of, *([rules.second.of] if rules.second is not None else [])]
+    if any((of is None) is shares for of in [*quorum_bases, *(majority.settings.of for majority in rules.majorities)]):
         raise Malformed(
             "charter-assembly", "each quorum and each majority says what it counts only if there are shares."
         )
@@ -83,7 +83,7 @@ def check_assembly_rules(rules: AssemblyRules, *, shares: bool) -> None:
     if not all(quorum.possible for quorum in quorums):
         raise Malformed("charter-assembly", "the quorum of assemblies can never be met, because it is more than all.")
     names = [majority.name for majority in rules.majorities]
-    if names != sorted(set(names)):  # by code points, which is also the order of their UTF-8
+    if names != sorted(set(names)):  # Code point order equals the order of the UTF-8 bytes.
         raise Malformed("charter-assembly", "the majorities are not sorted by name, or one occurs twice.")
     if any(not name.strip() or "/" in name for name in names):
         raise Malformed("charter-assembly", "a majority needs a name without '/'.")

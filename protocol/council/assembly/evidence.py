@@ -65,14 +65,14 @@ def build_evidence(
     """
     body = ballot.body
     call = load(body.call)
-    said = parse_body(call.operation)
-    assert isinstance(said, CallAssembly)
+    call_body = parse_body(call.operation)
+    assert isinstance(call_body, CallAssembly)
     first = None
     if body.again is not None:
         certificate = load(body.again)
         first = certificate.encode(), load(certificate.operation.body["ballot"]).bare().encode()
     return AssemblyEvidence(
-        call.bare(*said.titles, said.where, said.text).encode(),
+        call.bare(*call_body.titles, call_body.where, call_body.text).encode(),
         [load(id).bare().encode() for id in body.noticed],
         None if gives is None else [load(id).bare().encode() for id in sorted(gives)],
         first,
@@ -87,19 +87,19 @@ def add_proxies(ballot: ItemBallot, gives: Iterable[bytes], devices: Mapping[byt
     gives: the envelopes of the appointments.
     devices: the key of each voter's device -> the membership.
     """
-    passed = set()
+    skipped = set()
     for data in gives:
         operation = decode_envelope(data).operation
-        give = parse_body(operation)
-        if not isinstance(give, GiveProxy) or give.call != ballot.body.call or not operation.signed():
+        body = parse_body(operation)
+        if not isinstance(body, GiveProxy) or body.call != ballot.body.call or not operation.signed():
             raise Malformed(
                 "certificate-proxy", "the file has a proxy for another assembly, or one that is not signed."
             )
         if operation.author in devices:
-            ballot.proxies.add(build_proxy(operation, give, devices[operation.author]))
+            ballot.proxies.add(build_proxy(operation, body, devices[operation.author]))
         else:
-            passed.add(bytes(operation.id))
-    return passed
+            skipped.add(bytes(operation.id))
+    return skipped
 
 
 def check_evidence(
@@ -114,18 +114,18 @@ def check_evidence(
     tellers: the keys of the tellers that counted the vote.
     """
     call, rules = decode_envelope(evidence.call).operation, charter.assembly
-    said = parse_body(call)
-    if rules is None or not isinstance(said, CallAssembly) or call.id != body.call or not call.signed():
+    call_body = parse_body(call)
+    if rules is None or not isinstance(call_body, CallAssembly) or call.id != body.call or not call.signed():
         return Refusal("certificate-call", "the invitation in the file is not the one that the vote names.")
-    if len(said.titles) != len(said.items) or body.item >= len(said.items):
+    if len(call_body.titles) != len(call_body.items) or body.item >= len(call_body.items):
         return Refusal("item-agenda", "the agenda has no such item.")
-    item, effect = read_agenda(said, call.contents)[body.item], read_effect(body.effect)
-    fault = check_item_terms(body, opening.operation.contents[body.title], item, said.begins, effect, rules)
-    fault = fault or _check_notice(evidence, body, said.begins - 1000 * rules.notice, charter.profile().q)
-    if fault is None and body.again is not None:
-        fault = _check_first_vote(evidence, body, charter, rules, tellers)
-    if fault is not None:
-        return fault
+    item, effect = read_agenda(call_body, call.contents)[body.item], read_effect(body.effect)
+    refusal = check_item_terms(body, opening.operation.contents[body.title], item, call_body.begins, effect, rules)
+    refusal = refusal or _check_notice(evidence, body, call_body.begins - 1000 * rules.notice, charter.profile().q)
+    if refusal is None and body.again is not None:
+        refusal = _check_first_vote(evidence, body, charter, rules, tellers)
+    if refusal is not None:
+        return refusal
     proved = [f"The agenda announced this vote as item {body.item + 1}, with the same title and the same majority."]
     unproved = [ONLY_VOTE]
     if isinstance(effect, Adopt):
@@ -142,20 +142,27 @@ def check_evidence(
     return EvidenceFindings(tuple(proved), tuple(unproved))
 
 
-def _check_notice(evidence: AssemblyEvidence, body: OpenItem, latest: int, q: int) -> Refusal | None:
+def _check_notice(evidence: AssemblyEvidence, body: OpenItem, deadline: int, quorum: int) -> Refusal | None:
     """Return a refusal unless enough tellers confirmed in time that they had received the invitation to an assembly.
 
     body: the fields of the operation that opened the vote on an agenda item. It names the confirmations.
-    latest: the deadline for the confirmations, in ms.
-    q: how many are needed.
+    deadline: the deadline for the confirmations, in ms.
+    quorum: how many are needed.
     """
-    found = [decode_envelope(data).operation for data in evidence.noticed]
-    good = [
-        isinstance(said := parse_body(one), ConfirmCall) and said.call == body.call and one.signed() for one in found
+    operations = [decode_envelope(data).operation for data in evidence.noticed]
+    valid = [
+        isinstance(confirmation := parse_body(operation), ConfirmCall)
+        and confirmation.call == body.call
+        and operation.signed()
+        for operation in operations
     ]
-    if not all(good) or [one.id for one in found] != body.noticed or len({one.author for one in found}) < len(found):
+    if (
+        not all(valid)
+        or [operation.id for operation in operations] != body.noticed
+        or len({operation.author for operation in operations}) < len(operations)
+    ):
         return Refusal("certificate-notice", "the confirmations in the file are not those that the vote names.")
-    if len(found) < q or any(one.time > latest for one in found):
+    if len(operations) < quorum or any(operation.time > deadline for operation in operations):
         return Refusal("item-notice", "not enough of the counting computers confirmed that they had the call in time.")
     return None
 
@@ -173,13 +180,15 @@ def _check_first_vote(
     if evidence.first is None:
         return missing
     certificate, opening = map(decode_envelope, evidence.first)
-    said, first = parse_body(certificate.operation), parse_body(opening.operation)
-    if not isinstance(said, Certify) or not isinstance(first, OpenItem) or certificate.operation.id != body.again:
+    certify, first = parse_body(certificate.operation), parse_body(opening.operation)
+    if not isinstance(certify, Certify) or not isinstance(first, OpenItem) or certificate.operation.id != body.again:
         return missing
-    parts = {place: content.data for place, content in enumerate(certificate.contents) if content is not None}
-    record, (round, signatures) = parts[said.record], unpack_signatures(parts[said.signatures])
+    parts = {index: content.data for index, content in enumerate(certificate.contents) if content is not None}
+    record, (round, signatures) = parts[certify.record], unpack_signatures(parts[certify.signatures])
     fields, message = read_decision(record), decision_message(record, round)
-    good = {key for key, signature in signatures if key in tellers and verify(key, DECISION_DOMAIN, message, signature)}
-    if fields["ballot"] != opening.operation.id or first.call != body.call or len(good) < charter.profile().q:
+    signers = {
+        key for key, signature in signatures if key in tellers and verify(key, DECISION_DOMAIN, message, signature)
+    }
+    if fields["ballot"] != opening.operation.id or first.call != body.call or len(signers) < charter.profile().q:
         return missing
     return check_second_call(body, first, fields, rules)

@@ -28,12 +28,12 @@ class ProxyVote(CastVote):
 
 
 def build_proxy(operation: Operation | BallotOperation, body: GiveProxy, author: Membership) -> CastVote:
-    """Convert a `proxy.give` operation, which appoints a proxy, to the `CastVote` as which it is stored."""
+    """Convert a `proxy.give` operation, which appoints a proxy, to the `CastVote` that stores it."""
     return CastVote(operation.id, author, operation.author, body.revision, operation.time, body.to)
 
 
 def build_proxy_vote(operation: Operation | BallotOperation, body: CastProxy, voter: Membership) -> ProxyVote:
-    """Convert a `proxy.cast` operation, a vote for another member, to the `ProxyVote` as which it is stored."""
+    """Convert a `proxy.cast` operation, a vote for another member, to the `ProxyVote` that stores it."""
     owner, choice = Membership(body.owner), body.choice
     return ProxyVote(operation.id, voter, operation.author, body.revision, operation.time, choice, owner)
 
@@ -50,18 +50,22 @@ class Proxies:
     enrolments: Mapping[bytes, bytes] = field(default_factory=dict)
     kept: dict[bytes, CastVote] = field(default_factory=dict)
     all: dict[bytes, CastVote] = field(default_factory=dict)
-    """The same, with those that the log no longer keeps, since a teller's list refers to them for ever."""
+    """All appointments, including those that the log has dropped, since a teller's list may still refer to them."""
 
     def add(self, give: CastVote) -> None:
-        """Record a valid operation by which a member appoints or revokes her proxy for this assembly."""
+        """Record a valid operation by which a member appoints or revokes a proxy for this assembly."""
         self.kept[give.id] = self.all[give.id] = give
 
     def list_alike(self, voter: Membership, revision: int) -> set[bytes]:
         """Return the ids of the operations by which `voter` appointed or revoked a proxy with this revision number.
 
-        revision: counts how often the member has changed her appointment.
+        revision: counts how often the member has changed the appointment.
         """
-        return {id for id, give in self.kept.items() if (give.voter, give.revision) == (voter, revision)}
+        return {
+            id
+            for id, appointment in self.kept.items()
+            if (appointment.voter, appointment.revision) == (voter, revision)
+        }
 
 
 class ItemBallot(Ballot):
@@ -80,7 +84,7 @@ class ItemBallot(Ballot):
         self.device = b""
         """The key that signed the opening."""
         self.announced = b""
-        """The call, if the text that the vote would adopt is in its past. Otherwise empty."""
+        """The id of the assembly's call if that builds on the text that the vote would adopt, otherwise empty."""
         super().__init__(*terms, keys=keys)
 
     @property
@@ -95,26 +99,29 @@ class ItemBallot(Ballot):
 
         The tellers decide whether it is on time.
         """
-        asked = [self.proxies.kept[dep] for dep in deps if dep in self.proxies.kept]
-        if not any(self._is_given(give, Membership(body.owner), voter) for give in asked):
+        appointments = [self.proxies.kept[dep] for dep in deps if dep in self.proxies.kept]
+        if not any(self._is_appointment(appointment, Membership(body.owner), voter) for appointment in appointments):
             return Refusal("cast-proxy", "that member did not ask the voter to vote for her.")
         if body.revision >= self.proxy_share:
             return Refusal("cast-revision", f"a vote for others can only be changed {self.proxy_share - 1} times.")
         earlier = self.proxy_votes.get(body.replaces or b"")
-        mine = earlier is not None and (earlier.voter, earlier.owner) == (voter, body.owner)
-        return judge_revision(body, earlier if mine else None, deps) or self.judge_choice(body)
+        is_own = earlier is not None and (earlier.voter, earlier.owner) == (voter, body.owner)
+        return judge_revision(body, earlier if is_own else None, deps) or self.judge_choice(body)
 
-    def _is_given(self, give: CastVote, owner: Membership, voter: Membership) -> bool:
-        """Return whether `give` is an appointment in which the member `owner` made `voter` her proxy."""
-        return (self.place(Membership(give.voter)), self.find_holder(give)) == (self.place(owner), self.place(voter))
+    def _is_appointment(self, appointment: CastVote, owner: Membership, voter: Membership) -> bool:
+        """Return whether `appointment` is an appointment in which the member `owner` made `voter` their proxy."""
+        return (self.place(Membership(appointment.voter)), self.find_holder(appointment)) == (
+            self.place(owner),
+            self.place(voter),
+        )
 
     def list_alike_proxy_votes(self, body: CastProxy, voter: Membership) -> set[bytes]:
         """Return the ids of the votes that the proxy `voter` cast for the same member and revision as the vote `body`.
 
         A vote's revision number counts how often it was changed.
         """
-        place = voter, body.owner, body.revision
-        return {id for id, vote in self.proxy_votes.items() if (vote.voter, vote.owner, vote.revision) == place}
+        key = voter, body.owner, body.revision
+        return {id for id, vote in self.proxy_votes.items() if (vote.voter, vote.owner, vote.revision) == key}
 
     def add_proxy_vote(self, vote: ProxyVote, sealed: bytes) -> None:
         """Add a vote for another member.
@@ -135,7 +142,7 @@ class ItemBallot(Ballot):
         return super().list_votes() | self.proxy_votes.keys()
 
     def votes_of_others(self) -> set[bytes]:
-        """Return the ids of all votes, including proxy votes, except those that the ballot's opener cast as her own."""
+        """Return the ids of all votes, including proxy votes, except those that the ballot's opener cast in person."""
         return super().votes_of_others() | self.proxy_votes.keys()
 
     def cast(self, operation: bytes) -> CastVote:
@@ -165,27 +172,27 @@ class ItemBallot(Ballot):
     def choose(
         self, listed: Set[bytes], asked: Mapping[Membership, Member], holds: Callable[[bytes], bool] | None
     ) -> list[CastVote]:
-        """Return the vote that counts for each eligible voter: her own, or else that of her proxy.
+        """Return the vote that counts for each eligible voter: their own, or otherwise their proxy's.
 
         listed: the ids of the votes and the proxy appointments that were on time.
         asked: the eligible voters.
         holds: in a secret ballot, returns whether the encrypted vote with a given id can be counted.
         """
         votes = {Membership(vote.voter): vote for vote in super().choose(listed, asked, holds)}
-        given, voted_for = self.group_by_owner(listed)
+        appointments, proxy_votes = self.group_by_owner(listed)
         by_holder: dict[Membership, list[CastVote]] = {}
-        for owner in given.keys() & asked.keys() - votes.keys():
-            holder = self.find_holder(given[owner][0])
+        for owner in appointments.keys() & asked.keys() - votes.keys():
+            holder = self.find_holder(appointments[owner][0])
             if holder is None or holder == owner or not (holder in asked or self.is_without_shares(holder)):
                 continue
-            mine = [vote for vote in voted_for.get(owner, ()) if self.place(Membership(vote.voter)) == holder]
-            vote = next((vote for vote in mine if holds is None or holds(vote.id)), None)
+            holder_votes = [vote for vote in proxy_votes.get(owner, ()) if self.place(Membership(vote.voter)) == holder]
+            vote = next((vote for vote in holder_votes if holds is None or holds(vote.id)), None)
             if vote is not None:
                 by_holder.setdefault(holder, []).append(replace(vote, voter=owner))
-        most = 0 if self.assembly is None else self.assembly.proxies
+        limit = 0 if self.assembly is None else self.assembly.proxies
         for held in by_holder.values():
             held.sort(key=lambda vote: (-vote.time, vote.id))
-            votes |= {Membership(vote.voter): vote for vote in held[:most]}
+            votes |= {Membership(vote.voter): vote for vote in held[:limit]}
         return [votes[owner] for owner in sorted(votes)]
 
     def is_without_shares(self, who: Membership) -> bool:
@@ -195,23 +202,27 @@ class ItemBallot(Ballot):
     def group_by_owner(
         self, listed: Iterable[bytes]
     ) -> tuple[dict[Membership, list[CastVote]], dict[Membership, list[CastVote]]]:
-        """Return two mappings: member -> her proxy appointments, and member -> the votes that proxies cast for her.
+        """Return two mappings: member -> their proxy appointments, and member -> the votes that proxies cast for them.
 
         In each list, the operation that would count comes first.
 
         listed: the ids of the operations to group. Votes that members cast for themselves are ignored.
         """
         assert self.electorate is not None
-        given: dict[Membership, list[CastVote]] = {}
-        voted_for: dict[Membership, list[CastVote]] = {}
+        appointments: dict[Membership, list[CastVote]] = {}
+        proxy_votes: dict[Membership, list[CastVote]] = {}
         for id in listed:
             if id in self.proxies.all:
-                given.setdefault(self.place(Membership(self.proxies.all[id].voter)), []).append(self.proxies.all[id])
+                appointments.setdefault(self.place(Membership(self.proxies.all[id].voter)), []).append(
+                    self.proxies.all[id]
+                )
             elif id in self._all_proxy_votes:
                 vote = self._all_proxy_votes[id]
-                voted_for.setdefault(self.place(vote.owner), []).append(vote)
+                proxy_votes.setdefault(self.place(vote.owner), []).append(vote)
         sort = self.electorate.sort_votes
-        return {who: sort(some) for who, some in given.items()}, {who: sort(some) for who, some in voted_for.items()}
+        return {owner: sort(group) for owner, group in appointments.items()}, {
+            owner: sort(group) for owner, group in proxy_votes.items()
+        }
 
     def find_holder(self, give: CastVote) -> Membership | None:
         """Return the member whom the operation `give` appoints as a proxy, or None if it revokes an appointment."""

@@ -15,27 +15,27 @@ def select_listed_votes(
     """Select what a teller lists as on time when an assembly's ballot ends, since that list has a size limit.
 
     Return the ids of the votes, and those of the proxy appointments. Each voter gets the same space, however many
-    people cast a vote on her behalf. Among those, the vote of her appointed proxy comes first.
+    people cast a vote on their behalf. Among those, the vote of the appointed proxy comes first.
 
     valid: the ids of the votes and appointments that were on time.
     asked: the eligible voters.
     """
     assert ballot.electorate is not None
-    own_room, room = compute_proxy_limits(len(asked))
-    given, voted_for = ballot.group_by_owner(valid)
+    own_limit, proxy_limit = compute_proxy_limits(len(asked))
+    appointments, proxy_votes = ballot.group_by_owner(valid)
     own: dict[Membership, list[CastVote]] = {}
     for id in valid & ballot.casts.keys():
         own.setdefault(ballot.place(Membership(ballot.casts[id].voter)), []).append(ballot.casts[id])
     votes: list[bytes] = []
-    gives: list[bytes] = []
+    appointment_ids: list[bytes] = []
     for person in asked:
-        votes += [cast.id for cast in ballot.electorate.sort_votes(own.get(person, ()))[:own_room]]
-        named = given.get(person, [])[:room]
-        gives += [give.id for give in named]
-        holders = {ballot.find_holder(give) for give in named}
+        votes += [cast.id for cast in ballot.electorate.sort_votes(own.get(person, ()))[:own_limit]]
+        listed = appointments.get(person, [])[:proxy_limit]
+        appointment_ids += [appointment.id for appointment in listed]
+        holders = {ballot.find_holder(appointment) for appointment in listed}
         first: dict[Membership, bytes] = {}
-        for vote in voted_for.get(person, ()):
+        for vote in proxy_votes.get(person, ()):
             first.setdefault(ballot.place(Membership(vote.voter)), vote.id)
-        wanted = [id for holder, id in first.items() if holder in holders]
-        votes += list(dict.fromkeys([*wanted, *(vote.id for vote in voted_for.get(person, ()))]))[:room]
-    return votes, gives
+        preferred = [id for holder, id in first.items() if holder in holders]
+        votes += list(dict.fromkeys([*preferred, *(vote.id for vote in proxy_votes.get(person, ()))]))[:proxy_limit]
+    return votes, appointment_ids

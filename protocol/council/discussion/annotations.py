@@ -90,12 +90,12 @@ class Annotations(Subject[AnnotationBody]):
         self._box = box
         self._meetings = meetings
         self.said: dict[bytes, Annotation] = {}
-        # an operation -> the annotations about it, as (time, id)
-        self._about: dict[bytes, list[tuple[int, bytes]]] = {}
+        # Maps an operation to the annotations about it, as `(time, id)`.
+        self._by_target: dict[bytes, list[tuple[int, bytes]]] = {}
         self.hides: dict[bytes, Annotation] = {}
         """Annotations about hiding a text, by id."""
         self.undertaken: Counter[bytes] = Counter()
-        """Operation -> the number of annotations about who carries it out, or how far it is."""
+        """Operation -> the number of annotations about who carries it out, or about its progress."""
         self.classified: Counter[bytes] = Counter()
         """Proposal or ballot -> the number of annotations about whether it is a rule or something to do."""
         self._counters: dict[type, Counter[bytes]] = {Undertake: self.undertaken, Classify: self.classified}
@@ -112,20 +112,20 @@ class Annotations(Subject[AnnotationBody]):
         """
         if body.on not in deps:
             return Refusal("beside-on", "the operation that it refers to is not among its deps.")
-        version, ballot = body.on in self._talk.proposal_of, self._box.ballots.get(body.on)
+        is_version, ballot = body.on in self._talk.proposal_of, self._box.ballots.get(body.on)
         match body:
-            case Touch() if not version and (ballot is None or is_about_people(ballot)):
+            case Touch() if not is_version and (ballot is None or is_about_people(ballot)):
                 return Refusal(
                     "touch",
                     "you can only say that a text or a vote strongly affects you, and not if it is about people.",
                 )
-            case Hide() if not any(body.on in said for said in (self._talk.remarks, self.said, self._meetings.said)):
+            case Hide() if not any(body.on in texts for texts in (self._talk.remarks, self.said, self._meetings.said)):
                 return Refusal("hide", "only comments and similar texts can be hidden.")
             case Hide(hidden=True, reason=None):
                 return Refusal("hide-reason", "give a reason for hiding this.")
             case Summarise():
                 return self._judge_summary(body, deps)
-            case Undertake() if not version and ballot is None:
+            case Undertake() if not is_version and ballot is None:
                 return Refusal("deed", "only a text or a vote can be carried out.")
             case Undertake(by=by, again=again) if not all(is_valid_date(day) for day in (by, again) if day is not None):
                 return Refusal("deed-day", "that date does not exist.")
@@ -166,7 +166,7 @@ class Annotations(Subject[AnnotationBody]):
         `judge` must have found it valid.
         """
         self.said[said.id] = said
-        insort(self._about.setdefault(said.body.on, []), (said.time, said.id))
+        insort(self._by_target.setdefault(said.body.on, []), (said.time, said.id))
         if (counter := self._counters.get(type(said.body))) is not None:
             counter[said.body.on] += 1
         elif isinstance(said.body, Hide):
@@ -179,7 +179,7 @@ class Annotations(Subject[AnnotationBody]):
         """
         annotation = self.said.pop(operation, None)
         if annotation is not None:
-            self._about[annotation.body.on].remove((annotation.time, operation))
+            self._by_target[annotation.body.on].remove((annotation.time, operation))
             self.hides.pop(operation, None)
             if (counter := self._counters.get(type(annotation.body))) is not None:
                 counter -= Counter((annotation.body.on,))
@@ -191,12 +191,11 @@ class Annotations(Subject[AnnotationBody]):
 
         on: the ids of the operations.
         """
-        found = [self.said[id] for one in set(on) for _, id in self._about.get(one, ())]
-        return sorted(found, key=lambda said: (said.depth, said.id))
+        annotations = [self.said[id] for target in set(on) for _, id in self._by_target.get(target, ())]
+        return sorted(annotations, key=lambda annotation: (annotation.depth, annotation.id))
 
     def touched(self, *on: bytes) -> list[Annotation]:
-        """Return the last annotation of each member who says that any of these texts or ballots strongly affects her,
-        in the order of the log.
+        """Return the last annotation of each member who is strongly affected by these texts or ballots, in log order.
 
         on: the ids of the texts and ballots.
         """
@@ -214,7 +213,9 @@ class Annotations(Subject[AnnotationBody]):
         author: the author of the text, whose own annotation is an appeal to the others and does not count.
         roll: the council's current members. The requests of other people are ignored.
         """
-        return tally_hides(_list_latest(one for one in self.about(on) if isinstance(one.body, Hide)), author, roll)
+        return tally_hides(
+            _list_latest(annotation for annotation in self.about(on) if isinstance(annotation.body, Hide)), author, roll
+        )
 
     def summaries(self, proposal: bytes) -> list[Annotation]:
         """Return the summaries of a proposal's discussion, in the order of the log. The last one is current."""
@@ -234,7 +235,7 @@ class Annotations(Subject[AnnotationBody]):
             the progress.
         """
         people: dict[Membership, None] = {}
-        word: Annotation | None = None
+        report: Annotation | None = None
         for annotation in self.about(*on):
             if not isinstance(annotation.body, Undertake):
                 continue
@@ -242,13 +243,13 @@ class Annotations(Subject[AnnotationBody]):
                 people.pop(annotation.author, None)
                 if annotation.body.does:
                     people[annotation.author] = None
-            tells = (annotation.body.by, annotation.body.again, annotation.body.stands, annotation.body.text) != (
+            is_report = (annotation.body.by, annotation.body.again, annotation.body.stands, annotation.body.text) != (
                 None,
             ) * 4
-            here = [member for member in people if roll is None or member in roll]
-            if tells and (not here or annotation.author in people):
-                word = annotation
-        return Assignment(tuple(people), word)
+            assignees = [member for member in people if roll is None or member in roll]
+            if is_report and (not assignees or annotation.author in people):
+                report = annotation
+        return Assignment(tuple(people), report)
 
     def classification(self, on: bytes, author: Membership | None) -> tuple[Annotation, bool] | None:
         """Return `(annotation, is_rule)`, where the annotation classifies a proposal or ballot as a rule or as a task.
@@ -258,23 +259,24 @@ class Annotations(Subject[AnnotationBody]):
         on: the id of the proposal or ballot.
         author: its author, whose own annotation takes precedence over those of others.
         """
-        words = [(said, said.body.rule) for said in self.about(on) if isinstance(said.body, Classify)]
-        for said, rule in [*[one for one in words if one[0].author == author][-1:], *words[-1:]]:
+        choices = [
+            (annotation, annotation.body.rule) for annotation in self.about(on) if isinstance(annotation.body, Classify)
+        ]
+        for annotation, rule in [*[choice for choice in choices if choice[0].author == author][-1:], *choices[-1:]]:
             if rule is not None:
-                return said, rule
+                return annotation, rule
         return None
 
     def entries(self, app: bytes, after: int = -1) -> list[tuple[Annotation, SayInApp]]:
-        """Return the entries that members made in an app (an HTML page that is attached to a proposal), in the order of
-        the log.
+        """Return the entries that members made in an app (an HTML page attached to a proposal), in log order.
 
         app: the id of that proposal.
         after: only return entries that are later than this by their author's clock, ms.
         """
-        every = self._about.get(app, [])
-        words = [self.said[id] for _, id in every[bisect_left(every, (after + 1,)) :]]
-        found = [(annotation, annotation.body) for annotation in words if isinstance(annotation.body, SayInApp)]
-        return sorted(found, key=lambda one: (one[0].depth, one[0].id))
+        index = self._by_target.get(app, [])
+        annotations = [self.said[id] for _, id in index[bisect_left(index, (after + 1,)) :]]
+        entries = [(annotation, annotation.body) for annotation in annotations if isinstance(annotation.body, SayInApp)]
+        return sorted(entries, key=lambda entry: (entry[0].depth, entry[0].id))
 
     def names(self, on: bytes) -> Annotation | None:
         """Return the latest annotation that gives the file names for the attachments of the operation `on`, or None."""
@@ -290,15 +292,15 @@ def tally_hides(hides: Iterable[H], author: Membership | None, roll: Collection[
     author: the author of the text, whose own operation is returned but not counted.
     roll: the present members.
     """
-    last = [said for said in hides if said.author in roll]
-    wish = [said.body.hidden for said in last if said.author != author]
-    return last, 2 * sum(wish) > len(wish)
+    requests = [request for request in hides if request.author in roll]
+    votes = [request.body.hidden for request in requests if request.author != author]
+    return requests, 2 * sum(votes) > len(votes)
 
 
-def _list_latest(words: Iterator[Annotation]) -> list[Annotation]:
+def _list_latest(annotations: Iterator[Annotation]) -> list[Annotation]:
     """Return only each author's last one of these signed remarks (annotations), keeping their order."""
     last: dict[Membership, Annotation] = {}
-    for annotation in words:
+    for annotation in annotations:
         last.pop(annotation.author, None)
         last[annotation.author] = annotation
     return list(last.values())

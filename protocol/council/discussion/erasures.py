@@ -44,8 +44,9 @@ class Erasures:
         self._dag, self._branch, self._talk, self._box, self._coming = dag, branch, talk, box, coming
 
     def erased(self, operation: bytes) -> frozenset[int]:
-        """Return the positions of an operation's erased attachments. Attachments that its author erased are only
-        included if no decision needs them.
+        """Return the indexes of an operation's erased attachments.
+
+        Attachments that its author erased are only included if no decision needs them.
         """
         own = self._list_author_erasures(operation)
         if own and self._is_pinned(operation):
@@ -57,33 +58,37 @@ class Erasures:
 
         If the operation is a proposal version that inherits its title from an earlier one, that one is covered too.
         """
-        for words in self._list_title_versions(operation):
-            if indices := self.erased(words):
-                yield AttachmentsErased(words, indices)
+        for target in self._list_title_versions(operation):
+            if indices := self.erased(target):
+                yield AttachmentsErased(target, indices)
 
     def _list_author_erasures(self, operation: bytes) -> frozenset[int]:
         """Return the indexes of the attachments that an operation's author has erased.
 
         An erasure is ignored if a decision already needed the attachment at that time.
         """
-        own, proposal = frozenset(self._talk.erased(operation)), self._talk.proposal_of.get(operation)
-        if not own or proposal is None:
-            return own
+        erased, proposal = frozenset(self._talk.erased(operation)), self._talk.proposal_of.get(operation)
+        if not erased or proposal is None:
+            return erased
         links, dag = self._branch.links, self._dag
         announced = self._list_announced_attachments(operation)
         if announced:
-            times = [(dag.time[dag.rows[id]], named) for id, named in self._talk.erasures[operation].items()]
-            own = frozenset(
-                index for index in own if any(index in named and at >= announced.get(index, 0) for at, named in times)
+            timed_erasures = [
+                (dag.time[dag.rows[id]], indexes) for id, indexes in self._talk.erasures[operation].items()
+            ]
+            erased = frozenset(
+                index
+                for index in erased
+                if any(index in indexes and time >= announced.get(index, 0) for time, indexes in timed_erasures)
             )
-        kept = find_retained_attachments(
+        retained = find_retained_attachments(
             self._talk.proposals[proposal], operation, self._branch.head, self._box.ballots, links
         )
-        said = [(dag.epoch[dag.rows[id]], named) for id, named in self._talk.erasures[operation].items()]
+        erasures = [(dag.epoch[dag.rows[id]], indexes) for id, indexes in self._talk.erasures[operation].items()]
         return frozenset(
             index
-            for index in own
-            if index not in kept or any(index in named and epoch < kept[index] for epoch, named in said)
+            for index in erased
+            if index not in retained or any(index in indexes and epoch < retained[index] for epoch, indexes in erasures)
         )
 
     def _list_announced_attachments(self, operation: bytes) -> dict[int, int]:
@@ -94,16 +99,16 @@ class Erasures:
 
         operation: the id of a proposal version.
         """
-        found: dict[int, int] = {}
-        for assembly, place, version in self._list_announced_versions():
+        protected: dict[int, int] = {}
+        for assembly, position, version in self._list_announced_versions():
             proposal = self._talk.proposals[self._talk.proposal_of[version]]
-            named = proposal.titled(version)
-            words = [(version, proposal.versions[version].body.text)]
-            words += [] if named is None or named.body.title is None else [(named.id, named.body.title)]
-            for index in [index for id, index in words if id == operation]:
-                until = assembly.ends if self._is_over(assembly, place, self._branch.head) else _NEVER
-                found[index] = max(found.get(index, 0), until)
-        return found
+            titled = proposal.titled(version)
+            attachments = [(version, proposal.versions[version].body.text)]
+            attachments += [] if titled is None or titled.body.title is None else [(titled.id, titled.body.title)]
+            for index in [index for id, index in attachments if id == operation]:
+                until = assembly.ends if self._is_over(assembly, position, self._branch.head) else _NEVER
+                protected[index] = max(protected.get(index, 0), until)
+        return protected
 
     def _list_announced_versions(self) -> Iterator[tuple[Assembly, int, bytes]]:
         """Yield `(assembly, agenda position, version id)` for texts that are protected from erasure by an agenda.
@@ -112,18 +117,20 @@ class Erasures:
         """
         for assembly in self._box.assemblies.all.values():
             if assembly.confirmed and assembly.body.begins - assembly.time <= MAX_TEXT_PINNING:
-                yield from ((assembly, place, one.version) for place, one in enumerate(assembly.agenda) if one.version)
+                yield from (
+                    (assembly, position, item.version) for position, item in enumerate(assembly.agenda) if item.version
+                )
 
-    def _is_over(self, assembly: Assembly, place: int, state: EpochState) -> bool:
+    def _is_over(self, assembly: Assembly, position: int, state: EpochState) -> bool:
         """Return whether an item of an assembly's agenda is over as of the epoch `state`.
 
         It is if the item is decided, or if a teller published that epoch after the end of the assembly.
 
-        place: the item's position in the agenda.
+        position: the item's position in the agenda.
         """
         epoch = self._branch.links[state.number].operation
         is_later = self._dag.time[self._dag.rows[epoch]] >= assembly.ends and self._membership_of(epoch) is None
-        return is_later or any(item[:2] == (assembly.id, place) for item in state.items)
+        return is_later or any(item[:2] == (assembly.id, position) for item in state.items)
 
     def list_released_versions(self, before: EpochState) -> list[bytes]:
         """Return the ids of the proposal versions whose protection from erasure ended with the latest epoch.
@@ -134,8 +141,8 @@ class Erasures:
         """
         return [
             version
-            for assembly, place, version in self._list_announced_versions()
-            if not self._is_over(assembly, place, before) and self._is_over(assembly, place, self._branch.head)
+            for assembly, position, version in self._list_announced_versions()
+            if not self._is_over(assembly, position, before) and self._is_over(assembly, position, self._branch.head)
         ]
 
     def _is_pinned(self, operation: bytes) -> bool:
@@ -143,24 +150,24 @@ class Erasures:
             return bool(self._box.assemblies.all[operation].confirmed)
         ballot = self._box.ballots.get(operation)
         if ballot is not None:
-            return ballot.accepted() and not ballot.withdrawn()  # its question stays with its record
+            return ballot.accepted() and not ballot.withdrawn()  # The question is kept as long as the result.
         proposal = self._talk.proposal_of.get(operation)
         if proposal is None:
             return False
         head = self._branch.head
-        held = [head.adopted.get(proposal), head.in_force(proposal)]
+        adopted = [head.adopted.get(proposal), head.in_force(proposal)]
         if head.charter.in_turn:
-            asked = (ballot for id, ballot in self._box.ballots.items() if id not in head.decided)
-            if any(find_proposed_text(ballot) == operation and can_still_adopt(ballot) for ballot in asked):
+            undecided = (ballot for id, ballot in self._box.ballots.items() if id not in head.decided)
+            if any(find_proposed_text(ballot) == operation and can_still_adopt(ballot) for ballot in undecided):
                 return True
-            held.append(self._coming().adopted.get(proposal))
-        return any(one is not None and one.version == operation for one in held)
+            adopted.append(self._coming().adopted.get(proposal))
+        return any(text is not None and text.version == operation for text in adopted)
 
     def _list_title_versions(self, operation: bytes) -> list[bytes]:
         """Return `[operation]`, plus the version whose title it inherits if it is an untitled proposal version."""
         proposal = self._talk.proposal_of.get(operation)
-        named = None if proposal is None else self._talk.proposals[proposal].titled(operation)
-        return [operation] if named is None or named.id == operation else [operation, named.id]
+        titled = None if proposal is None else self._talk.proposals[proposal].titled(operation)
+        return [operation] if titled is None or titled.id == operation else [operation, titled.id]
 
 
 def find_retained_attachments(
@@ -168,27 +175,29 @@ def find_retained_attachments(
 ) -> dict[int, int]:
     """Return the attachments of a proposal's version that its author cannot erase, because a decision needs them.
 
-    The result maps the position of an attachment to the number of the epoch (signed state) from which on this applies.
+    The result maps the position of an attachment to the number of the epoch (signed state) from which this applies.
     The title is retained if an adopted text uses it, or a text that a running ballot would adopt. The text and its
     files are retained if a committee decided on them.
 
-    version: its id.
+    version: the version's id.
     head: the council's latest state.
-    ballots: all of the council's, by id.
+    ballots: all of the council's ballots, by id.
     links: all of the council's epochs.
     """
-    found: dict[int, int] = {}
-    held = [one for one in (head.adopted.get(proposal.id), head.in_force(proposal.id)) if one is not None]
+    retained: dict[int, int] = {}
+    adopted = [
+        adoption for adoption in (head.adopted.get(proposal.id), head.in_force(proposal.id)) if adoption is not None
+    ]
     by_committees = list(_list_committee_texts(proposal, ballots, links))
-    asked = _list_balloted_texts(proposal, {one.version for one in held}, head, ballots)
-    for text, epoch in [*asked, *((one.version, one.epoch) for one in held), *by_committees]:
-        named = proposal.titled(text)
-        if named is not None and named.id == version and named.body.title is not None:
-            found.setdefault(named.body.title, epoch)
+    balloted = _list_balloted_texts(proposal, {adoption.version for adoption in adopted}, head, ballots)
+    for text, epoch in [*balloted, *((adoption.version, adoption.epoch) for adoption in adopted), *by_committees]:
+        titled = proposal.titled(text)
+        if titled is not None and titled.id == version and titled.body.title is not None:
+            retained.setdefault(titled.body.title, epoch)
     body = proposal.versions[version].body
     for epoch in [epoch for text, epoch in by_committees if text == version]:
-        found |= dict.fromkeys([body.text, *(body.files or ())], epoch)
-    return found
+        retained |= dict.fromkeys([body.text, *(body.files or ())], epoch)
+    return retained
 
 
 def _list_balloted_texts(
@@ -217,7 +226,9 @@ def _list_committee_texts(
     for ballot in ballots.values():
         pins = [pin for pin in ballot.body.pins if pin in proposal.versions]
         if pins and ballot.body.committee is not None and not ballot.withdrawn():
-            taken = [
-                link.number for link in epochs if any(one.get("reason") in ballot.certificates for one in link.effects)
+            recorded_in = [
+                link.number
+                for link in epochs
+                if any(effect.get("reason") in ballot.certificates for effect in link.effects)
             ]
-            yield from ((pin, epoch) for pin in pins for epoch in taken[:1])
+            yield from ((pin, epoch) for pin in pins for epoch in recorded_in[:1])

@@ -43,9 +43,7 @@ class Proposal:
     withdrawn: set[bytes] = field(default_factory=set)
 
     def ordered(self) -> list[Version]:
-        """Return the versions in the order of the log: by depth (1 more than that of the deepest operation on which one
-        builds), then by id.
-        """
+        """Return the versions in log order: by their depth in the log's graph, then by id."""
         return sorted(self.versions.values(), key=lambda version: (version.depth, version.id))
 
     def latest(self) -> list[Version]:
@@ -61,10 +59,10 @@ class Proposal:
 
         Returns None if the log does not keep that version.
         """
-        found = self.versions.get(version)
-        while found is not None and found.body.title is None:
-            found = self.versions.get(found.replaces or b"")
-        return found
+        current = self.versions.get(version)
+        while current is not None and current.body.title is None:
+            current = self.versions.get(current.replaces or b"")
+        return current
 
 
 class CommentRecord(msgspec.Struct, frozen=True, gc=False):
@@ -95,8 +93,8 @@ class Discussion:
         self.remarks: dict[bytes, CommentRecord] = {}
         self.thread: dict[bytes, list[bytes]] = {}
         """Operation -> ids of the comments on it, in the order in which they arrived here."""
-        self._times = array("Q")  # of the comments, ascending
-        self._timed: list[bytes] = []  # the comments in that order
+        self._times = array("Q")  # The times of the comments, in ascending order.
+        self._ids_by_time: list[bytes] = []  # The ids of the comments, in the order of `_times`.
         self.erasures: dict[bytes, dict[bytes, tuple[int, ...]]] = {}
         """Operation -> erasure by its author -> indices of the attachments."""
         self._erased: dict[bytes, Counter[int]] = {}  # operation -> index -> the number of erasures
@@ -125,8 +123,7 @@ class Discussion:
         return None
 
     def add(self, operation: bytes, depth: int, time: int, author: Membership, body: Body) -> None:
-        """Add an operation, such as a new proposal or a comment, that `judge` found valid. Operations of other kinds
-        change nothing here.
+        """Add a proposal, comment or other discussion operation that `judge` found valid. Other kinds are ignored.
 
         operation: its id.
         time: when it was signed, by its author's clock, ms.
@@ -157,29 +154,27 @@ class Discussion:
     def remark_all(self, remarks: Iterable[tuple[bytes, CommentRecord]]) -> None:
         """Add several comments, given as `(operation id, comment)`. They must have been validated with `judge`."""
         threads = self.thread
-        times, timed = self._times, self._timed
+        times, ids = self._times, self._ids_by_time
         last = times[-1] if times else 0
-        for id, remark in remarks:
-            self.remarks[id] = remark
-            if remark.time >= last:
-                last = remark.time
+        for id, comment in remarks:
+            self.remarks[id] = comment
+            if comment.time >= last:
+                last = comment.time
                 times.append(last)
-                timed.append(id)
+                ids.append(id)
             else:
-                place = bisect_right(times, remark.time)
-                times.insert(place, remark.time)
-                timed.insert(place, id)
-            thread = threads.get(remark.on)
+                index = bisect_right(times, comment.time)
+                times.insert(index, comment.time)
+                ids.insert(index, id)
+            thread = threads.get(comment.on)
             if thread is None:
-                threads[remark.on] = [id]
+                threads[comment.on] = [id]
             else:
                 thread.append(id)
 
     def since(self, time: int) -> list[bytes]:
-        """Return the ids of the comments that were signed after a time (ms), by their authors' clocks, the oldest
-        first.
-        """
-        return self._timed[bisect_right(self._times, time) :]
+        """Return the ids of the comments signed after `time` (ms, by their authors' clocks), the oldest first."""
+        return self._ids_by_time[bisect_right(self._times, time) :]
 
     def erased(self, operation: bytes) -> set[int]:
         """Return which attachments (texts and files) of an operation its author erased, as indexes into their list.
@@ -197,13 +192,13 @@ class Discussion:
         body: the operation's body, only needed for withdrawals and erasures.
         """
         if operation in self.remarks:
-            remark = self.remarks.pop(operation)
-            place = self._timed.index(operation, bisect_left(self._times, remark.time))
-            del self._times[place], self._timed[place]
-            self.thread[remark.on].remove(operation)
-            if not self.thread[remark.on]:
-                del self.thread[remark.on]
-            return remark.depth, remark.time, remark.author, Comment(remark.on, remark.text)
+            comment = self.remarks.pop(operation)
+            index = self._ids_by_time.index(operation, bisect_left(self._times, comment.time))
+            del self._times[index], self._ids_by_time[index]
+            self.thread[comment.on].remove(operation)
+            if not self.thread[comment.on]:
+                del self.thread[comment.on]
+            return comment.depth, comment.time, comment.author, Comment(comment.on, comment.text)
         self.changes += 1
         if operation in self.proposal_of:
             proposal = self.proposals[self.proposal_of.pop(operation)]
@@ -214,9 +209,9 @@ class Discussion:
         if isinstance(body, WithdrawProposal) and body.proposal in self.proposals:
             self.proposals[body.proposal].withdrawn.discard(operation)
         elif isinstance(body, Erasure):
-            left = self._erased[body.operation]
-            left.subtract(self.erasures[body.operation].pop(operation))
-            self._erased[body.operation] = +left
+            remaining = self._erased[body.operation]
+            remaining.subtract(self.erasures[body.operation].pop(operation))
+            self._erased[body.operation] = +remaining
             if not self.erasures[body.operation]:
                 del self.erasures[body.operation], self._erased[body.operation]
         return None

@@ -16,8 +16,10 @@ T = TypeVar("T")
 
 
 class Threads(Subject[B], Generic[B, W, T]):
-    """The base class for topics whose operations form threads: a first operation, such as a question, and all that
-    refer to it. A thread is named by the id of its first operation.
+    """The base class for topics whose operations form threads.
+
+    A thread is a first operation, such as a question, with all operations that refer to it. Its id is that of the first
+    operation.
     """
 
     def __init__(self) -> None:
@@ -50,30 +52,32 @@ class Threads(Subject[B], Generic[B, W, T]):
 
         operation: its id. An unknown id is ignored.
         """
-        said = self.said.pop(operation, None)
-        if said is not None:
-            self._about[self._get_thread_id(said)].discard(operation)
-            self._note_change(said)
+        removed = self.said.pop(operation, None)
+        if removed is not None:
+            self._about[self._get_thread_id(removed)].discard(operation)
+            self._note_change(removed)
 
-    def _note_change(self, said: W) -> None:
+    def _note_change(self, operation: W) -> None:
         self.changes += 1
-        self._made.pop(self._get_thread_id(said), None)
+        self._made.pop(self._get_thread_id(operation), None)
 
     def _list_results(self) -> list[T]:
         """Return one object for each thread, such as a question with its answers, in the order of the log."""
-        firsts = _sort_operations(said for said in self.said.values() if self._get_thread_id(said) == said.id)
-        return [self._get_result(said.id) for said in firsts]
+        roots = _sort_operations(
+            operation for operation in self.said.values() if self._get_thread_id(operation) == operation.id
+        )
+        return [self._get_result(operation.id) for operation in roots]
 
     def _list_operations(self, thread: bytes) -> list[W]:
         """Return the operations of a thread, in the order of the log."""
-        return _sort_operations(self.said[one] for one in self._about.get(thread, ()))
+        return _sort_operations(self.said[id] for id in self._about.get(thread, ()))
 
     def _get_result(self, thread: bytes) -> T:
-        found = self._made.get(thread)
-        if found is None:
-            found = self._made[thread] = self._build_result(self._list_operations(thread))
-        return found
+        result = self._made.get(thread)
+        if result is None:
+            result = self._made[thread] = self._build_result(self._list_operations(thread))
+        return result
 
 
-def _sort_operations(words: Iterable[W]) -> list[W]:
-    return sorted(words, key=lambda said: (said.depth, said.id))
+def _sort_operations(operations: Iterable[W]) -> list[W]:
+    return sorted(operations, key=lambda operation: (operation.depth, operation.id))

@@ -65,8 +65,7 @@ class ValidityChecker:
         self._get_charter = get_charter
 
     def judge(self, fact: GoverningOperation, deps: tuple[bytes, ...]) -> Refusal | None:
-        """Return why an operation has no effect, according to the operations on which it builds, or None if it may have
-        one.
+        """Return why an operation has no effect, given the operations on which it builds, or None if it may have one.
 
         fact: the operation, with its author's membership and the number of the epoch on which it builds.
         deps: the ids of the operations on which it directly builds.
@@ -82,8 +81,8 @@ class ValidityChecker:
             return Refusal("founding", "this council has already been founded.")
         if fact.membership is None:
             return Refusal("voice", "a teller's key cannot sign what members say and decide.")
-        named = _REFERENCE_FIELDS.get(type(body))
-        if named is not None and getattr(body, named) not in deps:
+        field = _REFERENCE_FIELDS.get(type(body))
+        if field is not None and getattr(body, field) not in deps:
             return Refusal("deps", "the operation that it refers to is not among its deps.")
         if isinstance(body, Move):
             if isinstance(body.effect, Mandated) and body.effect.since > fact.time:
@@ -109,13 +108,12 @@ class ValidityChecker:
     def _judge_shares(self, effect: SetShares, epoch: int) -> Refusal | None:
         if self._get_charter(epoch).shares is None:
             return Refusal("motion-shares", "under this council's charter, all members have the same share.")
-        if len({who for who, _ in effect.shares}) < len(effect.shares):
+        if len({member for member, _ in effect.shares}) < len(effect.shares):
             return Refusal("motion-shares", "the motion would give someone two different shares.")
         return None
 
     def judge_effect(self, effect: Effect, deps: tuple[bytes, ...]) -> Refusal | None:
-        """Return why a change in the council, such as the admission of a member, cannot be proposed in a motion or a
-        ballot, or None if it can.
+        """Return why a motion or ballot cannot propose a change, such as admitting a member, or None if it can.
 
         effect: the change.
         deps: the ids of the operations on which the motion or the ballot directly builds.

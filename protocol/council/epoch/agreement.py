@@ -44,8 +44,7 @@ class EpochAgreement:
         deps: tuple[bytes, ...],
         parts: Mapping[int, bytes],
     ) -> Refusal | None:
-        """Add a teller's message in this agreement, which proposes an epoch or votes for one. Return why it has no
-        effect, or None.
+        """Add a teller's message that proposes an epoch or votes for one. Return why it has no effect, or None.
 
         operation: the id of the message.
         teller: the teller's key.
@@ -66,19 +65,19 @@ class EpochAgreement:
                 self.records[value] = record
             return refusal
         signature = (body.signature or b"") if isinstance(body, Precommit) else b""
-        sort: MessageType = "precommit" if isinstance(body, Precommit) else "prevote"
-        return self._add_message(operation, teller, sort, body.round, body.value, -1, deps, signature)
+        kind: MessageType = "precommit" if isinstance(body, Precommit) else "prevote"
+        return self._add_message(operation, teller, kind, body.round, body.value, -1, deps, signature)
 
     def _add_message(
         self,
         operation: bytes,
         teller: bytes,
-        sort: MessageType,
+        kind: MessageType,
         round: int,
         value: bytes,
         valid_round: int,
         deps: tuple[bytes, ...],
         signature: bytes,
     ) -> Refusal | None:
-        message = AgreementMessage(operation, teller, sort, round, value, valid_round, frozenset(deps), signature)
+        message = AgreementMessage(operation, teller, kind, round, value, valid_round, frozenset(deps), signature)
         return self.agreement.add(message)

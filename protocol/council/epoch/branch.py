@@ -1,5 +1,6 @@
-"""The history of epochs that a node follows (its branch), and the check whether a signed epoch continues it. An epoch
-is a numbered, signed state of the council.
+"""The chain of epochs that a node follows (its branch), and the check whether a signed epoch continues it.
+
+An epoch is a numbered, signed state of the council.
 """
 
 from collections.abc import Mapping
@@ -82,8 +83,7 @@ class EpochClaim:
 
 
 def read_epoch_claim(number: int, data: bytes, round: int, signatures: Signatures) -> EpochClaim:
-    """Parse the record of an epoch (a signed state of a council), and return it with its signatures, which are not
-    checked here.
+    """Parse the record of an epoch (a signed state of a council), and return it with its unverified signatures.
 
     Raises `Malformed` if `data` is not a record, or if its number differs from `number`.
 
@@ -109,10 +109,11 @@ class Branch:
     def __init__(self, founding: EpochState) -> None:
         self.head = founding
         self.persons = Persons()
-        founder = [
-            {"kind": "admit", "membership": member, "person": one.person} for member, one in founding.members.items()
+        admissions = [
+            {"kind": "admit", "membership": membership, "person": member.person}
+            for membership, member in founding.members.items()
         ]
-        self.persons.follow(0, founder, founding.members)
+        self.persons.follow(0, admissions, founding.members)
         self.links = [self._build_link(founding, (), founding.council)]
         self.people: dict[Membership, Member] = dict(founding.members)
         """Everyone who was ever on the roll, each as of the latest epoch that listed them."""
@@ -163,11 +164,10 @@ class Branch:
 
     def seats_of(self, council: bytes) -> set[bytes]:
         """Return the ids of the applications by which `council` is or was a member of this council."""
-        return {seat for link in self.links for seat, told in link.seats.items() if told.council == council}
+        return {seat for link in self.links for seat, child in link.seats.items() if child.council == council}
 
     def signed(self, claim: EpochClaim) -> bool:
-        """Return whether enough tellers signed an epoch (a new state of the council) or, if it replaces the tellers,
-        enough members.
+        """Return whether an epoch is signed by enough tellers or, if members replace the tellers, by enough members.
 
         Those who may sign are the tellers and members of the epoch before it. Also False if that epoch is not in this
         branch.

@@ -23,18 +23,18 @@ def _build_effect_record(kind: str, name: str, committee: Committee) -> dict[str
 
 
 def _filter_members(state: EpochState, members: list[bytes]) -> tuple[Membership, ...]:
-    named = tuple(Membership(member) for member in members if member in state.members)
-    if not named:
+    current = tuple(Membership(member) for member in members if member in state.members)
+    if not current:
         raise LapsedEffect("nobody of them is a member any more")
-    return named
+    return current
 
 
 def _apply_form(state: EpochState, number: int, effect: Form) -> Step:
     if effect.committee in state.committees:
         raise LapsedEffect("there is a committee of that name already")
     committee = Committee(effect.remit, _filter_members(state, effect.members), number)
-    named = _build_effect_record("form", effect.committee, committee)
-    return replace(state, committees={**state.committees, effect.committee: committee}), named
+    record = _build_effect_record("form", effect.committee, committee)
+    return replace(state, committees={**state.committees, effect.committee: committee}), record
 
 
 def _apply_reform(state: EpochState, number: int, effect: Reform) -> Step:
@@ -45,8 +45,8 @@ def _apply_reform(state: EpochState, number: int, effect: Reform) -> Step:
         committee = replace(committee, members=_filter_members(state, effect.members))
     if effect.remit is not None and effect.remit != committee.remit:
         committee = replace(committee, remit=effect.remit, since=number)
-    named = _build_effect_record("reform", effect.committee, committee)
-    return replace(state, committees={**state.committees, effect.committee: committee}), named
+    record = _build_effect_record("reform", effect.committee, committee)
+    return replace(state, committees={**state.committees, effect.committee: committee}), record
 
 
 def _apply_dissolve(state: EpochState, number: int, effect: Dissolve) -> Step:
@@ -74,9 +74,9 @@ def apply_committee_decision(state: EpochState, ballot: bytes, committee: str, o
     committee: the committee's name.
     opened: the number of the epoch (a numbered, signed state of the council) on which the ballot was opened.
     """
-    why = find_committee_lapse_reason(state.committees, committee, opened)
-    if why is not None:
-        raise LapsedEffect(why)
+    reason = find_committee_lapse_reason(state.committees, committee, opened)
+    if reason is not None:
+        raise LapsedEffect(reason)
     return replace(state, resolved={**state.resolved, ballot: committee}), {"kind": "decision", "committee": committee}
 
 

@@ -38,7 +38,7 @@ class DecisionHistory:
     """A subject, such as `("office", "treasurer")` -> the latest decision about it."""
     refused: Mapping[tuple[Membership, bytes], bytes] = field(default_factory=dict)
     """The changes that members no longer support: (member, encoded change) -> the operation that shows this, which is
-    her vote against it or the tellers' signed result of the ballot.
+    the member's vote against it or the tellers' signed result of the ballot.
     """
     taken_back: Mapping[tuple[str, bytes], tuple[bytes, ...]] = field(default_factory=dict)
     """(type, id) of something that its author withdrew, such as a proposal -> the operations that withdrew it."""

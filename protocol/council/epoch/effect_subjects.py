@@ -20,11 +20,10 @@ _IGNORED_FIELDS: Final = ("why", "since", "until")
 
 
 def list_subjects(effect: Any) -> frozenset[EffectSubject]:
-    """Return the subjects that an effect (the change that a decision makes) decides, such as `("office", "treasurer")`.
-    Of two decisions about one subject, only one can hold.
+    """Return the subjects of an effect (the change that a decision makes), such as `("office", "treasurer")`.
 
-    There are none for effects that happen once, such as a removal, and for those that name what they replace: a text,
-    the charter, the tellers.
+    Of two decisions about one subject, only one can be in force. Effects that happen once, such as a removal, have no
+    subjects, and neither do those that name what they replace: a text, the charter, the tellers.
     """
     match effect:
         case Office() | Elect():
@@ -32,10 +31,10 @@ def list_subjects(effect: Any) -> frozenset[EffectSubject]:
         case Form() | Dissolve():
             return frozenset({("remit", effect.committee), ("committee", effect.committee)})
         case Reform():
-            named = {"remit": effect.remit, "committee": effect.members}
-            return frozenset((thing, effect.committee) for thing, new in named.items() if new is not None)
+            changes = {"remit": effect.remit, "committee": effect.members}
+            return frozenset((aspect, effect.committee) for aspect, value in changes.items() if value is not None)
         case Mandated():
-            people = [("delegate", effect.parent, one.person) for one in effect.delegates]
+            people = [("delegate", effect.parent, delegate.person) for delegate in effect.delegates]
             return frozenset({("delegates", effect.parent), *people})
         case ElectDelegates():
             return frozenset({("delegates", effect.parent)})
@@ -54,7 +53,7 @@ def list_subjects(effect: Any) -> frozenset[EffectSubject]:
         case Erase():
             return frozenset({("words", effect.operation)})
         case SetShares():
-            return frozenset(("shares", who) for who, _ in effect.shares)
+            return frozenset(("shares", member) for member, _ in effect.shares)
     return frozenset()
 
 
@@ -75,13 +74,16 @@ def is_already_in_force(state: EpochState, effect: Any) -> bool:
     """
     match effect:
         case Adopt():
-            held = state.adopted.get(effect.proposal)
-            return held is not None and held.version == effect.version
+            adopted = state.adopted.get(effect.proposal)
+            return adopted is not None and adopted.version == effect.version
         case CharterChange():
             return state.charter.data() == effect.charter
         case TellersChange():
-            named = {(teller.key, teller.node) for teller in effect.tellers}
-            return (state.profile, {(teller.key, teller.node) for teller in state.tellers}) == (effect.profile, named)
+            proposed = {(teller.key, teller.node) for teller in effect.tellers}
+            return (state.profile, {(teller.key, teller.node) for teller in state.tellers}) == (
+                effect.profile,
+                proposed,
+            )
     return False
 
 

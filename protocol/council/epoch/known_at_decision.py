@@ -40,7 +40,7 @@ class Precedence:
         closes: Callable[[Mapping[str, Any]], tuple[Collection[bytes], int]],
     ) -> None:
         self._dag, self._branch, self._charters = dag, branch, charters
-        self._yeses, self._closes = yeses, closes
+        self._get_assents, self._get_closes = yeses, closes
 
     def before(self, word: bytes, effect: Mapping[str, Any], number: int) -> bool:
         """Return whether the operation with the id `word` already existed when a decision was made.
@@ -52,17 +52,17 @@ class Precedence:
         if self._is_absorbed_earlier(word, effect, number):
             return True
         if "record" in effect:
-            closes, lying = self._closes(effect)
-            return sum(self._has_in_past(close, word) for close in closes) > lying
-        if "assents" not in effect:  # an act that needs no one's assent
+            closes, max_dishonest = self._get_closes(effect)
+            return sum(self._has_in_past(close, word) for close in closes) > max_dishonest
+        if "assents" not in effect:  # The member acted alone, without a motion.
             return self._has_in_past(effect["reason"], word)
-        yeses = self._yeses(effect["reason"]).items()
-        without = {
+        assents = self._get_assents(effect["reason"]).items()
+        unaware = {
             member
-            for yes, member in yeses
-            if self._get_absorbing_epoch(yes) <= number and not self._has_in_past(yes, word)
+            for assent, member in assents
+            if self._get_absorbing_epoch(assent) <= number and not self._has_in_past(assent, word)
         }
-        return not self._is_decisive(effect, number, without)
+        return not self._is_decisive(effect, number, unaware)
 
     def after(self, word: bytes, effect: Mapping[str, Any], number: int) -> bool:
         """Return whether the author of the operation with the id `word` knew of a decision when they signed it.
@@ -73,8 +73,10 @@ class Precedence:
             return False
         if "assents" not in effect:
             return self._has_in_past(word, effect["reason"])
-        known = {member for yes, member in self._yeses(effect["reason"]).items() if self._has_in_past(word, yes)}
-        return self._is_decisive(effect, number, known)
+        known_supporters = {
+            member for assent, member in self._get_assents(effect["reason"]).items() if self._has_in_past(word, assent)
+        }
+        return self._is_decisive(effect, number, known_supporters)
 
     def _is_absorbed_earlier(self, operation: bytes, effect: Mapping[str, Any], number: int) -> bool:
         """Return whether an epoch (signed council state) included `operation` before one included a decision.
@@ -98,19 +100,21 @@ class Precedence:
 
         effect: the decided change, which the signed state (epoch) `number` records.
         """
-        earlier = list(takewhile(lambda one: one is not effect, self._branch.links[number].effects))
-        left = {one["membership"] for one in earlier if one["kind"] in ("leave", "remove")}
+        earlier = list(takewhile(lambda other: other is not effect, self._branch.links[number].effects))
+        left = {other["membership"] for other in earlier if other["kind"] in ("leave", "remove")}
         members = self._branch.links[number - 1].members
-        roll = {member: one for member, one in members.items() if member not in left and one.has_vote}
-        away = {one["membership"] for one in earlier if one["kind"] == "absent"}
-        away.update(member for member, one in roll.items() if one.absent)
-        agreed = {self._yeses(effect["reason"])[yes] for yes in effect["assents"]}
-        of = len((roll.keys() - away | agreed) - {effect.get("membership")})
+        roll = {member: voter for member, voter in members.items() if member not in left and voter.has_vote}
+        absent = {other["membership"] for other in earlier if other["kind"] == "absent"}
+        absent.update(member for member, voter in roll.items() if voter.absent)
+        agreed = {self._get_assents(effect["reason"])[assent] for assent in effect["assents"]}
+        base = len((roll.keys() - absent | agreed) - {effect.get("membership")})
         matter, removes = _MATTERS_BY_KIND[effect["kind"]], effect["kind"] == "remove"
-        charter, besides = self._charters[number - 1], len((agreed & away) - people)
-        _, all_of_them, _ = compute_threshold(charter, matter, of, roll.values(), removes=removes)
-        _, without, _ = compute_threshold(charter, matter, of - besides, roll.values(), removes=removes)
-        return len(people) >= len(agreed) - (all_of_them - without)
+        charter, absent_supporters = self._charters[number - 1], len((agreed & absent) - people)
+        _, needed, _ = compute_threshold(charter, matter, base, roll.values(), removes=removes)
+        _, needed_without, _ = compute_threshold(
+            charter, matter, base - absent_supporters, roll.values(), removes=removes
+        )
+        return len(people) >= len(agreed) - (needed - needed_without)
 
     def _get_absorbing_epoch(self, operation: bytes) -> int:
         return self._dag.absorbed[self._dag.rows[operation]]

@@ -33,10 +33,9 @@ __all__ = [
 
 MAX_MOTIONS: Final = 48
 MAX_ASSENTS: Final = 1500
-"""The most motions and signatures of supporters that one epoch (a numbered, signed state of the council) can hold, so
-that its record fits into its attachment.
+"""The maximum numbers of motions and of supporters' signatures in one epoch (a numbered, signed state of the council).
 
-The rest waits for the next.
+They make sure that its record fits into an attachment. The remaining motions wait for the next epoch.
 """
 
 EFFECT_ORDER: Final = (
@@ -150,9 +149,9 @@ def count_assents(state: EpochState, motion: Motion, fresh: Set[Membership] = fr
     """Count the members who support a motion, given the members and the charter in `state`.
 
     A signature (assent) counts if it was not withdrawn and the device that signed still belongs to the member. Absent
-    members are left out unless they support the motion. A member has no say in a motion that removes her or replaces
-    her key, and a member council has none in one that suspends its vote or recognizes its new tellers. Under the rules
-    `folkmoot/4` a person who is to be removed counts as one who does not agree.
+    members are left out unless they support the motion. A member has no say in a motion that removes them or replaces
+    their key, and a member council has none in one that suspends its vote or recognizes its new tellers. Under the
+    rules `folkmoot/4` a person who is to be removed counts as one who does not agree.
 
     fresh: members who are admitted, or return from an absence, in the same epoch (signed state) that decides the
         motion. They only count if they agree.
@@ -171,14 +170,14 @@ def count_assents(state: EpochState, motion: Motion, fresh: Set[Membership] = fr
             continue
         yes.setdefault(membership, assent)
     matter, roll = get_matter(motion.effect), state.members
-    if matter == "admission" or fresh:  # members admitted since that epoch had no say yet
+    if matter == "admission" or fresh:  # Members who were admitted after this epoch have no say yet.
         roll = {m: member for m, member in roll.items() if member.since <= state.number}
-    here = {m for m, member in roll.items() if m in yes or not (member.absent or m in fresh)}
-    of = sum(1 for m in here if m != concerned and roll[m].has_vote)
-    of, needed, whole = compute_threshold(
-        state.charter, matter, of, roll.values(), removes=isinstance(motion.effect, Remove)
+    present = {m for m, member in roll.items() if m in yes or not (member.absent or m in fresh)}
+    base = sum(1 for m in present if m != concerned and roll[m].has_vote)
+    base, needed, is_everyone = compute_threshold(
+        state.charter, matter, base, roll.values(), removes=isinstance(motion.effect, Remove)
     )
-    return MotionCount(frozenset(yes), tuple(sorted(yes.values())), of, needed, len(yes) >= needed, whole)
+    return MotionCount(frozenset(yes), tuple(sorted(yes.values())), base, needed, len(yes) >= needed, is_everyone)
 
 
 def compute_threshold(
@@ -199,10 +198,10 @@ def compute_threshold(
         of += 1
         needed = compute_removal_threshold(charter, of)
     if charter.floored and matter in FLOORED_MATTERS:
-        everybody = sum(1 for member in roll if member.has_vote)
-        floor = min(charter.thresholds[matter].needed(everybody), everybody // 2 + 1)
+        voters = sum(1 for member in roll if member.has_vote)
+        floor = min(charter.thresholds[matter].needed(voters), voters // 2 + 1)
         if floor > needed:
-            return everybody, floor, True
+            return voters, floor, True
     return of, needed, False
 
 
@@ -226,29 +225,26 @@ def is_stale(state: EpochState, motion: Motion) -> bool:
 
 
 def list_due_motions(state: EpochState) -> list[tuple[Motion, MotionCount]]:
-    """Return the motions that have enough support in `state` to take effect, with their counts, in the order in which
-    they are applied.
+    """Return the motions with enough support in `state`, with their counts, in the order in which they are applied.
 
     Motions that are too old are left out, so no one can hold back signatures until the members have changed.
     """
-    out = []
+    due = []
     for motion in state.motions.values():
         if is_stale(state, motion) or (state.forming and not isinstance(motion.effect, FORMING_EFFECTS)):
             continue
-        standing = count_assents(state, motion)
-        if standing.met:
-            out.append((motion, standing))
-    out.sort(key=lambda pair: (EFFECT_ORDER.index(type(pair[0].effect)), -len(pair[1].yes), pair[0].id))
-    return out
+        count = count_assents(state, motion)
+        if count.met:
+            due.append((motion, count))
+    due.sort(key=lambda pair: (EFFECT_ORDER.index(type(pair[0].effect)), -len(pair[1].yes), pair[0].id))
+    return due
 
 
 def limit_motions(motions: list[tuple[Motion, MotionCount]]) -> list[tuple[Motion, MotionCount]]:
-    """Return as many of these motions, from the first on, as fit into one epoch (a numbered, signed state of the
-    council). The first always fits.
-    """
-    room = MAX_ASSENTS
-    for place, (_, standing) in enumerate(motions[:MAX_MOTIONS]):
-        room -= len(standing.assents)
-        if room < 0:
-            return motions[: max(1, place)]
+    """Return as many of these motions, from the start, as fit into one epoch. The first motion always fits."""
+    remaining = MAX_ASSENTS
+    for index, (_, count) in enumerate(motions[:MAX_MOTIONS]):
+        remaining -= len(count.assents)
+        if remaining < 0:
+            return motions[: max(1, index)]
     return motions[:MAX_MOTIONS]

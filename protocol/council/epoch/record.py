@@ -1,5 +1,4 @@
-"""The records of epochs, which are numbered, signed states of a council. Each epoch changes the council by one agreed
-step.
+"""The records of epochs: the numbered, signed states of a council, each of which changes it by one agreed step.
 
 An epoch is identified by the digest of its record. The record follows from the previous epoch and from the operations
 on which the new one builds (its basis): `compose_epoch` is a pure function. So a teller can only choose the time of an
@@ -153,7 +152,7 @@ def seal_epoch(
     basis: the ids of the operations on which the epoch builds.
     effects: descriptions of its changes, for the record.
     """
-    named = tuple(sorted(basis))
+    sorted_basis = tuple(sorted(basis))
     number = previous.number + 1
     after = replace(
         after,
@@ -161,7 +160,7 @@ def seal_epoch(
         offices=prune_offices(after),
         committees=prune_committees(after.members, after.committees),
         programs={key: program for key, program in after.programs.items() if program.membership in after.members},
-        shares={who: number for who, number in after.shares.items() if who in after.members},
+        shares={member: number for member, number in after.shares.items() if member in after.members},
     )
     data = encode(
         {
@@ -169,7 +168,7 @@ def seal_epoch(
             "council": previous.council,
             "number": number,
             "previous": previous.digest,
-            "basis": list(named),
+            "basis": list(sorted_basis),
             "effects": effects,
             "roll": after.roll_digest(),
             "charter": after.charter.digest(),
@@ -178,7 +177,7 @@ def seal_epoch(
     )
     turns = previous.turns if all(effect["kind"] in QUIET_EFFECTS for effect in effects) else (*previous.turns, number)
     state = replace(after, number=number, digest=digest(data), turns=turns[-MAX_TURNS:])
-    return ComposedEpoch(number, previous.digest, named, tuple(effects), data, state)
+    return ComposedEpoch(number, previous.digest, sorted_basis, tuple(effects), data, state)
 
 
 def _list_former_tellers(previous: EpochState, after: EpochState) -> tuple[Teller, ...]:
@@ -186,15 +185,13 @@ def _list_former_tellers(previous: EpochState, after: EpochState) -> tuple[Telle
 
     previous, after: the council's states before and after a change; `after` still has the number of `previous`.
     """
-    bound = after.bound() - {teller.key for teller in after.tellers}
-    before = {teller.key: teller for teller in (*previous.former, *previous.tellers)}
-    return tuple(teller for key, teller in sorted(before.items()) if key in bound)
+    still_needed = after.bound() - {teller.key for teller in after.tellers}
+    earlier = {teller.key: teller for teller in (*previous.former, *previous.tellers)}
+    return tuple(teller for key, teller in sorted(earlier.items()) if key in still_needed)
 
 
 def prune_offices(after: EpochState) -> dict[str, tuple[Membership, ...]]:
-    """Return the offices with their holders, without people who are no longer members. An office that no one holds any
-    more is left out.
-    """
+    """Return the offices with their holders, without former members and without offices that no one holds."""
     held = {name: tuple(m for m in holders if m in after.members) for name, holders in after.offices.items()}
     return {name: holders for name, holders in held.items() if holders}
 
@@ -204,11 +201,17 @@ def assign_shares(state: EpochState) -> EpochState:
 
     If that would leave no one with a share, everyone gets one, so that the council can still make decisions.
     """
-    usual = state.charter.shares
-    found = {who: 1 if usual is None else state.shares.get(who, usual) for who in state.members}
-    if not any(found.values()):
-        found = dict.fromkeys(found, 1)
-    changed = {who: replace(one, shares=found[who]) for who, one in state.members.items() if one.shares != found[who]}
+    default = state.charter.shares
+    shares = {
+        membership: 1 if default is None else state.shares.get(membership, default) for membership in state.members
+    }
+    if not any(shares.values()):
+        shares = dict.fromkeys(shares, 1)
+    changed = {
+        membership: replace(member, shares=shares[membership])
+        for membership, member in state.members.items()
+        if member.shares != shares[membership]
+    }
     return replace(state, members={**state.members, **changed}) if changed else state
 
 
@@ -218,9 +221,9 @@ def absorb_operations(state: EpochState, facts: Iterable[GoverningOperation]) ->
     Nothing takes effect here.
 
     facts: valid operations that can change the council, in `(depth, id)` order. Any topological order gives the same
-    result, since an operation only refers to others in its own past.
+        result, since an operation only refers to others in its own past.
     """
-    if state.history.waiting:  # left over from other rules, whose last epoch had no room for them
+    if state.history.waiting:  # The last epoch under other rules had no room for these operations.
         facts, state = (*state.history.waiting, *facts), replace(state, history=replace(state.history, waiting=()))
     invitations = dict(state.invitations)
     requests = dict(state.requests)
@@ -231,9 +234,9 @@ def absorb_operations(state: EpochState, facts: Iterable[GoverningOperation]) ->
     decisions = dict(state.decisions)
     accepted = dict(state.accepted)
     carried = dict(state.carried)
-    grown: dict[bytes, dict[bytes, tuple[Membership, bytes]]] = {}
-    taken_back: dict[bytes, set[bytes]] = {}
-    given = {a: (motion.id, member) for motion in motions.values() for a, (member, _) in motion.assents.items()}
+    new_assents: dict[bytes, dict[bytes, tuple[Membership, bytes]]] = {}
+    withdrawals: dict[bytes, set[bytes]] = {}
+    assent_owners = {a: (motion.id, member) for motion in motions.values() for a, (member, _) in motion.assents.items()}
     for fact in facts:
         body, member = fact.body, fact.membership
         if isinstance(body, Request):
@@ -263,27 +266,27 @@ def absorb_operations(state: EpochState, facts: Iterable[GoverningOperation]) ->
             if invitation is not None:
                 invitations[body.invitation] = replace(invitation, withdrawn=True)
         elif isinstance(body, Move):
-            own = {fact.id: (member, fact.author)}
-            # Needed in case the council returns to the rules `folkmoot/3`.
+            own_assent = {fact.id: (member, fact.author)}
+            # The motion's age is needed in case the council returns to the rules `folkmoot/3`.
             turns = state.history.turns
             after = state.history.count - len(turns) + bisect_right(turns, fact.epoch)
-            motions[fact.id] = Motion(fact.id, fact.epoch, body.effect, own, time=fact.time, after=after)
-            given[fact.id] = (fact.id, member)
+            motions[fact.id] = Motion(fact.id, fact.epoch, body.effect, own_assent, time=fact.time, after=after)
+            assent_owners[fact.id] = (fact.id, member)
         elif isinstance(body, Assent):
             if body.motion in motions:
-                if body.motion not in grown:
-                    grown[body.motion] = dict(motions[body.motion].assents)
-                grown[body.motion][fact.id] = (member, fact.author)
-                given[fact.id] = (body.motion, member)
+                if body.motion not in new_assents:
+                    new_assents[body.motion] = dict(motions[body.motion].assents)
+                new_assents[body.motion][fact.id] = (member, fact.author)
+                assent_owners[fact.id] = (body.motion, member)
         elif isinstance(body, Withdraw):
-            motion, whose = given.get(body.assent, (b"", None))
-            if whose == member:
-                taken_back.setdefault(motion, set()).add(body.assent)
-        elif not isinstance(body, EffectVote):  # under the older rules a vote withdraws nothing
+            motion, owner = assent_owners.get(body.assent, (b"", None))
+            if owner == member:
+                withdrawals.setdefault(motion, set()).add(body.assent)
+        elif not isinstance(body, EffectVote):  # Under the older rules, a vote does not withdraw an assent.
             acts.append(fact)
-    for id, assents in grown.items():
+    for id, assents in new_assents.items():
         motions[id] = replace(motions[id], assents=assents)
-    for id, ids in taken_back.items():
+    for id, ids in withdrawals.items():
         motions[id] = replace(motions[id], withdrawn=motions[id].withdrawn | ids)
     return replace(
         state,

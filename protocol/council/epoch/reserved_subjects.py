@@ -29,7 +29,7 @@ def reserve_for_assemblies(state: EpochState, effect: Any, by: Literal["assembly
         return replace(state, reserved=state.reserved | {subject})
     if subject not in state.reserved:
         return state
-    is_held = isinstance(effect, Adopt) or (by == "ballot" and bool(state.offices.get(effect.office)))
-    if is_held and state.charter.assembly is not None:
+    is_protected = isinstance(effect, Adopt) or (by == "ballot" and bool(state.offices.get(effect.office)))
+    if is_protected and state.charter.assembly is not None:
         raise LapsedEffect("only an assembly can change this")
     return replace(state, reserved=state.reserved - {subject})

@@ -37,7 +37,7 @@ class Retractions:
         body = fact.body
         if isinstance(body, WithdrawProposal):
             if body.proposal in state.adopted:
-                return False  # an adopted text cannot be withdrawn
+                return False  # An adopted text cannot be withdrawn.
             self._add("proposal", body.proposal, fact.id)
         elif isinstance(body, Uninvite):
             self._add("invitation", body.invitation, fact.id)
@@ -45,18 +45,18 @@ class Retractions:
             self._add("text", body.operation, fact.id)
         return True
 
-    def _add(self, sort: str, target: bytes, by: bytes) -> None:
-        self.known[sort, target] = (*self.known.get((sort, target), ()), by)
+    def _add(self, kind: str, target: bytes, operation: bytes) -> None:
+        self.known[kind, target] = (*self.known.get((kind, target), ()), operation)
 
-    def _is_unknown_retraction(self, sort: str, target: bytes, decided: bytes) -> bool:
-        """Return whether a proposal, invitation or text was withdrawn unknown to the members who decided on it.
+    def _is_unknown_retraction(self, kind: str, target: bytes, decided: bytes) -> bool:
+        """Return whether a proposal, invitation or text was withdrawn without the deciding members knowing of it.
 
-        sort: `proposal`, `invitation` or `text`.
+        kind: `proposal`, `invitation` or `text`.
         target: its id.
         decided: the operation that completed the decision, or the ballot that asked about it.
         """
-        by = self.known.get((sort, target))
-        return by is not None and not self._notice.known(decided, by)
+        retractions = self.known.get((kind, target))
+        return retractions is not None and not self._notice.known(decided, retractions)
 
     def apply(
         self, state: EpochState, number: int, effect: Any, decided: bytes, *, spared: bool = False
@@ -87,23 +87,23 @@ class Retractions:
         if effect.proposal in state.adopted or self._is_unknown_retraction("proposal", effect.proposal, decided):
             state = replace(state, withdrawn=state.withdrawn - {effect.proposal})
         if spared and self._is_unknown_retraction("text", effect.version, decided):
-            state = replace(state, own_erased=frozenset(one for one in own_erased if one[0] != effect.version))
-        state, named = apply_effect(state, number, effect)
-        return replace(state, own_erased=own_erased), named
+            state = replace(state, own_erased=frozenset(erased for erased in own_erased if erased[0] != effect.version))
+        state, record = apply_effect(state, number, effect)
+        return replace(state, own_erased=own_erased), record
 
 
 def _apply_admission(
     state: EpochState, number: int, effect: Admit, invitation: bytes
 ) -> tuple[EpochState, dict[str, Any]]:
-    """Admit an applicant whose invitation was withdrawn without the knowledge of the members who decided to admit her.
+    """Admit an applicant whose invitation was withdrawn without the knowledge of the members who decided on it.
 
     The invitation stays withdrawn for everyone else. Return the council's new state, and the description of the
     admission that goes into the record of its next signed state (epoch).
 
     number: the number of that epoch.
     """
-    held = state.invitations[invitation]
-    state = replace(state, invitations={**state.invitations, invitation: replace(held, withdrawn=False)})
-    state, named = apply_effect(state, number, effect)
-    used = replace(state.invitations[invitation], withdrawn=held.withdrawn)
-    return replace(state, invitations={**state.invitations, invitation: used}), named
+    original = state.invitations[invitation]
+    state = replace(state, invitations={**state.invitations, invitation: replace(original, withdrawn=False)})
+    state, record = apply_effect(state, number, effect)
+    used = replace(state.invitations[invitation], withdrawn=original.withdrawn)
+    return replace(state, invitations={**state.invitations, invitation: used}), record

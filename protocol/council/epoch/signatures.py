@@ -1,5 +1,6 @@
-"""Signatures of epochs, which are the numbered, signed states of a council. Usually the tellers sign, and in their
-place two thirds of the members can.
+"""The signatures of epochs, the numbered, signed states of a council.
+
+Usually the tellers sign. Two thirds of the members can sign instead, to replace the tellers.
 """
 
 from collections.abc import Mapping
@@ -26,7 +27,7 @@ def sign_epoch(seed: bytes, digest: bytes, round: int = 0) -> bytes:
     """Return a teller's signature of an epoch (a numbered, signed state of the council), 64 bytes.
 
     seed: the teller's private key.
-    digest: that of the epoch's record.
+    digest: the digest of the epoch's record.
     round: the round of the tellers' agreement.
     """
     return sign(seed, EPOCH_DOMAIN, epoch_message(digest, round))
@@ -36,7 +37,7 @@ def sign_replacement(seed: bytes, digest: bytes) -> bytes:
     """Return a member's signature (64 bytes) for replacing the tellers, the nodes that sign the council's states.
 
     seed: the private key of the member's device.
-    digest: that of the record of the new state (epoch), which names the new tellers.
+    digest: the digest of the record of the new state (epoch), which names the new tellers.
     """
     return sign(seed, REPLACEMENT_DOMAIN, digest)
 
@@ -46,7 +47,7 @@ def is_signed_by_tellers(
 ) -> bool:
     """Return whether a quorum of different tellers signed the record with this digest in this round of their agreement.
 
-    signatures: those to check.
+    signatures: pairs of a teller's key and its signature.
     profile: how many tellers are a quorum.
     """
     keys = {teller.key for teller in tellers}
@@ -57,11 +58,11 @@ def is_signed_by_tellers(
 def is_signed_by_members(digest: bytes, signatures: Signatures, members: Mapping[Membership, Member]) -> bool:
     """Return whether at least two thirds of all members signed an epoch (a council state) in place of the tellers.
 
-    Each member signs with one of her devices. Absent members count towards the total.
+    Each member signs with one of their devices. Absent members count towards the total.
 
-    digest: that of the epoch's record.
+    digest: the digest of the epoch's record.
     signatures: pairs of a device's key and its signature.
     """
-    owner = {device: m for m, member in members.items() for device in member.devices}
-    signed = {owner[key] for key, s in signatures if key in owner and verify(key, REPLACEMENT_DOMAIN, digest, s)}
-    return bool(members) and len(signed) * 3 >= len(members) * 2
+    owners = {device: m for m, member in members.items() for device in member.devices}
+    signers = {owners[key] for key, s in signatures if key in owners and verify(key, REPLACEMENT_DOMAIN, digest, s)}
+    return bool(members) and len(signers) * 3 >= len(members) * 2

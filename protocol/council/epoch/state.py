@@ -158,7 +158,7 @@ class Motion:
     withdrawn: frozenset[bytes] = frozenset()
     time: int = 0
     """The time at which it was moved, by the mover's clock, ms. The support of another council's delegate only counts
-    if her mandate (the right to vote for that council) had not ended by then.
+    if their mandate (the right to vote for that council) had not ended by then.
     """
     after: int = 0
     """The number of decisions that the council had made before the motion was moved, under the rules `folkmoot/3`."""
@@ -189,8 +189,8 @@ class EpochState:
     decided: frozenset[bytes] = frozenset()
     """Ballots whose certificate an epoch has applied."""
     accepted: Mapping[bytes, tuple[int, int, frozenset[bytes]]] = field(default_factory=dict)
-    """Undecided ballots: ballot -> (the epoch (a numbered, signed state of the council) on which it was opened, how
-    many tellers it needs, the keys of those that promised to count it).
+    """Undecided ballots: ballot -> (the number of the epoch on which it was opened, how many tellers it needs, the keys
+    of those that promised to count it).
     """
     former: tuple[Teller, ...] = ()
     """Tellers of earlier epochs (the council's numbered, signed states) who serve until the ballots that they accepted
@@ -282,13 +282,13 @@ class EpochState:
         """
         if self.charter.endorsement is None:
             return False
-        checks = None if self.charter.check is None else self.charter.check.id
-        return any(link.council != checks for link in self.seats.values())
+        reviewer = None if self.charter.check is None else self.charter.check.id
+        return any(link.council != reviewer for link in self.seats.values())
 
     def in_force(self, proposal: bytes) -> AdoptedText | None:
         """Return the version of a proposal that is in force, or None."""
-        waits = self.referred.get(proposal)
-        return self.adopted.get(proposal) if waits is None else waits.before
+        pending = self.referred.get(proposal)
+        return self.adopted.get(proposal) if pending is None else pending.before
 
     def waiting(self) -> dict[bytes, str]:
         """Return the texts and charters that were adopted but are not in force yet, as id -> subject.
@@ -308,7 +308,7 @@ class EpochState:
         return compute_tellers_digest(self.profile, self.tellers)
 
     def persons(self) -> dict[bytes, Membership]:
-        """Return the members: the key of each person -> her membership."""
+        """Return the members: the key of each person -> their membership."""
         return {member.person: membership for membership, member in self.members.items()}
 
     def bound(self) -> frozenset[bytes]:
@@ -338,15 +338,14 @@ class EpochState:
         return nodes
 
     def entitled(self) -> set[bytes]:
-        """Return the keys of the nodes that may read the log: those of the members and tellers and, if the charter says
-        so, those of the councils with a seat in this one.
+        """Return the keys of the nodes that may read the log.
+
+        These are the nodes of the members and tellers and, if the charter says so, those of the member councils.
         """
         return self.listed() | self.carriers() if self.charter.visibility == "seats" else self.listed()
 
     def carriers(self) -> frozenset[bytes]:
-        """Return the keys of the nodes that may copy epochs (numbered, signed states) into this log from the councils
-        that send delegates to this one.
-        """
+        """Return the keys of the nodes that may copy the epochs (signed states) of member councils into this log."""
         return list_carriers(self.seats)
 
 
@@ -358,11 +357,10 @@ def list_carriers(seats: Mapping[bytes, EpochLink]) -> frozenset[bytes]:
 def founding_state(
     council: bytes, body: Found, charter: Charter, device: bytes, tellers: tuple[Teller, ...]
 ) -> EpochState:
-    """Return epoch 0 (the council's first state), in which the founder is the only member. Its digest is the founding
-    operation's id.
+    """Return epoch 0 (the council's first state), in which the founder is the only member.
 
-    council: the id of that operation.
-    body: its body.
+    council: the id of the founding operation, which is also this epoch's digest.
+    body: the body of that operation.
     device: the key of the device with which the founder signed.
     """
     nodes = {} if body.node is None else {body.node: NodeListing(body.node, tuple(body.addresses or ()))}

@@ -36,7 +36,7 @@ def list_owned_tellers(head: EpochState, membership: bytes) -> list[Teller]:
     member = head.members.get(Membership(membership))
     if member is None:
         return []
-    others = {node for one in head.members.values() if one is not member for node in one.nodes}
+    others = {node for other in head.members.values() if other is not member for node in other.nodes}
     return [teller for teller in head.tellers if teller.node in member.nodes and teller.node not in others]
 
 
@@ -52,10 +52,10 @@ def find_former_owner(links: Sequence[BranchEpoch], node: bytes) -> FormerOwner 
         return None
     for number in range(len(links) - 1, 0, -1):
         for effect in links[number].effects:
-            who = Membership(effect["membership"]) if effect["kind"] in _UNLISTING_EFFECTS else None
-            before = None if who is None else links[number - 1].members.get(who)
-            if who is not None and before is not None and node in before.nodes:
-                return FormerOwner(who, effect["kind"])
+            membership = Membership(effect["membership"]) if effect["kind"] in _UNLISTING_EFFECTS else None
+            member = None if membership is None else links[number - 1].members.get(membership)
+            if membership is not None and member is not None and node in member.nodes:
+                return FormerOwner(membership, effect["kind"])
     return None
 
 
@@ -70,5 +70,5 @@ def is_only_counting(head: EpochState, links: Sequence[BranchEpoch], node: bytes
     """
     if head.charter.visibility == "public" or (head.charter.visibility == "seats" and node in head.carriers()):
         return False
-    left = find_former_owner(links, node)
-    return left is not None and left.by != "leave"
+    former_owner = find_former_owner(links, node)
+    return former_owner is not None and former_owner.by != "leave"

@@ -1,18 +1,18 @@
-"""The transition to the next epoch (a numbered, signed state of the council): the effects that follow from the
-operations on which it builds, one after the other.
+"""Compute the next epoch (a numbered, signed state of the council) from the operations on which it builds.
 
-Everything is checked against the roll and the charter of the previous epoch. The next one applies everything that was
-decided in its past, in a fixed order:
+Everything is checked against the roll and the charter of the previous epoch. The next epoch applies everything that
+was decided in its past, in a fixed order:
 
 1. members' own acts: revocations, departures and enrolments of devices, then changes of nodes and absences in the order
    in which earlier epochs and this one first included them;
 2. the epochs that were copied into the log from the councils with a seat in this one;
 3. ballots whose result the tellers signed, by id;
-4. motions whose supporters meet the charter's exact threshold, by the class of their effect, then by the number of supporters, then by id;
+4. motions whose supporters meet the charter's exact threshold, by the class of their effect, then by the number of
+   supporters, then by id;
 5. motions that lapse because they are too old.
 
 A decision takes effect at most once. If it no longer fits what it was to change, it lapses, and the epoch records why.
-A motion that is too old has no effect any more, however many assents come to light.
+A motion that is too old has no effect any more, however many assents arrive later.
 """
 
 from collections.abc import Callable, Iterable
@@ -68,18 +68,12 @@ __all__ = [
 ]
 
 MAX_ACTS: Final = 48
-"""The most acts by which members change their own status, such as leaving, in one epoch (a numbered, signed state of
-the council). The rest waits for the next.
-"""
+"""The maximum number of changes to members' own status, such as leaving, in one epoch. The rest wait for the next."""
 MAX_LAPSES: Final = 200
-"""The most motions that lapse in one epoch (a numbered, signed state of the council) because they are too old. The rest
-waits for the next.
-"""
+"""The maximum number of motions that lapse in one epoch because they are too old. The rest wait for the next."""
 
 MAX_DECISIONS: Final = 32
-"""The most ballots with a signed result that one epoch (a numbered, signed state of the council) applies. The rest
-waits for the next.
-"""
+"""The maximum number of ballots with a signed result that one epoch applies. The rest wait for the next."""
 
 # Revocations come first, so that a revoked device cannot act once more in the same epoch.
 _ACT_ORDER: Final[dict[type, int]] = {RevokeDevice: 0, Leave: 1, EnrolDevice: 2}
@@ -88,7 +82,7 @@ _ACT_ORDER: Final[dict[type, int]] = {RevokeDevice: 0, Leave: 1, EnrolDevice: 2}
 def leave_message(council: bytes, membership: bytes) -> bytes:
     """Return the message that a person signs, with `LEAVE_DOMAIN`, to leave the council.
 
-    membership: that of the person.
+    membership: the person's membership id.
     """
     return council + membership
 
@@ -96,7 +90,7 @@ def leave_message(council: bytes, membership: bytes) -> bytes:
 def revocation_message(council: bytes, membership: bytes, device: bytes) -> bytes:
     """Return the message that a person signs, with `REVOCATION_DOMAIN`, to revoke a device.
 
-    membership: that of the device's owner.
+    membership: the membership id of the device's owner.
     """
     return council + membership + device
 
@@ -107,8 +101,7 @@ def is_revocation_signed(council: bytes, person: bytes, body: RevokeDevice) -> b
 
 
 def compose_epoch(previous: EpochState, absorbed: EpochState, basis: Iterable[bytes]) -> ComposedEpoch | None:
-    """Return the record of the next epoch (a numbered, signed state of the council), or None while there is nothing for
-    it to decide.
+    """Return the record of the next epoch (a signed state of the council), or None if it would decide nothing.
 
     Raises `UnknownRules` if it would adopt a charter with rules that this program does not know.
 
@@ -117,38 +110,38 @@ def compose_epoch(previous: EpochState, absorbed: EpochState, basis: Iterable[by
     """
     state = absorbed
     effects: list[dict[str, Any]] = []
-    # Otherwise keep the order in which they were absorbed, so that causes precede their consequences.
+    # The sort is stable: acts of equal rank keep their order, so that causes precede their consequences.
     acts = sorted(absorbed.acts, key=lambda fact: _ACT_ORDER.get(type(fact.body), len(_ACT_ORDER)))
-    left: list[GoverningOperation] = []
+    deferred: list[GoverningOperation] = []
     for fact in acts:
         if len(effects) == MAX_ACTS or (previous.forming and isinstance(fact.body, Absent | Return)):
-            left.append(fact)
+            deferred.append(fact)
             continue
         state, effect = apply_own_act(state, fact)
         if effect is not None:
             effects.append({**effect, "reason": fact.id})
-    state = replace(state, acts=tuple(left))
-    state, carried, pressing = absorb_carried_epochs(state)
+    state = replace(state, acts=tuple(deferred))
+    state, carried, is_urgent = absorb_carried_epochs(state)
     effects.extend(carried)
     for ballot, (certificate, decision) in sorted(absorbed.decisions.items())[:MAX_DECISIONS]:
         rest = {k: v for k, v in state.decisions.items() if k != ballot}
         accepted = {k: v for k, v in state.accepted.items() if k != ballot}
         state = replace(state, decisions=rest, decided=state.decided | {ballot}, accepted=accepted)
         state, effect = _apply_decision(state, previous, decision)
-        # An instruction is about a ballot of another council and keeps that ballot's id. The record names this one.
-        about = effect.get("ballot", ballot)
-        effects.append({**effect, "ballot": about, "record": decision.record, "reason": certificate})
-    for motion, standing in limit_motions(list_due_motions(absorbed)):
+        # An instruction's entry keeps the id of the other council's ballot. `record` still identifies this ballot.
+        named_ballot = effect.get("ballot", ballot)
+        effects.append({**effect, "ballot": named_ballot, "record": decision.record, "reason": certificate})
+    for motion, count in limit_motions(list_due_motions(absorbed)):
         state = replace(state, motions={k: v for k, v in state.motions.items() if k != motion.id})
         try:
             state, effect = apply_effect(state, previous.number + 1, motion.effect)
         except LapsedEffect as lapse:
             effect = {"kind": "lapse", "why": str(lapse)}
-        effects.append({**effect, "reason": motion.id, "assents": list(standing.assents)})
-    if len(effects) == len(carried) and not pressing:
+        effects.append({**effect, "reason": motion.id, "assents": list(count.assents)})
+    if len(effects) == len(carried) and not is_urgent:
         return None
-    old = [motion.id for motion in state.motions.values() if is_stale(previous, motion)]
-    return conclude_epoch(previous, basis, state, effects, old)
+    expired = [motion.id for motion in state.motions.values() if is_stale(previous, motion)]
+    return conclude_epoch(previous, basis, state, effects, expired)
 
 
 def conclude_epoch(
@@ -166,9 +159,9 @@ def conclude_epoch(
     effects.extend({"kind": "lapse", "why": "too old", "reason": motion} for motion in lapsed)
     state = replace(state, motions={k: v for k, v in state.motions.items() if k not in lapsed})
     state, ended = end_mandates(state)
-    state, back = apply_second_readings(suspend_reviewer(state), previous.number + 1)
+    state, second_readings = apply_second_readings(suspend_reviewer(state), previous.number + 1)
     state, released = release_endorsed(state, previous.number + 1)
-    return seal_epoch(previous, basis, [*effects, *ended, *back, *released], state)
+    return seal_epoch(previous, basis, [*effects, *ended, *second_readings, *released], state)
 
 
 # --- members' own acts ----------------------------------------------------------------------
@@ -179,18 +172,19 @@ def _replace_member(state: EpochState, member: Member) -> EpochState:
 
 
 def apply_own_act(state: EpochState, fact: GoverningOperation) -> tuple[EpochState, dict[str, Any] | None]:
-    """Apply an operation that needs no decision of the council: a member enrols or revokes a device, a program or a
-    node, leaves, declares an absence, or returns from one.
+    """Apply a member's operation that needs no decision of the council.
+
+    With it, the member enrols or revokes a device, a program or a node, leaves, declares an absence, or returns.
 
     Return the new state, and the change's entry for the epoch's signed record, whose `kind` is for example `leave` or
     `enrol-node`. The entry is None if there is nothing to record, for example because a signature is not valid or a
     limit of the charter is reached.
     """
-    body, who = fact.body, fact.membership
-    subject = body.membership if isinstance(body, EnrolDevice | EnrolProgram | RevokeDevice) else who
+    body, author = fact.body, fact.membership
+    subject = body.membership if isinstance(body, EnrolDevice | EnrolProgram | RevokeDevice) else author
     member = state.members.get(Membership(subject or b""))
     if member is None or member.seat is not None:
-        return state, None  # the epochs of a seat's own council determine its devices
+        return state, None  # A seat's devices are determined by the epochs of its own council.
     if isinstance(body, RevokeDevice):
         if not is_revocation_signed(state.council, member.person, body):
             return state, None
@@ -210,7 +204,7 @@ def apply_own_act(state: EpochState, fact: GoverningOperation) -> tuple[EpochSta
             return state, None
         return remove_member(state, member.membership), _build_effect_record("leave", member)
     if fact.author not in member.devices:
-        return state, None  # revoked meanwhile, so what it asked for has no effect any more
+        return state, None  # The device has been revoked since, so its request has no effect.
     if isinstance(body, EnrolNode):
         if body.node not in member.nodes and len(member.nodes) >= state.charter.limits.nodes:
             return state, None
@@ -235,27 +229,26 @@ def apply_own_act(state: EpochState, fact: GoverningOperation) -> tuple[EpochSta
 def _enrol_key(
     state: EpochState, member: Member, body: EnrolDevice | EnrolProgram
 ) -> tuple[EpochState, dict[str, Any] | None]:
-    """Add the key of a member's device or program. Return the new state, and the description of the change for the
-    signed record.
+    """Add the key of a member's device or program. Return the new state, and the entry for the epoch's record.
 
-    The description is None and the state unchanged if the key was used before, a proof is not valid, or the member has
+    The entry is None and the state unchanged if the key was used before, a proof is not valid, or the member has
     as many keys as the charter allows.
     """
-    who, key = member.membership, body.device
-    keys = len(member.devices) + sum(program.membership == who for program in state.programs.values())
-    if _is_key_used(state, key) or (who, key) in state.barred or keys >= state.charter.limits.devices:
+    membership, key = member.membership, body.device
+    key_count = len(member.devices) + sum(program.membership == membership for program in state.programs.values())
+    if _is_key_used(state, key) or (membership, key) in state.barred or key_count >= state.charter.limits.devices:
         return state, None
     if isinstance(body, EnrolProgram):
-        message = program_message(who, member.person, key, body.kinds)
+        message = program_message(membership, member.person, key, body.kinds)
     else:
-        message = enrolment_message(who, member.person, key)
+        message = enrolment_message(membership, member.person, key)
     if not verify(member.person, ENROLMENT_DOMAIN, message, body.grant):
         return state, None
     if not verify(key, POSSESSION_DOMAIN, message, body.possession):
         return state, None
     state = replace(state, devices_ever=state.devices_ever | {key})
     if isinstance(body, EnrolProgram):
-        state = replace(state, programs={**state.programs, key: Program(who, tuple(body.kinds))})
+        state = replace(state, programs={**state.programs, key: Program(membership, tuple(body.kinds))})
         return state, _build_effect_record("enrol-program", member, device=key, kinds=body.kinds)
     changed = replace(member, devices=member.devices | {key})
     return _replace_member(state, changed), _build_effect_record("enrol-device", member, device=key)
@@ -271,8 +264,7 @@ def _build_effect_record(kind: str, member: Member, **fields: Any) -> dict[str, 
 
 
 def _apply_decision(state: EpochState, previous: EpochState, decision: Decision) -> tuple[EpochState, dict[str, Any]]:
-    """Apply the change, such as an admission, that follows from a ballot's signed result, if there is one that is still
-    possible.
+    """Apply the change that follows from a ballot's signed result, such as an admission, if it is still possible.
 
     Return the new state, and the change's entry for the council's signed record: its `kind` is "lapse" if it is no
     longer possible, and "decision" if the ballot has none.
@@ -343,7 +335,7 @@ def _apply_rekey(state: EpochState, number: int, effect: Rekey) -> tuple[EpochSt
     if effect.person in state.persons() or _is_key_used(state, effect.device):
         raise LapsedEffect("the new keys are in use already, or were")
     changed = replace(member, person=effect.person, devices=frozenset({effect.device}))
-    # Whoever had the lost key could have allowed them.
+    # The member's programs are revoked, since anyone who had the lost key could have enrolled them.
     programs = {key: program for key, program in state.programs.items() if program.membership != member.membership}
     state = replace(state, devices_ever=state.devices_ever | {effect.device}, programs=programs)
     fields = {"person": effect.person, "device": effect.device, "replaces": effect.replaces}
@@ -363,10 +355,9 @@ def _build_tellers_record(effect: TellersChange, old: bytes) -> dict[str, Any]:
 
 
 def compose_replacement(previous: EpochState, effect: TellersChange, basis: Iterable[bytes]) -> ComposedEpoch | Refusal:
-    """Return the record of an epoch (a numbered, signed state of the council) that changes only the tellers, for two
-    thirds of the members to sign, or why there can be none.
+    """Return the record of an epoch (a signed state of the council) that only changes the tellers, or a refusal.
 
-    All other decisions wait for the new tellers' first epoch.
+    Two thirds of the members have to sign it. All other decisions wait for the new tellers' first epoch.
 
     previous: the latest epoch.
     effect: the new tellers.
@@ -378,8 +369,8 @@ def compose_replacement(previous: EpochState, effect: TellersChange, basis: Iter
         after = replace_tellers(previous, effect)
     except LapsedEffect as lapse:
         return Refusal("tellers", f"these tellers cannot serve: {lapse}.")
-    named = {**_build_tellers_record(effect, previous.tellers_digest()), "by": "members"}
-    return seal_epoch(previous, basis, [named], replace(after, replaced=previous.number + 1))
+    record = {**_build_tellers_record(effect, previous.tellers_digest()), "by": "members"}
+    return seal_epoch(previous, basis, [record], replace(after, replaced=previous.number + 1))
 
 
 def replace_tellers(state: EpochState, effect: TellersChange) -> EpochState:
@@ -409,24 +400,24 @@ def _apply_erasure(state: EpochState, number: int, effect: Erase) -> tuple[Epoch
     target = (effect.operation, effect.attachment)
     if target in state.erased:
         raise LapsedEffect("it was erased already")
-    named = {"kind": "erase", "operation": effect.operation, "attachment": effect.attachment}
-    return replace(state, erased=state.erased | {target}), named
+    record = {"kind": "erase", "operation": effect.operation, "attachment": effect.attachment}
+    return replace(state, erased=state.erased | {target}), record
 
 
 def _apply_office(state: EpochState, number: int, effect: Office) -> tuple[EpochState, dict[str, Any]]:
     holders = tuple(Membership(m) for m in effect.members if m in state.members)
     if effect.members and not holders:
         raise LapsedEffect("nobody of them is a member any more")
-    named = {"kind": "office", "office": effect.office, "members": list(holders)}
-    return replace(state, offices={**state.offices, effect.office: holders}), named
+    record = {"kind": "office", "office": effect.office, "members": list(holders)}
+    return replace(state, offices={**state.offices, effect.office: holders}), record
 
 
 def _apply_shares(state: EpochState, number: int, effect: SetShares) -> tuple[EpochState, dict[str, Any]]:
-    found = {Membership(who): shares for who, shares in effect.shares if who in state.members}
-    if not found:
+    new_shares = {Membership(member): shares for member, shares in effect.shares if member in state.members}
+    if not new_shares:
         raise LapsedEffect("nobody of them is a member any more")
-    named = {"kind": "shares", "shares": [[who, shares] for who, shares in found.items()]}
-    return replace(state, shares={**state.shares, **found}), named
+    record = {"kind": "shares", "shares": [[member, shares] for member, shares in new_shares.items()]}
+    return replace(state, shares={**state.shares, **new_shares}), record
 
 
 _EFFECT_HANDLERS: Final[dict[type, Callable[..., tuple[EpochState, dict[str, Any]]]]] = {
@@ -454,9 +445,7 @@ def apply_effect(state: EpochState, number: int, effect: Any) -> tuple[EpochStat
 
 
 def predict_lapse(state: EpochState, effect: Any) -> str | None:
-    """Return why an effect, such as an admission, could no longer be applied if it were decided now, given `state`, or
-    None if this program finds no reason.
-    """
+    """Return why an effect, such as an admission, would lapse in `state` if it were decided now, or None."""
     try:
         apply_effect(state, state.number + 1, effect)
     except LapsedEffect as lapse:

@@ -1,8 +1,8 @@
-"""An epoch (a numbered, signed state of the council) under `folkmoot/3`. Decisions take effect one after the other, as
-if an epoch had followed each.
+"""Compute the next epoch (a numbered, signed state of the council) under the rules `folkmoot/3` and newer.
 
-The result therefore does not depend on how often the tellers make an epoch. Of two decisions about the same subject,
-the later one holds if its authors knew of the other. If neither knew of the other, the one with more supporters holds.
+Decisions take effect one after the other, as if an epoch had followed each, so the result does not depend on how often
+the tellers sign an epoch. Of two decisions about the same subject, the later one wins if its authors knew of the other.
+If neither knew of the other, the one with more supporters wins.
 """
 
 from bisect import bisect_left, bisect_right
@@ -68,16 +68,14 @@ from .transition import apply_effect, apply_own_act, conclude_epoch
 __all__ = ["MAX_ACTS_EACH", "MAX_EFFECTS", "MAX_EPOCH_DECISIONS", "DecisionSequence", "is_retraction"]
 
 MAX_EPOCH_DECISIONS: Final = 96
-"""The most decisions in one epoch (a numbered, signed state of the council). The rest waits for the next, in order."""
+"""The maximum number of decisions in one epoch. The rest wait for the next epoch, in order."""
 MAX_EFFECTS: Final = 64 * 1024
-"""Once the descriptions of the changes in one epoch (a numbered, signed state of the council) have this size, in bytes,
-it takes no more decisions. The rest waits for the next epoch.
-"""
+"""The size in bytes of an epoch's encoded effects at which it takes no more decisions. The rest wait for the next."""
 MAX_ACTS_EACH: Final = 8
-"""The most acts of one kind by which one member can change her own status in one epoch (a numbered, signed state of the
-council), except revocations and leaving, so that no one can fill it alone.
+"""The maximum number of changes of one kind that a member can make to their own status in one epoch.
 
-The member's later acts wait too. Otherwise a node that she takes off the list could return by an earlier operation.
+This stops one member from filling an epoch. Revocations of devices and leaving are exempt. The member's later changes
+are postponed too, since an earlier operation could otherwise bring back a node that they have revoked.
 """
 
 _RETRACTING_BODIES: Final = (Withdraw, EffectVote, Uninvite, WithdrawProposal)
@@ -86,7 +84,7 @@ _JOINING_EFFECTS: Final = {"admit": "membership", "seat": "seat", "return": "mem
 that names the member or seat.
 """
 _BODIES_NEEDING_ROLL: Final = (*_RETRACTING_BODIES, Move, Assent)
-"""Operations that have no effect if their author, or her device, no longer belongs to the council.
+"""Operations that have no effect if their author, or the author's device, no longer belongs to the council.
 
 Under the rules `folkmoot/4` this includes motions, and signatures in favour of them.
 """
@@ -111,9 +109,9 @@ class DecisionSequence:
 
     def __init__(self, previous: EpochState, facts: Sequence[GoverningOperation], notice: CausalOrder) -> None:
         self._previous, self._notice, self._number = previous, notice, previous.number + 1
-        self._spoken = _BODIES_NEEDING_ROLL if previous.charter.prompt else _RETRACTING_BODIES
+        self._members_only_bodies = _BODIES_NEEDING_ROLL if previous.charter.prompt else _RETRACTING_BODIES
         history = previous.history
-        # Waiting operations take their turn. They are not all applied with the first one that is absorbed.
+        # Postponed operations are processed one by one. Left in the state, all would be absorbed with the first.
         self._state = replace(previous, acts=(), motions={}, history=replace(history, waiting=()))
         self._settled = dict(history.settled)
         self._refused = dict(history.refused)
@@ -122,23 +120,23 @@ class DecisionSequence:
             (fact.body.operation, fact) for fact in (*history.waiting, *facts) if isinstance(fact.body, Erasure)
         ]
         self._turns = list(history.turns)
-        self._before = history.count - len(history.turns)  # decisions that are no longer stored one by one
+        self._forgotten_count = history.count - len(history.turns)  # The decisions that `turns` no longer lists.
         self._waiting: tuple[GoverningOperation, ...] = ()
         self._delayed = {fact.id for fact in (*history.waiting, *previous.acts)}
         self._late: dict[bytes, bytes] = {}
-        self._fresh: set[Membership] = set()  # members admitted by this epoch, who only count in it if they agree
+        self._fresh: set[Membership] = set()  # Members who join or return in this epoch only count if they agree.
         self._open = dict(previous.motions)
         self._passed: dict[bytes, Motion] = {}
-        self._assent_authors: dict[bytes, tuple[bytes, Membership]] = {}  # assent -> the motion, and who signed it
-        self._copied_motions: set[bytes] = set()  # motions whose assents were copied and may be changed here
+        self._assent_authors: dict[bytes, tuple[bytes, Membership]] = {}  # Maps an assent to its motion and author.
+        self._copied_motions: set[bytes] = set()  # Their assents were copied, and may be modified here.
         self._passive: list[GoverningOperation] = []
-        self._wishes: dict[bytes, bytes] = {}  # motion -> its encoded effect, computed once
+        self._encoded_effects: dict[bytes, bytes] = {}  # Caches the encoded effect of each motion.
         self.effects: list[dict[str, Any]] = []
         """The effects of the decisions, in order."""
         self._acts: Counter[tuple[Membership, type]] = Counter()
-        self._postponed_members: set[Membership] = set()  # members whose further acts wait for the next epoch
-        self._taken = self._size = 0
-        self._pressing = False
+        self._postponed_members: set[Membership] = set()  # Their further acts wait for the next epoch.
+        self._decision_count = self._size = 0
+        self._needs_epoch = False
         self.unknown: UnknownRules | None = None
         """The error if a charter that is to be adopted requires rules that this program does not know, otherwise None.
         """
@@ -154,37 +152,32 @@ class DecisionSequence:
         """
         if self.unknown is not None:
             raise self.unknown
-        if not self._pressing:
+        if not self._needs_epoch:
             return None
-        state, old = self._build_next_state(), [id for id, motion in self._open.items() if self._is_stale(motion)]
-        return conclude_epoch(self._previous, basis, state, list(self.effects), old)
+        state, expired = self._build_next_state(), [id for id, motion in self._open.items() if self._is_stale(motion)]
+        return conclude_epoch(self._previous, basis, state, list(self.effects), expired)
 
     def motions(self) -> Mapping[bytes, Motion]:
-        """Return all motions that no epoch (a numbered, signed state of the council) has decided, each with the
-        supporters who count. This includes motions that have enough of them already.
-        """
+        """Return all motions that no epoch has decided, with their supporters, including those that have passed."""
         return {**self._open, **self._passed}
 
     def passed(self, motion: bytes) -> bool:
-        """Return whether enough members support a motion. It takes effect, or lapses, with the next epoch (a numbered,
-        signed state of the council).
-        """
+        """Return whether enough members support a motion, so that it takes effect or lapses with the next epoch."""
         return motion in self._passed
 
     def ended(self, motion: Motion, assent: bytes) -> tuple[Literal["decided", "voted"], bytes] | None:
-        """Return why a member's assent (her signature in favour of a motion) no longer counts although she did not
-        withdraw it, and the operation that ended it. Return None if it counts.
+        """Return why an assent to a motion no longer counts although it was not withdrawn, and what ended it.
 
-        `decided`: the council made another decision about the same subject. `voted`: the member voted against what the
-        motion proposes.
+        The result is `(reason, operation id)`, or None if the assent counts. The reason is `decided` if the council
+        made another decision on the same subject, and `voted` if the member voted against what the motion proposes.
         """
         if assent not in motion.withdrawn:
             return None
-        against = self._refused.get((motion.assents[assent][0], self._encode_wanted_effect(motion.effect)))
+        against = self._refused.get((motion.assents[assent][0], self._encode_effect(motion.effect)))
         if against is not None:
             return "voted", against
-        settled = [self._settled[thing].by for thing in list_subjects(motion.effect) if thing in self._settled]
-        return next((("decided", by) for by in settled if self._notice.known(by, [assent])), None)
+        settled = [self._settled[subject].by for subject in list_subjects(motion.effect) if subject in self._settled]
+        return next((("decided", operation) for operation in settled if self._notice.known(operation, [assent])), None)
 
     def state(self) -> EpochState:
         """Return the council's last signed state (epoch), updated with the decisions that were made since.
@@ -196,13 +189,13 @@ class DecisionSequence:
 
     def _build_next_state(self) -> EpochState:
         self._absorb_passive()
-        turns, count = tuple(self._turns[-MAX_TURNS:]), self._before + len(self._turns)
+        turns, count = tuple(self._turns[-MAX_TURNS:]), self._forgotten_count + len(self._turns)
         history = DecisionHistory(
             self._settled, self._refused, self._retractions.known, turns, count, self._waiting, self._late
         )
         return replace(self._state, motions=self._open, history=history)
 
-    def _encode_wanted_effect(self, effect: Any) -> bytes:
+    def _encode_effect(self, effect: Any) -> bytes:
         return encode_normalized_effect(effect, prompt=self._previous.charter.prompt)
 
     # --- the order of decisions -------------------------------------------------------------------
@@ -210,33 +203,32 @@ class DecisionSequence:
     def _process_facts(self, facts: list[GoverningOperation]) -> None:
         # Epochs of other councils are absorbed once, so that each council advances by one step in an epoch.
         self._state = absorb_operations(self._state, [fact for fact in facts if isinstance(fact.body, CarriedEpochs)])
-        self._state, carried, self._pressing = absorb_carried_epochs(self._state)
+        self._state, carried, self._needs_epoch = absorb_carried_epochs(self._state)
         self._record_effects(carried)
-        said = [fact for fact in facts if not isinstance(fact.body, CarriedEpochs)]
+        operations = [fact for fact in facts if not isinstance(fact.body, CarriedEpochs)]
         self._retry_own_acts(self._previous.acts)
-        for place, fact in enumerate(said):
+        for index, fact in enumerate(operations):
             if self._is_finished():
-                self._waiting = self._list_postponed(said[place:])
+                self._waiting = self._list_postponed(operations[index:])
                 return
-            forming = self._state.forming
+            was_forming = self._state.forming
             try:
                 self._process_fact(fact)
-                if forming and not self._state.forming:
+                if was_forming and not self._state.forming:
                     self._resume_after_forming(fact.id)
-            except UnknownRules as unknown:
-                self.unknown, self._waiting = unknown, self._list_postponed(said[place:])
+            except UnknownRules as error:
+                self.unknown, self._waiting = error, self._list_postponed(operations[index:])
                 return
 
-    def _resume_after_forming(self, by: bytes) -> None:
-        """Apply the operations and motions that were on hold while the council had too few members to do more than
-        admit people.
+    def _resume_after_forming(self, cause: bytes) -> None:
+        """Apply the operations and motions that were on hold while the council was below its minimum size.
 
-        by: the operation that admitted the last member needed.
+        cause: the operation that admitted the last member needed.
         """
         self._retry_own_acts(self._state.acts)
         for motion in sorted(self._open):
             if not self._is_finished():
-                self._apply_if_due(motion, by)
+                self._apply_if_due(motion, cause)
 
     def _list_postponed(self, facts: list[GoverningOperation]) -> tuple[GoverningOperation, ...]:
         """Return copies of the operations (`facts`) that did not fit into this epoch, for use in the next epoch.
@@ -244,23 +236,24 @@ class DecisionSequence:
         An epoch is a numbered, signed state of the council. The operations take effect after everything that this epoch
         decides, so if their `epoch` field names the previous epoch, it is changed to this one.
         """
-        now = self._previous.number
-        return tuple(replace(fact, epoch=self._number) if fact.epoch == now else fact for fact in facts)
+        previous = self._previous.number
+        return tuple(replace(fact, epoch=self._number) if fact.epoch == previous else fact for fact in facts)
 
     def _is_finished(self) -> bool:
-        """Return whether this epoch (a numbered, signed state of the council) decides nothing more, because it is full
-        or the rules have changed.
-        """
-        now, before = self._state.charter, self._previous.charter
-        others = not now.in_turn or (now.prompt, now.lasting) != (before.prompt, before.lasting)
-        return self._taken == MAX_EPOCH_DECISIONS or self._size >= MAX_EFFECTS or others
+        """Return whether this epoch takes no more decisions, because it is full or the rules have changed."""
+        current, previous = self._state.charter, self._previous.charter
+        has_other_rules = not current.in_turn or (current.prompt, current.lasting) != (
+            previous.prompt,
+            previous.lasting,
+        )
+        return self._decision_count == MAX_EPOCH_DECISIONS or self._size >= MAX_EFFECTS or has_other_rules
 
     def _process_fact(self, fact: GoverningOperation) -> None:
         body, member = fact.body, fact.membership
-        if isinstance(body, self._spoken) and not self._is_author_on_roll(fact):
-            return  # had she known of the latest decisions, she could not have signed this
+        if isinstance(body, self._members_only_bodies) and not self._is_author_on_roll(fact):
+            return  # The author could not have signed this with knowledge of the latest decisions.
         if isinstance(body, Decision):
-            if body.ballot not in self._state.decided:  # a second teller may publish the same certificate
+            if body.ballot not in self._state.decided:  # Several tellers may publish the same certificate.
                 self._apply_ballot_decision(fact.id, body)
         elif isinstance(body, OWN_ACT_BODIES):
             self._apply_own_act(fact)
@@ -277,7 +270,7 @@ class DecisionSequence:
         elif self._retractions.note(self._state, fact):
             self._passive.append(fact)
             if isinstance(body, Choose):
-                self._absorb_passive()  # it matters who is a member now
+                self._absorb_passive()  # Its effect depends on the members at this point.
             elif isinstance(body, Accept):
                 self._admit_chosen(fact)
 
@@ -294,23 +287,24 @@ class DecisionSequence:
         self.effects.extend(effects)
         self._size += sum(len(encode(effect)) for effect in effects)
 
-    def _record_decision(self, effect: dict[str, Any], by: bytes) -> None:
-        """Add a decided change to the record of the next epoch, and update what follows from it: people who left lose
-        their offices, their places in committees and their mandates.
+    def _record_decision(self, effect: dict[str, Any], cause: bytes) -> None:
+        """Add a decided change to the record of the next epoch, and apply its consequences.
+
+        People who left lose their offices, their places in committees and their mandates.
 
         effect: the change's entry for the record, such as an admission.
-        by: the id of the operation that completed the decision.
+        cause: the id of the operation that completed the decision.
         """
         self._record_effects([effect])
-        self._pressing = True
-        if by in self._delayed:
-            self._late[effect["reason"]] = by
+        self._needs_epoch = True
+        if cause in self._delayed:
+            self._late[effect["reason"]] = cause
         if effect["kind"] in _JOINING_EFFECTS and self._previous.charter.prompt and not self._previous.forming:
             self._fresh.add(effect[_JOINING_EFFECTS[effect["kind"]]])
         if effect["kind"] not in QUIET_EFFECTS:
             self._turns.append(self._number)
         state = self._state
-        # Members who left the roll hold no office and are in no committee when the next decision is made.
+        # Former members must be out of their offices and committees before the next decision is applied.
         committees = prune_committees(state.members, state.committees)
         state = assign_shares(replace(state, offices=prune_offices(state), committees=committees))
         self._state, ended = end_mandates(state)
@@ -326,20 +320,20 @@ class DecisionSequence:
     def _apply_own_act(self, fact: GoverningOperation) -> None:
         member = fact.membership
         assert member is not None
-        ending = isinstance(fact.body, RevokeDevice | Leave)
-        forming = self._state.forming and isinstance(fact.body, Absent | Return)
-        if not ending and self._acts[member, type(fact.body)] == MAX_ACTS_EACH:
+        is_exempt = isinstance(fact.body, RevokeDevice | Leave)
+        is_on_hold = self._state.forming and isinstance(fact.body, Absent | Return)
+        if not is_exempt and self._acts[member, type(fact.body)] == MAX_ACTS_EACH:
             self._postponed_members.add(member)
-        if forming or self._size >= MAX_EFFECTS or (not ending and member in self._postponed_members):
+        if is_on_hold or self._size >= MAX_EFFECTS or (not is_exempt and member in self._postponed_members):
             self._state = replace(self._state, acts=(*self._state.acts, fact))
             return
         self._state, effect = apply_own_act(self._state, fact)
         if effect is not None:
-            self._acts[member, type(fact.body)] += not ending
+            self._acts[member, type(fact.body)] += not is_exempt
             self._record_decision({**effect, "reason": fact.id}, fact.id)
 
     def _admit_chosen(self, request: GoverningOperation) -> None:
-        """Admit an applicant at once if the council's only member had selected her in advance with `council.choose`.
+        """Admit an applicant at once if the council's only member had selected them in advance with `council.choose`.
 
         Applicants who were selected while the council had several members still need the members' signatures.
         """
@@ -350,65 +344,63 @@ class DecisionSequence:
         try:
             self._state, effect = apply_effect(self._state, self._number, Admit(request.id))
         except LapsedEffect:
-            return  # the members may decide otherwise later, for example when there is room again
-        self._taken += 1
+            return  # The members can still admit the applicant later, for example when there is room again.
+        self._decision_count += 1
         self._record_decision({**effect, "reason": request.id}, request.id)
 
     # --- motions ----------------------------------------------------------------------------------
 
     def _copy_assents(self, motion: bytes) -> dict[bytes, tuple[Membership, bytes]]:
-        """Return a copy of the signatures in favour of an open motion: the operation's id -> (the member, her device).
-        The caller may change it.
-        """
-        held = self._open[motion]
+        """Return an open motion's assents as a copy that the caller may modify: assent id -> (member, device)."""
+        current = self._open[motion]
         if motion not in self._copied_motions:
             self._copied_motions.add(motion)
-            held = self._open[motion] = replace(held, assents=dict(held.assents))
-        assert isinstance(held.assents, dict)
-        return held.assents
+            current = self._open[motion] = replace(current, assents=dict(current.assents))
+        assert isinstance(current.assents, dict)
+        return current.assents
 
     def _add_motion(self, fact: GoverningOperation, body: Move) -> None:
         assert fact.membership is not None
         # A motion follows everything that this epoch decided before it, but only the earlier epochs' decisions that it
         # knew of.
         missed = bisect_left(self._turns, self._number) - bisect_right(self._turns, fact.epoch)
-        after = self._before + len(self._turns) - max(0, missed)
+        after = self._forgotten_count + len(self._turns) - max(0, missed)
         self._open[fact.id] = Motion(fact.id, fact.epoch, body.effect, {}, time=fact.time, after=after)
         self._add_assent(fact, fact.id, fact.membership)
 
     def _add_assent(self, fact: GoverningOperation, motion: bytes, member: Membership) -> None:
         if motion not in self._open:
             # A member who assents after the decision supports it, too.
-            for thing, settled in self._settled.items() if self._is_author_on_roll(fact) else ():
+            for subject, settled in self._settled.items() if self._is_author_on_roll(fact) else ():
                 if settled.motion == motion:
-                    self._settled[thing] = replace(settled, people=settled.people | {member})
+                    self._settled[subject] = replace(settled, people=settled.people | {member})
             return
-        refused = self._refused.get((member, self._encode_wanted_effect(self._open[motion].effect)))
-        if refused is not None and not self._notice.knows(fact.id, refused):
+        opposing = self._refused.get((member, self._encode_effect(self._open[motion].effect)))
+        if opposing is not None and not self._notice.knows(fact.id, opposing):
             return
-        yeses = self._copy_assents(motion)
-        for earlier in [one for one, by in yeses.items() if by == (member, fact.author)]:
+        assents = self._copy_assents(motion)
+        for earlier in [id for id, signer in assents.items() if signer == (member, fact.author)]:
             if earlier not in self._open[motion].withdrawn and not self._notice.knows(fact.id, earlier):
-                return  # signed on an outdated copy; the existing assent knows more
-            del yeses[earlier]
-            self._assent_authors.pop(earlier, None)  # as if there had been an epoch in between
+                return  # This was signed on an outdated copy of the log, so the existing assent stays.
+            del assents[earlier]
+            self._assent_authors.pop(earlier, None)  # An epoch in between would have dropped it too.
         self._assent_authors[fact.id] = motion, member
-        yeses[fact.id] = member, fact.author
+        assents[fact.id] = member, fact.author
         self._apply_if_due(motion, fact.id)
 
     def _withdraw_assent(self, assent: bytes, member: Membership) -> None:
-        motion, whose = self._assent_authors.get(assent, (b"", None))
+        motion, author = self._assent_authors.get(assent, (b"", None))
         if not motion:
-            motion = next((id for id, one in self._open.items() if assent in one.assents), b"")
-            whose = self._open[motion].assents[assent][0] if motion else None
-        if whose == member and motion in self._open:
+            motion = next((id for id, candidate in self._open.items() if assent in candidate.assents), b"")
+            author = self._open[motion].assents[assent][0] if motion else None
+        if author == member and motion in self._open:
             self._end_assents(motion, self._list_assents(motion, (member,)))
 
     def _end_assents(self, motion: bytes, assents: Iterable[bytes]) -> None:
-        held = self._open[motion]
-        ended = held.withdrawn.union(assents)
-        if ended != held.withdrawn:
-            self._open[motion] = replace(held, withdrawn=ended)
+        current = self._open[motion]
+        ended = current.withdrawn.union(assents)
+        if ended != current.withdrawn:
+            self._open[motion] = replace(current, withdrawn=ended)
 
     def _list_assents(self, motion: bytes, people: Container[Membership]) -> list[bytes]:
         return [assent for assent, (member, _) in self._open[motion].assents.items() if member in people]
@@ -417,57 +409,57 @@ class DecisionSequence:
         if body.against:
             self._refuse_effect(body.effect, [member], vote)
         else:
-            self._refused.pop((member, self._encode_wanted_effect(body.effect)), None)
+            self._refused.pop((member, self._encode_effect(body.effect)), None)
 
-    def _refuse_effect(self, effect: Any, people: Iterable[Membership], by: bytes) -> None:
+    def _refuse_effect(self, effect: Any, people: Iterable[Membership], cause: bytes) -> None:
         """Record that `people` oppose a change, and cancel their signatures under open motions that propose it.
 
         effect: the change, such as admitting a member.
-        by: the id of the vote or decision that shows their opposition. If one of them signs such a motion again
+        cause: the id of the vote or decision that shows their opposition. If one of them signs such a motion again
             afterwards, knowing of that operation, the new signature counts.
         """
-        wanted, people = self._encode_wanted_effect(effect), frozenset(people)
-        self._refused.update({(member, wanted): by for member in people})
+        encoded, people = self._encode_effect(effect), frozenset(people)
+        self._refused.update({(member, encoded): cause for member in people})
         for id, motion in list(self._open.items()):
             if type(motion.effect) is not type(effect):
                 continue
-            if id not in self._wishes:
-                self._wishes[id] = self._encode_wanted_effect(motion.effect)
-            if self._wishes[id] == wanted:
+            if id not in self._encoded_effects:
+                self._encoded_effects[id] = self._encode_effect(motion.effect)
+            if self._encoded_effects[id] == encoded:
                 self._end_assents(id, self._list_assents(id, people))
 
     def _is_stale(self, motion: Motion) -> bool:
-        return self._before + len(self._turns) - motion.after >= self._state.charter.durations.motion_epochs
+        return self._forgotten_count + len(self._turns) - motion.after >= self._state.charter.durations.motion_epochs
 
-    def _apply_if_due(self, id: bytes, by: bytes) -> None:
+    def _apply_if_due(self, id: bytes, cause: bytes) -> None:
         """Apply the open motion with this id if enough members support it now.
 
-        by: the id of the operation that prompted this check, such as the latest signature in favour.
+        cause: the id of the operation that prompted this check, such as the latest signature in favour.
         """
         motion = self._open[id]
         if self._is_stale(motion) or (self._state.forming and not isinstance(motion.effect, FORMING_EFFECTS)):
             return
-        standing = count_assents(self._state, motion, self._fresh)
-        if not standing.met or not self._is_stronger(motion, standing):
+        count = count_assents(self._state, motion, self._fresh)
+        if not count.met or not self._is_stronger(motion, count):
             return
         self._absorb_passive()
         del self._open[id]
         self._passed[id] = motion
-        self._taken += 1
+        self._decision_count += 1
         try:
-            state = self._absorb_unknown_erasures(motion.effect, by)
+            state = self._absorb_unknown_erasures(motion.effect, cause)
             state = reserve_for_assemblies(state, motion.effect, "motion")
-            self._state, effect = self._retractions.apply(state, self._number, motion.effect, by)
+            self._state, effect = self._retractions.apply(state, self._number, motion.effect, cause)
             self._end_rival_assents(
                 list_settled_subjects(motion.effect),
-                SettledSubject(by, id, standing.yes, self._encode_wanted_effect(motion.effect)),
+                SettledSubject(cause, id, count.yes, self._encode_effect(motion.effect)),
             )
         except LapsedEffect as lapse:
             effect = self._build_lapse_record(lapse, motion.effect)
         except UnknownRules:
             self._open[id] = self._passed.pop(id)
             raise
-        self._record_decision({**effect, "reason": id, "assents": list(standing.assents)}, by)
+        self._record_decision({**effect, "reason": id, "assents": list(count.assents)}, cause)
 
     def _absorb_unknown_erasures(self, effect: Any, last_assent: bytes) -> EpochState:
         """Return the council's state for applying a motion, including any concurrent erasure of the text to be adopted.
@@ -480,9 +472,9 @@ class DecisionSequence:
         """
         if not self._previous.charter.lasting or not isinstance(effect, Adopt):
             return self._state
-        of_text = [fact for text, fact in self._erasures if text == effect.version]
+        erasures = [fact for text, fact in self._erasures if text == effect.version]
         return absorb_operations(
-            self._state, [fact for fact in of_text if not self._notice.knows(fact.id, last_assent)]
+            self._state, [fact for fact in erasures if not self._notice.knows(fact.id, last_assent)]
         )
 
     def _build_lapse_record(self, lapse: LapsedEffect, effect: Any) -> dict[str, Any]:
@@ -499,16 +491,16 @@ class DecisionSequence:
 
         count: the motion's present supporters.
         """
-        for thing in list_subjects(motion.effect):
-            settled = self._settled.get(thing)
+        for subject in list_subjects(motion.effect):
+            settled = self._settled.get(subject)
             if (
                 settled is None
                 or len(count.yes) > self._count_supporters(settled)
                 or self._notice.knows(motion.id, settled.by)
             ):
                 continue
-            knowing = {id: by for id, by in motion.assents.items() if self._notice.follows(id, settled.by)}
-            if not count_assents(self._state, replace(motion, assents=knowing), self._fresh).met:
+            informed = {id: signer for id, signer in motion.assents.items() if self._notice.follows(id, settled.by)}
+            if not count_assents(self._state, replace(motion, assents=informed), self._fresh).met:
                 return False
         return True
 
@@ -535,8 +527,7 @@ class DecisionSequence:
     # --- ballots ----------------------------------------------------------------------------------
 
     def _apply_ballot_decision(self, certificate: bytes, decision: Decision) -> None:
-        """Apply the change, such as an admission, that follows from a ballot's signed result, if there is one that is
-        still possible.
+        """Apply the change that follows from a ballot's signed result, such as an admission, if it is still possible.
 
         certificate: the id of the operation with the tellers' signatures of the result.
         decision: what the certificate proves.
@@ -544,7 +535,7 @@ class DecisionSequence:
         self._absorb_passive()
         ballot, state, outcome = decision.ballot, self._state, decision.outcome
         assert outcome is not None
-        accepted = {id: said for id, said in state.accepted.items() if id != ballot}
+        accepted = {id: acceptance for id, acceptance in state.accepted.items() if id != ballot}
         self._state = replace(state, decided=state.decided | {ballot}, accepted=accepted)
         effect: dict[str, Any] = {"kind": "decision"}
         try:
@@ -568,27 +559,27 @@ class DecisionSequence:
                     decision.announced or ballot,
                     spared=outcome.spared,
                 )
-                wanted = self._encode_wanted_effect(decision.effect)
+                encoded = self._encode_effect(decision.effect)
                 self._end_rival_assents(
-                    list_settled_subjects(decision.effect), SettledSubject(certificate, ballot, outcome.voters, wanted)
+                    list_settled_subjects(decision.effect), SettledSubject(certificate, ballot, outcome.voters, encoded)
                 )
             elif outcome.unwanted is not None:
                 self._refuse_effect(outcome.unwanted, outcome.against, certificate)
             elif outcome.kept is not None and not self._is_outvoted(ballot, outcome, outcome.kept):
                 self._end_rival_assents(
                     list_subjects(outcome.kept),
-                    SettledSubject(certificate, ballot, outcome.voters, self._encode_wanted_effect(outcome.kept)),
+                    SettledSubject(certificate, ballot, outcome.voters, self._encode_effect(outcome.kept)),
                 )
         except LapsedEffect as lapse:
             effect = self._build_lapse_record(lapse, decision.effect)
         except UnknownRules:
             self._state = state
             raise
-        self._taken += 1
-        # an instruction is about another council's ballot, and keeps that ballot's id
-        named = effect.get("ballot", ballot)
+        self._decision_count += 1
+        # An instruction is about another council's ballot, and keeps that ballot's id.
+        named_ballot = effect.get("ballot", ballot)
         self._record_decision(
-            {**effect, "ballot": named, "record": decision.record, "reason": certificate}, certificate
+            {**effect, "ballot": named_ballot, "record": decision.record, "reason": certificate}, certificate
         )
 
     def _is_outvoted(self, ballot: bytes, outcome: BallotOutcome, effect: Any) -> bool:
@@ -600,13 +591,13 @@ class DecisionSequence:
         outcome: who voted in the ballot.
         effect: the change that the ballot would make, such as filling an office.
         """
-        knows, wanted = self._notice.knows, self._encode_wanted_effect(effect)
-        for thing in list_subjects(effect):
-            settled = self._settled.get(thing)
-            if settled is None or settled.wish == wanted or knows(ballot, settled.by):
+        knows, encoded = self._notice.knows, self._encode_effect(effect)
+        for subject in list_subjects(effect):
+            settled = self._settled.get(subject)
+            if settled is None or settled.wish == encoded or knows(ballot, settled.by):
                 continue
-            later = settled.motion in self._state.decided and knows(ballot, settled.motion)
-            if len(outcome.voters) + later <= self._count_supporters(settled):
+            is_later = settled.motion in self._state.decided and knows(ballot, settled.motion)
+            if len(outcome.voters) + is_later <= self._count_supporters(settled):
                 return True
         return False
 

@@ -122,8 +122,7 @@ class SeatBook:
         return operation in self.carried and self.carried[operation].seat == operation
 
     def rivals(self, seat: bytes) -> list[tuple[EpochLink, ...]]:
-        """Return the conflicting epochs (numbered, signed states) of a council with a seat in this one: each group has
-        several epochs with the same number.
+        """Return a member council's conflicting epochs (signed states), in groups that share an epoch number.
 
         There should be only one for each number, but the council's tellers signed them all.
 
@@ -133,7 +132,9 @@ class SeatBook:
         for carried in self.carried.values():
             for link in carried.links if carried.seat == seat else ():
                 numbered.setdefault(link.number, {})[link.digest] = link
-        return [tuple(links[name] for name in sorted(links)) for _, links in sorted(numbered.items()) if len(links) > 1]
+        return [
+            tuple(links[digest] for digest in sorted(links)) for _, links in sorted(numbered.items()) if len(links) > 1
+        ]
 
     def discard(self, operation: bytes) -> None:
         """Forget the signed states (epochs) of another council that an operation copied into this log, if any.
@@ -144,8 +145,7 @@ class SeatBook:
         self.vain.pop(operation, None)
 
     def _find_start(self, operation: SeatOperation) -> tuple[bytes, EpochLink]:
-        """Return `(application id, epoch)` for an operation that copies another council's signed states (epochs) into
-        this log.
+        """Return `(application id, epoch)` for an operation that copies another council's epochs into this log.
 
         The returned epoch is the one that the copied ones have to continue. Raises `Malformed` if there is none.
         """
@@ -200,11 +200,12 @@ def _follow_epochs(
 
 
 def unpack_epochs(part: bytes) -> list[tuple[bytes, bytes, RollSummary | None]]:
-    """Return the epochs (numbered, signed states of a council) in an attachment: for each its record, its signatures
-    and, if it was included, a summary of its list of members. Raises `Malformed` unless they are well formed.
+    """Parse an attachment with a council's epochs (signed states). Raises `Malformed` unless it is well formed.
+
+    Return `(record, signatures, summary of the members or None)` for each epoch.
     """
     value = decode(part, MAX_PARTS)
-    out: list[tuple[bytes, bytes, RollSummary | None]] = []
+    epochs: list[tuple[bytes, bytes, RollSummary | None]] = []
     if type(value) is not list or len(value) > MAX_CARRIED:
         raise Malformed("carry-epochs", f"the part is not a list of at most {MAX_CARRIED} epochs.")
     for item in value:
@@ -212,8 +213,8 @@ def unpack_epochs(part: bytes) -> list[tuple[bytes, bytes, RollSummary | None]]:
             raise Malformed("carry-epochs", "an epoch consists of its record, its signatures, and a roll or null.")
         if item[2] is not None and type(item[2]) is not bytes:
             raise Malformed("carry-epochs", "a roll has to be in its canonical encoding.")
-        out.append((item[0], item[1], None if item[2] is None else read_roll(item[2])))
-    return out
+        epochs.append((item[0], item[1], None if item[2] is None else read_roll(item[2])))
+    return epochs
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,13 +237,12 @@ class CarriedEpochPool:
         """
         links = dict(self.links)
         for link in carried.links:
-            held = links.get(link.digest)
-            links[link.digest] = (link, operation if held is None else min(operation, held[1]))
+            existing = links.get(link.digest)
+            links[link.digest] = (link, operation if existing is None else min(operation, existing[1]))
         return CarriedEpochPool(links, {**self.shown, **carried.shown})
 
     def onwards(self, tip: EpochLink, believed: bytes | None) -> list[tuple[EpochLink, bytes]]:
-        """Return the epochs (numbered, signed states of a council) that follow `tip` one after the other, each with the
-        operation that copied it into the log.
+        """Return the chain of epochs that follows `tip`, each with the id of the operation that copied it here.
 
         If the other council's tellers signed two epochs with one number, the one with the lower digest is followed. Any
         rule would do, as long as all nodes use the same.
@@ -251,18 +251,18 @@ class CarriedEpochPool:
         believed: the digest of an epoch by which that council's members replaced its tellers, if this council decided
             to recognize the new ones.
         """
-        out: list[tuple[EpochLink, bytes]] = []
+        chain: list[tuple[EpochLink, bytes]] = []
         while True:
-            after = [
+            candidates = [
                 (link.digest != believed, link.digest)
                 for link, _ in self.links.values()
                 if link.previous == tip.digest and (not link.by_members or link.digest == believed)
             ]
-            if not after:
-                return out
-            link, reason = self.links[min(after)[1]]
+            if not candidates:
+                return chain
+            link, reason = self.links[min(candidates)[1]]
             tip = self._add_people(link, tip)
-            out.append((tip, reason))
+            chain.append((tip, reason))
 
     def replaces(self, epoch: bytes) -> bool:
         """Return whether the members of another council signed one of its states (epochs) to replace its tellers.
@@ -284,7 +284,7 @@ class CarriedEpochPool:
             if link.previous in reached:
                 reached.add(link.digest)
                 links[link.digest] = (link, reason)
-        return CarriedEpochPool(links, {name: seen for name, seen in self.shown.items() if name in links})
+        return CarriedEpochPool(links, {digest: roll for digest, roll in self.shown.items() if digest in links})
 
     def begin(self) -> EpochLink | None:
         """Return the first signed state (epoch 0) of a council that applies to become a member of this one.
@@ -296,12 +296,12 @@ class CarriedEpochPool:
                 return self._add_people(link, link)
         return None
 
-    def _add_people(self, link: EpochLink, before: EpochLink) -> EpochLink:
+    def _add_people(self, link: EpochLink, previous: EpochLink) -> EpochLink:
         """Return another council's signed state (`link`) with its number of people and its nodes filled in.
 
-        They come from its list of members if that was copied too, and otherwise from `before`, the previous state.
+        They come from its list of members if that was copied too, and otherwise from `previous`, the previous state.
         """
-        seen = self.shown.get(link.digest)
-        if seen is None:
-            return replace(link, people=before.people, nodes=before.nodes, counted=before.counted)
-        return replace(link, people=seen.people, nodes=seen.nodes, counted=link.number)
+        roll = self.shown.get(link.digest)
+        if roll is None:
+            return replace(link, people=previous.people, nodes=previous.nodes, counted=previous.counted)
+        return replace(link, people=roll.people, nodes=roll.nodes, counted=link.number)

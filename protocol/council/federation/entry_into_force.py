@@ -21,38 +21,38 @@ Step = tuple[EpochState, dict[str, Any]]
 
 
 def _apply_adoption(state: EpochState, number: int, effect: Adopt) -> Step:
-    held = state.adopted.get(effect.proposal)
-    if effect.replaces != (None if held is None else held.version):
+    current = state.adopted.get(effect.proposal)
+    if effect.replaces != (None if current is None else current.version):
         raise LapsedEffect("another version was adopted meanwhile")
     if effect.proposal in state.withdrawn:
         raise LapsedEffect("the proposal was withdrawn")
     if any(operation == effect.version for operation, _ in state.own_erased | state.erased):
         raise LapsedEffect("the text was erased")
     before = state.in_force(effect.proposal)
-    referred = {proposal: waits for proposal, waits in state.referred.items() if proposal != effect.proposal}
-    named: dict[str, Any] = {
+    referred = {proposal: pending for proposal, pending in state.referred.items() if proposal != effect.proposal}
+    record: dict[str, Any] = {
         "kind": "adopt",
         "proposal": effect.proposal,
         "version": effect.version,
         "replaces": effect.replaces,
     }
     if effect.matter:
-        named["matter"] = effect.matter
+        record["matter"] = effect.matter
     # A text that is in force already needs no new endorsement. With another matter, it would bind other councils.
     if state.refers and (before is None or (before.version, before.matter) != (effect.version, effect.matter)):
         referred[effect.proposal] = PendingText(before)
-        named["referred"] = True
+        record["referred"] = True
     adopted = {**state.adopted, effect.proposal: AdoptedText(effect.version, number, effect.matter)}
-    return replace(state, adopted=adopted, referred=referred), named
+    return replace(state, adopted=adopted, referred=referred), record
 
 
 def _apply_charter_change(state: EpochState, number: int, effect: CharterChange) -> Step:
     charter = _parse_new_charter(state, effect.charter, effect.replaces)
-    named = {"kind": "charter", "charter": charter.digest(), "replaces": effect.replaces}
+    record = {"kind": "charter", "charter": charter.digest(), "replaces": effect.replaces}
     if state.refers:
         amendment = PendingCharter(charter, effect.replaces, number)
-        return replace(state, amendment=amendment), {**named, "referred": True}
-    return replace(state, charter=charter, amendment=None), named
+        return replace(state, amendment=amendment), {**record, "referred": True}
+    return replace(state, charter=charter, amendment=None), record
 
 
 def _parse_new_charter(state: EpochState, data: dict[str, Any], replaces: bytes) -> Charter:
@@ -71,7 +71,7 @@ def _parse_new_charter(state: EpochState, data: dict[str, Any], replaces: bytes)
     if len(state.members) > charter.size.max:
         raise LapsedEffect("the council has more members than the new charter allows")
     if len(state.members) < charter.size.min:
-        # nor could it change the charter back
+        # Below its minimum size, the council could not even change the charter back.
         raise LapsedEffect("the council has fewer members than the new charter asks for")
     return charter
 
@@ -82,20 +82,21 @@ def _apply_endorsement(state: EpochState, number: int, effect: EndorsementResult
     amendment = state.amendment
     if amendment is not None and amendment.charter.digest() == effect.subject:
         return _apply_charter_endorsement(state, effect, amendment)
-    places = [proposal for proposal, adopted in state.adopted.items() if adopted.version == effect.subject]
-    if not places:
+    proposals = [proposal for proposal, adopted in state.adopted.items() if adopted.version == effect.subject]
+    if not proposals:
         raise LapsedEffect("another version was adopted meanwhile")
-    (proposal,) = places
+    (proposal,) = proposals
     if proposal not in state.referred:
         raise LapsedEffect("the text is in force already")
     if state.adopted[proposal].epoch > effect.opened:
-        raise LapsedEffect("it was adopted anew after the ballot was opened")  # perhaps with another matter
+        # The same text may have been adopted for another matter.
+        raise LapsedEffect("it was adopted anew after the ballot was opened")
     if any(operation == effect.subject for operation, _ in state.erased):
         raise LapsedEffect("the text was erased")
-    waits = state.referred[proposal]
+    pending = state.referred[proposal]
     if not effect.given or list_open_questions(state, effect.subject):
-        waits = replace(waits, returned=not effect.given, endorsed=effect.given)
-        return replace(state, referred={**state.referred, proposal: waits}), _build_waiting_record(effect)
+        pending = replace(pending, returned=not effect.given, endorsed=effect.given)
+        return replace(state, referred={**state.referred, proposal: pending}), _build_waiting_record(effect)
     return _put_into_force(state, proposal)
 
 
@@ -111,11 +112,11 @@ def _build_waiting_record(effect: EndorsementResult) -> dict[str, Any]:
 
 
 def _put_into_force(state: EpochState, proposal: bytes) -> Step:
-    waits, version = state.referred[proposal], state.adopted[proposal].version
-    referred = {other: kept for other, kept in state.referred.items() if other != proposal}
-    before = None if waits.before is None else waits.before.version
-    named = {"kind": "in-force", "proposal": proposal, "version": version, "replaces": before}
-    return replace(state, referred=referred), named
+    pending, version = state.referred[proposal], state.adopted[proposal].version
+    referred = {other: text for other, text in state.referred.items() if other != proposal}
+    replaced = None if pending.before is None else pending.before.version
+    record = {"kind": "in-force", "proposal": proposal, "version": version, "replaces": replaced}
+    return replace(state, referred=referred), record
 
 
 def _apply_charter_endorsement(state: EpochState, effect: EndorsementResult, amendment: PendingCharter) -> Step:
@@ -123,10 +124,10 @@ def _apply_charter_endorsement(state: EpochState, effect: EndorsementResult, ame
         raise LapsedEffect("it was adopted anew after the ballot was opened")
     charter = _parse_new_charter(state, amendment.charter.data(), amendment.replaces)
     if not effect.given or list_open_questions(state, effect.subject):
-        waits = replace(amendment, returned=not effect.given, endorsed=effect.given)
-        return replace(state, amendment=waits), _build_waiting_record(effect)
-    named = {"kind": "charter", "charter": effect.subject, "replaces": amendment.replaces}
-    return replace(state, charter=charter, amendment=None), named
+        pending = replace(amendment, returned=not effect.given, endorsed=effect.given)
+        return replace(state, amendment=pending), _build_waiting_record(effect)
+    record = {"kind": "charter", "charter": effect.subject, "replaces": amendment.replaces}
+    return replace(state, charter=charter, amendment=None), record
 
 
 def release_endorsed(state: EpochState, number: int) -> tuple[EpochState, list[dict[str, Any]]]:
@@ -137,15 +138,17 @@ def release_endorsed(state: EpochState, number: int) -> tuple[EpochState, list[d
     """
     effects: list[dict[str, Any]] = []
     for subject in sorted(state.waiting()):
-        places = [place for place, waits in state.referred.items() if state.adopted[place].version == subject]
+        proposals = [
+            proposal for proposal, pending in state.referred.items() if state.adopted[proposal].version == subject
+        ]
         amendment = state.amendment
-        waits = state.referred[places[0]] if places else amendment
-        if waits is None or not waits.endorsed or list_open_questions(state, subject):
+        pending = state.referred[proposals[0]] if proposals else amendment
+        if pending is None or not pending.endorsed or list_open_questions(state, subject):
             continue
         try:
             state, effect = _apply_endorsement(state, number, EndorsementResult(subject, number, True))
-        except LapsedEffect:  # erased, or a charter that no longer fits; the councils can be asked again
-            state, effect = _mark_returned(state, places), {"kind": "returned", "version": subject}
+        except LapsedEffect:  # The text was erased, or the charter no longer fits. The councils can be asked again.
+            state, effect = _mark_returned(state, proposals), {"kind": "returned", "version": subject}
         effects.append(effect)
     return state, effects
 
@@ -158,14 +161,14 @@ def _mark_returned(state: EpochState, proposals: list[bytes]) -> EpochState:
     if not proposals:
         assert state.amendment is not None
         return replace(state, amendment=replace(state.amendment, returned=True, endorsed=False))
-    back = {place: replace(state.referred[place], returned=True, endorsed=False) for place in proposals}
-    return replace(state, referred={**state.referred, **back})
+    returned = {proposal: replace(state.referred[proposal], returned=True, endorsed=False) for proposal in proposals}
+    return replace(state, referred={**state.referred, **returned})
 
 
 def _apply_endorsement_reply(state: EpochState, number: int, effect: EndorsementReply) -> Step:
     answer = "yes" if effect.given else "no"
-    told = Instruct(effect.parent, effect.ballot, [(1, 1, answer)], why=effect.why)
-    return apply_instruct(state, number, told, asked=True)
+    instruction = Instruct(effect.parent, effect.ballot, [(1, 1, answer)], why=effect.why)
+    return apply_instruct(state, number, instruction, asked=True)
 
 
 ADOPTION_HANDLERS: Final[dict[type, Callable[..., Step]]] = {

@@ -71,8 +71,8 @@ def count_missing_epochs(parent: Council, child: Council, seat: bytes) -> int:
 
     seat: the id of the child's application there.
     """
-    begin = _find_last_carried(parent, child, seat)
-    return 0 if begin is None else child.head.number - begin[0]
+    last = _find_last_carried(parent, child, seat)
+    return 0 if last is None else child.head.number - last[0]
 
 
 def find_next_carriage(parent: Council, child: Council, seat: bytes, parts: LoadEpochParts) -> Carriage | None:
@@ -84,27 +84,26 @@ def find_next_carriage(parent: Council, child: Council, seat: bytes, parts: Load
     seat: the id of the child's application to join the parent.
     parts: returns the record and the signatures of an epoch of the child.
     """
-    begin = _find_last_carried(parent, child, seat)
-    if begin is None or begin[0] == child.head.number:
+    last = _find_last_carried(parent, child, seat)
+    if last is None or last[0] == child.head.number:
         return None
-    number, after = begin
+    number, after = last
     count, part = _pack_epochs(child, number, parts, _find_last_roll(parent, child, seat))
     return Carriage(seat, after, number + 1, number + count, part)
 
 
 def build_seat_application(child: Council, founding: Envelope, parts: LoadEpochParts) -> ApplicationParts:
-    """Return the attachments of a council's application to join a parent council: its founding operation and all its
-    signed states (epochs).
+    """Return the attachments for a council's application to a parent: its founding operation and all its epochs.
 
     parts: returns the record and the signatures of one of its epochs.
     """
-    out: list[bytes] = []
+    packed: list[bytes] = []
     number = 0
-    while number < child.head.number or not out:
+    while number < child.head.number or not packed:
         count, part = _pack_epochs(child, number, parts, None)
-        out.append(part)
+        packed.append(part)
         number += count
-    return ApplicationParts(founding.bare().encode(), tuple(out))
+    return ApplicationParts(founding.bare().encode(), tuple(packed))
 
 
 def list_unreported_standpoints(parent: Council, now: int) -> Iterator[tuple[bytes, Membership]]:
@@ -122,14 +121,13 @@ def list_unreported_standpoints(parent: Council, now: int) -> Iterator[tuple[byt
             member = ballot.roll.get(Membership(seat))
             if member is None or member.seat is None or member.seat.suspended:
                 continue
-            voices = member.devices if member.seat.speaks(ballot.body.deadline) else frozenset[bytes]()
-            if ballot.standpoints.lack(Membership(seat), link, voices):
+            devices = member.devices if member.seat.speaks(ballot.body.deadline) else frozenset[bytes]()
+            if ballot.standpoints.lack(Membership(seat), link, devices):
                 yield ballot.id, Membership(seat)
 
 
 def _find_last_carried(parent: Council, child: Council, seat: bytes) -> tuple[int, bytes | None] | None:
-    """Return `(epoch number, operation id)` for the latest signed state (epoch) of a member council that is in its
-    parent's log.
+    """Return `(epoch number, operation id)` for a member council's latest epoch that is in its parent's log.
 
     The operation is the one that copied it there, or None if the parent has already applied that epoch. Returns None if
     the parent has no epoch of the child.
@@ -138,23 +136,23 @@ def _find_last_carried(parent: Council, child: Council, seat: bytes) -> tuple[in
     """
     links = child.branch.links
 
-    def ours(link: EpochLink) -> bool:
+    def is_on_branch(link: EpochLink) -> bool:
         return link.number < len(links) and links[link.number].digest == link.digest
 
-    found: list[tuple[int, bytes | None]] = []
-    sitting = parent.head.seats.get(seat)
-    if sitting is not None and ours(sitting):
-        found.append((sitting.number, None))
+    candidates: list[tuple[int, bytes | None]] = []
+    applied = parent.head.seats.get(seat)
+    if applied is not None and is_on_branch(applied):
+        candidates.append((applied.number, None))
     for operation, carried in parent.fold.seats.carried.items():
         if carried.seat != seat:
             continue
-        if ours(carried.links[-1]):
-            found.append((carried.links[-1].number, operation))
+        if is_on_branch(carried.links[-1]):
+            candidates.append((carried.links[-1].number, operation))
         elif any(link.digest == child.head.digest for link in carried.links):
-            # the parent knows more than this log, which is incomplete here
-            found.append((child.head.number, operation))
-    # If several go equally far, take the absorbed one, then the lowest id, so that all nodes choose the same.
-    return min(found, key=lambda one: (-one[0], one[1] is not None, one[1] or b""), default=None)
+            # The parent has later epochs than this node's copy of the child's log.
+            candidates.append((child.head.number, operation))
+    # If several reach the same epoch, prefer the applied one, then the lowest id, so that all nodes agree.
+    return min(candidates, key=lambda pair: (-pair[0], pair[1] is not None, pair[1] or b""), default=None)
 
 
 def _find_last_roll(parent: Council, child: Council, seat: bytes) -> ShownRoll | None:
@@ -164,14 +162,14 @@ def _find_last_roll(parent: Council, child: Council, seat: bytes) -> ShownRoll |
     """
     links = child.branch.links
     numbers = {bytes(link.digest): link.number for link in links}
-    found: list[tuple[int, ShownRoll]] = []
-    sitting = parent.head.seats.get(seat)
-    if sitting is not None and sitting.people is not None and sitting.counted is not None:
-        found.append((sitting.counted, ShownRoll(sitting.people, sitting.nodes)))
+    rolls: list[tuple[int, ShownRoll]] = []
+    applied = parent.head.seats.get(seat)
+    if applied is not None and applied.people is not None and applied.counted is not None:
+        rolls.append((applied.counted, ShownRoll(applied.people, applied.nodes)))
     for carried in parent.fold.seats.carried.values():
         if carried.seat == seat:
-            found += [(numbers[name], shown) for name, shown in carried.shown.items() if name in numbers]
-    return max(found, key=lambda one: one[0])[1] if found else None
+            rolls += [(numbers[digest], shown) for digest, shown in carried.shown.items() if digest in numbers]
+    return max(rolls, key=lambda pair: pair[0])[1] if rolls else None
 
 
 def _pack_epochs(
@@ -187,22 +185,22 @@ def _pack_epochs(
     last_shown: the number of people and the nodes in the last list of members that the parent has seen.
     """
     links = child.branch.links
-    out: list[list[Any]] = []
+    items: list[list[Any]] = []
     size = 0
     for link in links[number + 1 : number + 1 + MAX_CARRIED]:
-        replaced = len(link.effects) == 1 and link.effects[0].get("by") == "members"
-        item = [*load_parts(link.operation), _encode_roll(links[link.number - 1].members) if replaced else None]
+        is_replacement = len(link.effects) == 1 and link.effects[0].get("by") == "members"
+        item = [*load_parts(link.operation), _encode_roll(links[link.number - 1].members) if is_replacement else None]
         length = len(encode(item))
-        if out and size + length > _MAX_PART_SIZE:
+        if items and size + length > _MAX_PART_SIZE:
             break
-        out.append(item)
+        items.append(item)
         size += length
-    if out and out[-1][2] is None:
-        roll = _encode_roll(links[number + len(out)].members)
-        read = read_roll(roll)
-        if ShownRoll(read.people, read.nodes) != last_shown and size + len(roll) + 4 <= _MAX_PART_SIZE:
-            out[-1][2] = roll
-    return len(out), encode(out)
+    if items and items[-1][2] is None:
+        roll = _encode_roll(links[number + len(items)].members)
+        summary = read_roll(roll)
+        if ShownRoll(summary.people, summary.nodes) != last_shown and size + len(roll) + 4 <= _MAX_PART_SIZE:
+            items[-1][2] = roll
+    return len(items), encode(items)
 
 
 def _encode_roll(members: Mapping[Membership, Member]) -> bytes:

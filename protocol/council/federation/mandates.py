@@ -1,6 +1,4 @@
-"""This council's delegates in others: how an epoch (a numbered, signed state of the council) gives them the right to
-vote there (a mandate), and how it ends it.
-"""
+"""Grant and end mandates: the rights of this council's delegates to vote for it in parent councils."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -56,42 +54,42 @@ def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
         raise LapsedEffect("the mandate would end before it begins")
     if limits is not None and effect.until - effect.since > limits.term * 1000:
         raise LapsedEffect("the mandate would be longer than the charter allows")
-    speaking = list_eligible_delegates(state)
-    good = [
-        one
-        for one in effect.delegates
-        if _is_eligible_until(speaking, one.person, effect.until) and one.proven(state.council, effect.parent)
+    eligible = list_eligible_delegates(state)
+    delegates = [
+        delegate
+        for delegate in effect.delegates
+        if _is_eligible_until(eligible, delegate.person, effect.until) and delegate.proven(state.council, effect.parent)
     ]
-    if not good or len({one.person for one in good}) < len(good):
+    if not delegates or len({delegate.person for delegate in delegates}) < len(delegates):
         raise LapsedEffect(
             "nobody of the delegates is a member, or speaks here for one as long, and proven; or one is named twice"
         )
     rotation = state.rotations.get(effect.parent, TermHistory()).after()
-    if limits is not None and any(rotation.terms(one.person) > limits.terms for one in good):
+    if limits is not None and any(rotation.terms(delegate.person) > limits.terms for delegate in delegates):
         raise LapsedEffect("a delegate has spoken there for as many terms in a row as the charter allows")
-    mandate = Mandate(tuple((one.person, one.device) for one in good), effect.since, effect.until)
-    named = {
+    mandate = Mandate(tuple((delegate.person, delegate.device) for delegate in delegates), effect.since, effect.until)
+    record = {
         "kind": "mandate",
         "parent": effect.parent,
-        "delegates": [msgspec.to_builtins(one, builtin_types=(bytes,)) for one in good],
+        "delegates": [msgspec.to_builtins(delegate, builtin_types=(bytes,)) for delegate in delegates],
         "since": effect.since,
         "until": effect.until,
     }
-    rotations = {**state.rotations, effect.parent: rotation.speaking(good[0].person)}
-    return replace(state, mandates={**state.mandates, effect.parent: mandate}, rotations=rotations), named
+    rotations = {**state.rotations, effect.parent: rotation.speaking(delegates[0].person)}
+    return replace(state, mandates={**state.mandates, effect.parent: mandate}, rotations=rotations), record
 
 
 def recall_delegate(state: EpochState, number: int, effect: Recall) -> Step:
-    """End a person's right to represent the council in a parent council (her mandate), also as a substitute.
+    """End a person's right to represent the council in a parent council (the mandate), also as a substitute.
 
-    Return the new state, and the change's entry for the signed record of epoch `number`. Raises `LapsedEffect` if she
-    has no mandate.
+    Return the new state, and the change's entry for the signed record of epoch `number`. Raises `LapsedEffect` if the
+    person has no mandate.
     """
     mandate = state.mandates.get(effect.parent)
     if mandate is None or effect.person not in dict(mandate.delegates):
         raise LapsedEffect("the person has no mandate there")
-    named = {"kind": "recall", "parent": effect.parent, "person": effect.person}
-    return _remove_delegate(state, effect.parent, effect.person), named
+    record = {"kind": "recall", "parent": effect.parent, "person": effect.person}
+    return _remove_delegate(state, effect.parent, effect.person), record
 
 
 def _remove_delegate(state: EpochState, parent: bytes, person: bytes) -> EpochState:
@@ -110,16 +108,17 @@ def _remove_delegate(state: EpochState, parent: bytes, person: bytes) -> EpochSt
 
 
 def end_mandates(state: EpochState) -> tuple[EpochState, list[dict[str, Any]]]:
-    """End the mandates (rights to represent the council in others) of people who can no longer be delegates. Return the
-    new state, and descriptions of these changes for the signed record, from which the parent councils learn of them.
+    """End the mandates (rights to represent the council in a parent) of people who can no longer be delegates.
+
+    Return the new state, and the entries for the epoch's record, from which the parent councils learn of the changes.
     """
     effects: list[dict[str, Any]] = []
     if not state.mandates:
         return state, effects
-    speaking = list_eligible_delegates(state)
+    eligible = list_eligible_delegates(state)
     for parent, mandate in sorted(state.mandates.items()):
         for person, _ in mandate.delegates:
-            if not _is_eligible_until(speaking, person, mandate.until):
+            if not _is_eligible_until(eligible, person, mandate.until):
                 state = _remove_delegate(state, parent, person)
                 effects.append({"kind": "recall", "parent": parent, "person": person})
     return state, effects

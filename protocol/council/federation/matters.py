@@ -23,20 +23,21 @@ def apply_hand_up(state: EpochState, number: int, effect: HandUp) -> tuple[Epoch
     """
     if effect.parent not in state.parents:
         raise LapsedEffect("the council does not belong to that one")
-    place = (effect.parent, effect.matter)
-    named = {"kind": "hand-up", "parent": effect.parent, "matter": effect.matter, "handed": effect.handed}
+    key = (effect.parent, effect.matter)
+    record = {"kind": "hand-up", "parent": effect.parent, "matter": effect.matter, "handed": effect.handed}
     if not effect.handed:
-        return replace(state, matters=state.matters - {place}), named
-    if place in state.matters:
+        return replace(state, matters=state.matters - {key}), record
+    if key in state.matters:
         raise LapsedEffect("the matter was handed up already")
     if sum(1 for parent, _ in state.matters if parent == effect.parent) == MAX_MATTERS:
         raise LapsedEffect("the council handed up as many matters as it can")
-    return replace(state, matters=state.matters | {place}), named
+    return replace(state, matters=state.matters | {key}), record
 
 
 def list_bound_seats(state: EpochState, matter: str) -> frozenset[bytes]:
-    """Return the seats of the councils that let this one decide on a subject (`matter`), and are therefore bound by a
-    text about it. An empty `matter` stands for all seats.
+    """Return the seats of the councils that have delegated a subject (`matter`) to this one.
+
+    A text about that subject binds only these councils. An empty `matter` stands for all seats.
     """
-    place = (state.council, matter)
-    return frozenset(seat for seat, link in state.seats.items() if not matter or place in link.matters)
+    key = (state.council, matter)
+    return frozenset(seat for seat, link in state.seats.items() if not matter or key in link.matters)

@@ -39,11 +39,11 @@ def get_review_by(state: EpochState, link: EpochLink, subject: bytes) -> TextRev
     link: that council's latest known signed state (epoch).
     subject: the id of the text's version, or a charter's digest.
     """
-    ruled = state.charter.check
-    if ruled is None or link.council != ruled.id:
+    check = state.charter.check
+    if check is None or link.council != check.id:
         return TextReview()
-    said = link.scrutiny.get((state.council, subject), TextReview())
-    return replace(said, questions=said.questions[: ruled.questions])
+    review = link.scrutiny.get((state.council, subject), TextReview())
+    return replace(review, questions=review.questions[: check.questions])
 
 
 def get_review(state: EpochState, subject: bytes) -> TextReview:
@@ -55,8 +55,8 @@ def get_review(state: EpochState, subject: bytes) -> TextReview:
     """
     if state.charter.check is None:
         return TextReview()
-    found = [link for link in state.seats.values() if link.council == state.charter.check.id]
-    return get_review_by(state, found[0], subject) if found else TextReview()
+    reviewers = [link for link in state.seats.values() if link.council == state.charter.check.id]
+    return get_review_by(state, reviewers[0], subject) if reviewers else TextReview()
 
 
 def list_open_questions(state: EpochState, subject: bytes) -> tuple[str, ...]:
@@ -64,8 +64,8 @@ def list_open_questions(state: EpochState, subject: bytes) -> tuple[str, ...]:
 
     subject: the id of the text's version, or a charter's digest.
     """
-    asked = get_review(state, subject).questions
-    return tuple(question for question in asked if compute_question_id(subject, question) not in state.answered)
+    questions = get_review(state, subject).questions
+    return tuple(question for question in questions if compute_question_id(subject, question) not in state.answered)
 
 
 def _apply_review_effect(state: EpochState, number: int, effect: Ask | Stay) -> Step:
@@ -75,8 +75,8 @@ def _apply_review_effect(state: EpochState, number: int, effect: Ask | Stay) -> 
 
 
 def _apply_answer(state: EpochState, number: int, effect: Answer) -> Step:
-    names = [compute_question_id(effect.subject, question) for question in list_open_questions(state, effect.subject)]
-    if effect.question not in names:
+    ids = [compute_question_id(effect.subject, question) for question in list_open_questions(state, effect.subject)]
+    if effect.question not in ids:
         raise LapsedEffect("nobody asks that, or it is answered already")
     return replace(state, answered=state.answered | {effect.question}), effect.data()
 
@@ -87,11 +87,11 @@ def suspend_reviewer(state: EpochState) -> EpochState:
     The charter can name a member council that reviews adopted texts. That council must never vote on them, or on
     anything else in this council.
     """
-    ruled = state.charter.check
+    check = state.charter.check
     members = dict(state.members)
     for seat, link in state.seats.items():
         member = members[Membership(seat)]
-        if ruled is not None and link.council == ruled.id and member.seat is not None and not member.seat.suspended:
+        if check is not None and link.council == check.id and member.seat is not None and not member.seat.suspended:
             members[member.membership] = replace(member, absent=True, seat=replace(member.seat, suspended=True))
     return state if members == state.members else replace(state, members=members)
 
@@ -115,20 +115,20 @@ def apply_second_readings(state: EpochState, number: int) -> tuple[EpochState, l
     This only applies to texts that are not in force yet, and only once to each. Return the new state, and the entries
     for the signed record of epoch `number`.
     """
-    back = [subject for subject in sorted(state.waiting()) if get_review(state, subject).stay]
-    fresh = [subject for subject in back if subject not in state.stayed]
-    if not fresh:
+    sent_back = [subject for subject in sorted(state.waiting()) if get_review(state, subject).stay]
+    new = [subject for subject in sent_back if subject not in state.stayed]
+    if not new:
         return state, []
     referred = {
-        proposal: replace(waits, endorsed=waits.endorsed and state.adopted[proposal].version not in fresh)
-        for proposal, waits in state.referred.items()
+        proposal: replace(pending, endorsed=pending.endorsed and state.adopted[proposal].version not in new)
+        for proposal, pending in state.referred.items()
     }
     amendment = state.amendment
-    if amendment is not None and amendment.charter.digest() in fresh:
+    if amendment is not None and amendment.charter.digest() in new:
         amendment = replace(amendment, endorsed=False)
-    stayed = {**state.stayed, **dict.fromkeys(fresh, number)}
-    named = [{"kind": "stayed", "subject": subject} for subject in fresh]
-    return replace(state, referred=referred, amendment=amendment, stayed=stayed), named
+    stayed = {**state.stayed, **dict.fromkeys(new, number)}
+    records = [{"kind": "stayed", "subject": subject} for subject in new]
+    return replace(state, referred=referred, amendment=amendment, stayed=stayed), records
 
 
 REVIEW_HANDLERS: Final[dict[type, Callable[..., Step]]] = {

@@ -57,27 +57,29 @@ class Standpoint:
         casts: the votes that the devices of its delegates cast on time.
         question: the ballot's question.
         """
-        own = [cast for cast in casts if cast.device == self.device]
-        told = self.instruction
-        if told is not None and any(check_choice(question, choice) is not None for choice in told.choices):
+        delegate_votes = [cast for cast in casts if cast.device == self.device]
+        instruction = self.instruction
+        if instruction is not None and any(
+            check_choice(question, choice) is not None for choice in instruction.choices
+        ):
             return None
-        if told is not None and told.split:
-            whole = len(told.split) == 1 and told.split[0][0] == 1
-            choice = told.split[0][1] if whole else SplitChoice(told.split)
+        if instruction is not None and instruction.split:
+            is_undivided = len(instruction.split) == 1 and instruction.split[0][0] == 1
+            choice = instruction.split[0][1] if is_undivided else SplitChoice(instruction.split)
             return CastVote(self.id, self.seat, b"", self.number, 0, choice)
-        if told is not None:
-            own = [cast for cast in own if cast.choice in told.allowed]
-        return next(iter(choose_casts(own)), None)
+        if instruction is not None:
+            delegate_votes = [cast for cast in delegate_votes if cast.choice in instruction.allowed]
+        return next(iter(choose_casts(delegate_votes)), None)
 
 
 @dataclass(frozen=True, slots=True)
 class InstructionCompliance:
-    """A comparison of a delegate's vote with how her council told her to vote (its instruction), as known so far.
+    """A comparison of a delegate's vote with the member council's instruction on how to vote, as known so far.
 
     point: the council's instruction and its present delegate.
     said: the last vote from each device that voted for the council.
     against: the votes in `said` that have no effect, because the council decided otherwise or recalled the delegate.
-    verdict: `silent` if the delegate did not vote, `free` if she voted without an instruction, `as told` if she
+    verdict: `silent` if the delegate did not vote, `free` if there was no instruction, `as told` if the vote
         followed the instruction, otherwise `differs`. Everyone can see the verdict.
     """
 
@@ -102,8 +104,8 @@ class Standpoints:
         self.told: dict[bytes, bytes] = {}
         """An operation that reported a council's instruction or delegate, if it is kept -> the id of that `Standpoint`.
         """
-        # also those no longer kept, because a close that lists one refers to it for ever
-        self._points: dict[bytes, Standpoint] = {}
+        # This includes positions that the log has dropped, since a teller's close may still refer to them.
+        self._standpoints: dict[bytes, Standpoint] = {}
         self._standpoint_by_operation: dict[bytes, bytes] = {}
 
     def add(self, operation: bytes, seat: Membership, link: EpochLink) -> None:
@@ -112,7 +114,7 @@ class Standpoints:
         link: the signed state (epoch) of that council from which the position is read.
         """
         point = self._build_standpoint(seat, link)
-        self._points[point.id] = point
+        self._standpoints[point.id] = point
         self.told[operation] = self._standpoint_by_operation[operation] = point.id
 
     def _build_standpoint(self, seat: Membership, link: EpochLink) -> Standpoint:
@@ -130,28 +132,27 @@ class Standpoints:
         link: that council's latest signed state (epoch).
         voices: the devices that could vote for it when the ballot was opened.
         """
-        fresh = self._build_standpoint(seat, link)
-        told = [self._points[id] for id in self.told.values() if self._points[id].seat == seat]
-        if not told:
-            return fresh.instruction is not None or (not self._endorsing and bool(voices - {fresh.device}))
-        last = max(told, key=lambda point: (point.number, point.id))
-        return fresh.number > last.number and (fresh.device, fresh.instruction) != (last.device, last.instruction)
+        current = self._build_standpoint(seat, link)
+        reported = [self._standpoints[id] for id in self.told.values() if self._standpoints[id].seat == seat]
+        if not reported:
+            return current.instruction is not None or (not self._endorsing and bool(voices - {current.device}))
+        last = max(reported, key=lambda point: (point.number, point.id))
+        return current.number > last.number and (current.device, current.instruction) != (last.device, last.instruction)
 
     def point(self, id: bytes) -> Standpoint:
         """Return a member council's position (instruction and delegate) by its id.
 
         If it is counted as a vote, that vote has the same id.
         """
-        return self._points[id]
+        return self._standpoints[id]
 
     def of(self, operation: bytes) -> Standpoint | None:
-        """Return the member council's position (instruction and delegate) that an operation reported to the ballot, or
-        None.
+        """Return the member council's position (instruction and delegate) that an operation reported, or None.
 
         It does not matter whether the log still keeps the operation.
         """
         id = self._standpoint_by_operation.get(operation)
-        return None if id is None else self._points[id]
+        return None if id is None else self._standpoints[id]
 
     def named(self, listed: Iterable[bytes]) -> frozenset[bytes]:
         """Return the ids in `listed`, with each id of a report (`seat.tell`) replaced by the id of what it reports.
@@ -169,17 +170,16 @@ class Standpoints:
         seat: that council's membership in the council that holds the ballot.
         number: reports that are based on an earlier epoch (numbered, signed state) of that council are left out.
         """
-        points = {id: self._points[id] for id in self.told.values()}
+        points = {id: self._standpoints[id] for id in self.told.values()}
         return [op for op, id in self.told.items() if points[id].seat == seat and points[id].number >= number]
 
     def obedience(
         self, casts: Iterable[CastVote], question: BallotQuestion, listed: frozenset[bytes] | None = None
     ) -> dict[Membership, InstructionCompliance]:
-        """Return, for each member council whose position was reported to the ballot, whether its delegate voted as
-        instructed.
+        """Return, for each member council whose position was reported, whether its delegate voted as instructed.
 
-        The verdict is the first of these that applies: `silent` if the delegate did not vote, `differs` if her vote
-        does not count as she cast it, `free` if there is no instruction, and otherwise `as told`. An instruction counts
+        The verdict is the first of these that applies: `silent` if the delegate did not vote, `differs` if the vote
+        does not count as it was cast, `free` if there is no instruction, and otherwise `as told`. An instruction counts
         as the council's vote, whatever the delegate does.
 
         casts: the votes.
@@ -187,7 +187,7 @@ class Standpoints:
         """
         latest: dict[Membership, Standpoint] = {}
         for id in sorted(self.told.values()):
-            point = self._points[id]
+            point = self._standpoints[id]
             if listed is not None and id not in listed:
                 continue
             if point.seat not in latest or point.number > latest[point.seat].number:
@@ -195,10 +195,10 @@ class Standpoints:
         by_device: dict[tuple[bytes, bytes], list[CastVote]] = {}
         for cast in casts:
             by_device.setdefault((cast.voter, cast.device), []).append(cast)
-        said = {place: choose_casts(own)[0] for place, own in by_device.items()}
+        last_votes = {key: choose_casts(votes)[0] for key, votes in by_device.items()}
         return {
             seat: _compare_with_instruction(
-                point, [cast for (voter, _), cast in sorted(said.items()) if voter == seat], question
+                point, [cast for (voter, _), cast in sorted(last_votes.items()) if voter == seat], question
             )
             for seat, point in sorted(latest.items())
         }
@@ -213,19 +213,19 @@ class Standpoints:
         every: all votes, by id.
         """
         casts = [every[id] for id in counted if id in every]
-        if not self._points:
+        if not self._standpoints:
             return choose_casts(casts)
         latest: dict[bytes, Standpoint] = {}
         for id in counted:
-            point = self._points.get(id)
+            point = self._standpoints.get(id)
             if point is not None and (point.seat not in latest or point.number > latest[point.seat].number):
                 latest[point.seat] = point
-        out = choose_casts(cast for cast in casts if cast.voter not in latest)
+        votes = choose_casts(cast for cast in casts if cast.voter not in latest)
         for seat, point in latest.items():
             cast = point.cast([cast for cast in casts if cast.voter == seat], question)
             if cast is not None:
-                out.append(cast)
-        return sorted(out, key=lambda cast: cast.voter)
+                votes.append(cast)
+        return sorted(votes, key=lambda cast: cast.voter)
 
 
 def _get_undivided_instruction(instruction: Instruction | None) -> Instruction | None:
@@ -234,27 +234,27 @@ def _get_undivided_instruction(instruction: Instruction | None) -> Instruction |
     Undivided means that the whole vote goes to one choice. A council that has member councils of its own must also have
     asked them how to vote.
     """
-    whole = (
+    is_undivided = (
         instruction is not None
         and not instruction.alone
         and len(instruction.split) == 1
         and instruction.split[0][0] == 1
     )
-    return instruction if whole else None
+    return instruction if is_undivided else None
 
 
 def _compare_with_instruction(
-    point: Standpoint, said: list[CastVote], question: BallotQuestion
+    point: Standpoint, casts: list[CastVote], question: BallotQuestion
 ) -> InstructionCompliance:
-    counts = point.cast(said, question)
-    choice = None if counts is None else counts.choice
-    against = tuple(cast for cast in said if cast.device != point.device or counts is None or cast.choice != choice)
-    own = [cast for cast in said if cast.device == point.device]
+    counted = point.cast(casts, question)
+    choice = None if counted is None else counted.choice
+    against = tuple(cast for cast in casts if cast.device != point.device or counted is None or cast.choice != choice)
+    delegate_votes = [cast for cast in casts if cast.device == point.device]
     verdict: Literal["free", "silent", "as told", "differs"] = "as told"
-    if not own:
+    if not delegate_votes:
         verdict = "silent"
-    elif own[0] in against:
+    elif delegate_votes[0] in against:
         verdict = "differs"
     elif point.instruction is None:
         verdict = "free"
-    return InstructionCompliance(point, tuple(said), against, verdict)
+    return InstructionCompliance(point, tuple(casts), against, verdict)

@@ -20,9 +20,7 @@ from .reviews import get_review_by
 __all__ = ["MAX_SEATS", "SEAT_HANDLERS", "absorb_carried_epochs", "apply_instruct", "find_applicant", "remove_member"]
 
 MAX_SEATS: Final = 64
-"""The highest number of councils whose new epochs (numbered, signed states) one epoch of this council applies. The rest
-waits for the next.
-"""
+"""The maximum number of member councils whose new epochs one epoch of this council applies. The rest have to wait."""
 
 Step = tuple[EpochState, dict[str, Any]]
 
@@ -44,8 +42,8 @@ def absorb_carried_epochs(state: EpochState) -> tuple[EpochState, list[dict[str,
         link, reason = steps[-1]
         effect = {"kind": "carried", "seat": application, "child": link.council, "number": link.number}
         effects.append({**effect, "epoch": link.digest, "left": not _is_child(state, link), "reason": reason})
-        reached = _list_relevant_facts(state, link) != _list_relevant_facts(state, tip)
-        is_urgent = is_urgent or not _is_child(state, link) or reached
+        is_relevant = _list_relevant_facts(state, link) != _list_relevant_facts(state, tip)
+        is_urgent = is_urgent or not _is_child(state, link) or is_relevant
         state = _absorb_link(state, application, link)
     return state, effects, is_urgent
 
@@ -55,8 +53,8 @@ def _is_child(state: EpochState, link: EpochLink) -> bool:
 
 
 def _list_relevant_facts(state: EpochState, link: EpochLink) -> tuple[Any, ...]:
-    said = [get_review_by(state, link, subject) for subject in sorted(state.waiting())]
-    return link.profile, link.tellers, link.nodes, dict(link.mandates), dict(link.instructions), link.matters, said
+    reviews = [get_review_by(state, link, subject) for subject in sorted(state.waiting())]
+    return link.profile, link.tellers, link.nodes, dict(link.mandates), dict(link.instructions), link.matters, reviews
 
 
 def _absorb_link(state: EpochState, application: bytes, link: EpochLink) -> EpochState:
@@ -65,11 +63,11 @@ def _absorb_link(state: EpochState, application: bytes, link: EpochLink) -> Epoc
     application: the id of its application, by which it got the seat.
     link: the epoch.
     """
-    before = state.members[Membership(application)]
-    assert before.seat is not None
+    previous = state.members[Membership(application)]
+    assert previous.seat is not None
     if not _is_child(state, link):
         return remove_member(replace(state, seats={**state.seats, application: link}), application)
-    member = _build_seat_member(state, application, link, before.since, before)
+    member = _build_seat_member(state, application, link, previous.since, previous)
     return replace(
         state,
         devices_ever=state.devices_ever | member.devices,
@@ -93,42 +91,41 @@ def remove_member(state: EpochState, membership: bytes) -> EpochState:
 
 
 def find_applicant(state: EpochState, application: bytes) -> EpochLink | None:
-    """Return the council that asks for a seat, as of its last epoch (a numbered, signed state) that was copied into
-    this council's log, or None if there is no application.
+    """Return the latest epoch in this log of the council that applies for a seat, or None without an application.
 
     A council that had a seat before continues from its last known epoch. Otherwise an old application could bring back
     delegates whom it has recalled and tellers whom it has replaced.
     """
     pool = state.carried.get(application, CarriedEpochPool())
-    begin = pool.begin()
-    if begin is None:
+    start = pool.begin()
+    if start is None:
         return None
-    begin = state.gone.get(begin.council, begin)
-    return [(begin, b""), *pool.onwards(begin, state.believed.get(application))][-1][0]
+    start = state.gone.get(start.council, start)
+    return [(start, b""), *pool.onwards(start, state.believed.get(application))][-1][0]
 
 
 def _build_seat_member(
-    state: EpochState, application: bytes, link: EpochLink, since: int, before: Member | None
+    state: EpochState, application: bytes, link: EpochLink, since: int, previous: Member | None
 ) -> Member:
     """Return the entry in the list of members for another council's seat.
 
     application: the id of the application by which it got the seat.
     link: that council's latest epoch (a numbered, signed state).
     since: this council's epoch that admitted it.
-    before: the seat's entry until now, if it had one.
+    previous: the seat's entry until now, if it had one.
     """
-    suspended = before is not None and before.seat is not None and before.seat.suspended
+    suspended = previous is not None and previous.seat is not None and previous.seat.suspended
     nodes = {node: NodeListing(node, ()) for _, node in link.tellers}
     mandate = link.mandates.get(state.council)
     devices, until = frozenset[bytes](), None
     if mandate is not None:
         until, device = mandate.until, mandate.delegates[0][1]
-        known = before is not None and device in before.devices
+        is_current = previous is not None and device in previous.devices
         # A key that ever represented someone here can represent no one else, and cannot return.
-        if known or (device not in state.devices_ever and device not in state.serving()):
+        if is_current or (device not in state.devices_ever and device not in state.serving()):
             devices = frozenset({device})
-    shown = SeatStatus(link.number, link.digest, link.people, suspended, until)
-    return Member(Membership(application), link.council, since, devices, nodes, suspended, shown)
+    status = SeatStatus(link.number, link.digest, link.people, suspended, until)
+    return Member(Membership(application), link.council, since, devices, nodes, suspended, status)
 
 
 def _apply_seat(state: EpochState, number: int, effect: SeatChild) -> Step:
@@ -151,8 +148,8 @@ def _apply_seat(state: EpochState, number: int, effect: SeatChild) -> Step:
         carried={**state.carried, application: state.carried[application].ahead(link)},
         gone={child: last for child, last in state.gone.items() if child != link.council},
     )
-    named = {"kind": "seat", "seat": application, "child": link.council, "number": link.number}
-    return state, {**named, "epoch": link.digest}
+    record = {"kind": "seat", "seat": application, "child": link.council, "number": link.number}
+    return state, {**record, "epoch": link.digest}
 
 
 def _apply_suspend(state: EpochState, number: int, effect: Suspend) -> Step:
@@ -164,8 +161,8 @@ def _apply_suspend(state: EpochState, number: int, effect: Suspend) -> Step:
     if member.seat.suspended is effect.suspended:
         raise LapsedEffect("the seat is suspended already" if effect.suspended else "the seat is not suspended")
     changed = replace(member, absent=effect.suspended, seat=replace(member.seat, suspended=effect.suspended))
-    named = {"kind": "suspend", "seat": effect.seat, "suspended": effect.suspended}
-    return replace(state, members={**state.members, member.membership: changed}), named
+    record = {"kind": "suspend", "seat": effect.seat, "suspended": effect.suspended}
+    return replace(state, members={**state.members, member.membership: changed}), record
 
 
 def _apply_believe(state: EpochState, number: int, effect: Believe) -> Step:
@@ -173,8 +170,8 @@ def _apply_believe(state: EpochState, number: int, effect: Believe) -> Step:
         raise LapsedEffect("no such council sits here")
     if not state.carried.get(effect.seat, CarriedEpochPool()).replaces(effect.epoch):
         raise LapsedEffect("that council's members replaced no tellers by this epoch")
-    named = {"kind": "believe", "seat": effect.seat, "epoch": effect.epoch}
-    return replace(state, believed={**state.believed, effect.seat: effect.epoch}), named
+    record = {"kind": "believe", "seat": effect.seat, "epoch": effect.epoch}
+    return replace(state, believed={**state.believed, effect.seat: effect.epoch}), record
 
 
 def _apply_join(state: EpochState, number: int, effect: Join) -> Step:
@@ -191,7 +188,7 @@ def _apply_part(state: EpochState, number: int, effect: Part) -> Step:
     if effect.parent not in state.parents:
         raise LapsedEffect("the council does not belong to that one")
     mandates = {parent: mandate for parent, mandate in state.mandates.items() if parent != effect.parent}
-    matters = frozenset(place for place in state.matters if place[0] != effect.parent)
+    matters = frozenset(key for key in state.matters if key[0] != effect.parent)
     state = replace(state, parents=state.parents - {effect.parent}, mandates=mandates, matters=matters)
     return state, {"kind": "part", "parent": effect.parent}
 

@@ -10,7 +10,7 @@ __all__ = ["TermHistory"]
 class TermHistory:
     """The number of terms that a council's delegates have served in a row.
 
-    before: person -> how many terms in a row she had served when the present one began.
+    before: person -> how many terms in a row they had served when the present one began.
     spoke: the people who have represented the council in the present term. A mandate (the right to represent the
         council for some time) counts as a term, however short. A substitute who never took over has not served.
     """

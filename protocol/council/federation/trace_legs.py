@@ -31,8 +31,7 @@ that its record describes.
 
 
 def build_first_leg(council: Council, load: LoadEnvelope, ballot: Ballot) -> TraceLeg | Refusal:
-    """Return the first part of a trace (the proof of how a decision follows from votes), which proves a ballot's
-    result.
+    """Return the first part of a trace (the proof of how a decision follows from votes): a ballot's result.
 
     Returns a refusal if the tellers have not signed a result yet.
 
@@ -55,9 +54,9 @@ def build_next_leg(
     above: the verified decision of the parent council.
     heard: the votes, or signatures under a motion, that counted in the parent, as far as this node has them.
     """
-    told = None if above.decided is None else _find_instruction(council, above)
-    if told is not None:
-        (number, effect), last = told
+    instruction = None if above.decided is None else _find_instruction(council, above)
+    if instruction is not None:
+        (number, effect), last = instruction
         return _build_effect_leg(council, load, effect, {last}, set(range(number, last)), None)
     for envelope in heard:
         author = envelope.operation.author
@@ -79,20 +78,19 @@ def _find_instruction(council: Council, parent_step: TraceStep) -> tuple[Found, 
         if number < len(links) and id == digest(encode([seat, links[number].digest])):
             assert parent_step.decided is not None
             ballot = parent_step.decided.ballot
-            found = [
+            instructions = [
                 (epoch, effect)
                 for epoch, effect in _list_effects(council, "instruct", parent_step.line.council)
                 if epoch <= number and effect["ballot"] == ballot
             ]
-            return found[0], number
+            return instructions[0], number
     return None
 
 
 def _list_effects(council: Council, kind: str, parent: bytes) -> list[Found]:
-    """Return the council's past decisions of one kind about a parent council, as `(epoch number, entry in its record)`,
-    the latest first.
+    """Return the council's decisions of one kind about a parent, as `(epoch number, effect)`, the latest first.
 
-    kind: such as `mandate`.
+    kind: the kind of the effects, such as `mandate`.
     parent: the id of the parent council.
     """
     return [
@@ -126,7 +124,12 @@ def _build_effect_leg(
         if effect.get("record") in [digest(proof.record) for proof in ballot.certified.values()]
     ]
     return _build_leg(
-        council, load, signed_epochs, unsigned_epochs, ballot=ballots[0] if ballots else None, spoken=delegate_vote
+        council,
+        load,
+        signed_epochs,
+        unsigned_epochs,
+        ballot=ballots[0] if ballots else None,
+        delegate_vote=delegate_vote,
     )
 
 
@@ -137,7 +140,7 @@ def _build_leg(
     unsigned_epochs: set[int],
     *,
     ballot: Ballot | None,
-    spoken: Envelope | None = None,
+    delegate_vote: Envelope | None = None,
 ) -> TraceLeg:
     """Return one council's part of a trace, a file that proves how a decision follows from votes.
 
@@ -145,7 +148,7 @@ def _build_leg(
     signed_epochs, unsigned_epochs: the numbers of the council's signed states to include with and without their
         signatures. Epochs that changed the tellers are always included.
     ballot: the ballot by which the council decided, or None for a motion.
-    spoken: the vote of the council's delegate, if that counted in the parent council.
+    delegate_vote: the vote of the council's delegate, if that counted in the parent council.
     """
     links = council.branch.links
     last = max([*signed_epochs, 0 if ballot is None else ballot.epoch])
@@ -165,7 +168,7 @@ def _build_leg(
     return TraceLeg(
         load(council.id).bare().encode(),
         epochs,
-        None if spoken is None else spoken.bare().encode(),
+        None if delegate_vote is None else delegate_vote.bare().encode(),
         None if ballot is None else _build_traced_ballot(ballot, load),
     )
 

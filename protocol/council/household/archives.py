@@ -70,16 +70,17 @@ class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
     def judge(
         self, body: ArchiveBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None
     ) -> Refusal | None:
-        """Return why an operation about an archive would have no effect, or None if it is valid. For example, only the
-        member who opened an archive can add to it.
+        """Return why an operation about an archive would have no effect, or None if it is valid.
+
+        For example, only the member who opened an archive can add to it.
 
         deps: the ids of the operations on which it directly builds.
         owner: the member who opened the archive to which it adds something.
         """
         if isinstance(body, OpenArchive):
             return None
-        found = self.said.get(body.on) if body.on in deps else None
-        if found is None or not isinstance(found.body, OpenArchive):
+        opening = self.said.get(body.on) if body.on in deps else None
+        if opening is None or not isinstance(opening.body, OpenArchive):
             return Refusal("archive", "what it adds to is no archive among its deps.")
         if author != owner:
             return Refusal("archive-whose", "only the member who opened an archive can add to it.")
@@ -103,9 +104,9 @@ class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
         first, *added = words
         assert isinstance(first.body, OpenArchive)
         pages = {
-            (entry, page): StoredPage(said.id, text, day)
-            for said in added
-            if isinstance(said.body, AddToArchive)
-            for text, (entry, page, day) in zip(said.body.texts, said.body.pages, strict=True)
+            (entry, page): StoredPage(operation.id, text, day)
+            for operation in added
+            if isinstance(operation.body, AddToArchive)
+            for text, (entry, page, day) in zip(operation.body.texts, operation.body.pages, strict=True)
         }
         return Archive(first.id, first.author, first.time, first.body, pages)

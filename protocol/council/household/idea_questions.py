@@ -55,12 +55,12 @@ class IdeaQuestion:
     """A question for which members suggest ideas, with the ideas so far and the members' opinions of them.
 
     asked: the fields of the operation that asked it.
-    ended: when its author ended it, ms, or None if she has not.
-    back: whether she withdrew it.
+    ended: when its author ended it, ms, or None if it was not ended.
+    back: whether its author withdrew it.
     ideas: all ideas by id, in the order of the log.
-    marks: member -> idea id -> whether she could accept the idea. The question's own id, in place of an idea's, stands
-        for leaving everything as it is.
-    times: member -> idea id -> when she gave that answer, ms.
+    marks: member -> idea id -> whether they could accept the idea. The question's own id, in place of an idea's,
+        stands for leaving everything as it is.
+    times: member -> idea id -> when they gave that answer, ms.
     """
 
     id: bytes
@@ -81,18 +81,18 @@ class IdeaQuestion:
     def find_successors(self, erased: Container[bytes]) -> dict[bytes, list[bytes]]:
         """Return the ideas that were replaced: the id of each -> the ids of the ideas that replace it.
 
-        A member can name earlier ideas as the sources of a new one, which then replaces those that she wrote herself.
+        A member can name earlier ideas as the sources of a new one, which then replaces those by the same member.
         An erased idea replaces nothing, unless it has been replaced in turn.
 
         erased: the ideas whose titles are erased.
         """
-        found = dict[bytes, list[bytes]]()
-        for idea in reversed(self.ideas.values()):  # an idea comes after its sources in the log
-            if idea.id in found or idea.id not in erased:
+        successors = dict[bytes, list[bytes]]()
+        for idea in reversed(self.ideas.values()):  # An idea comes after its sources in the log.
+            if idea.id in successors or idea.id not in erased:
                 for source in idea.body.sources or ():
                     if self.ideas[source].by == idea.by:
-                        found.setdefault(source, []).append(idea.id)
-        return found
+                        successors.setdefault(source, []).append(idea.id)
+        return successors
 
     def list_entered(self, erased: Container[bytes]) -> list[Idea]:
         """Return the ideas that members can choose from, in the order of the log.
@@ -101,30 +101,30 @@ class IdeaQuestion:
 
         erased: the ids of the ideas whose titles are erased.
         """
-        replaced, numbers, found = self.find_successors(erased), Counter[Membership](), list[Idea]()
+        replaced, counts, entered = self.find_successors(erased), Counter[Membership](), list[Idea]()
         for idea in self.ideas.values():
             if idea.id not in erased and idea.id not in replaced:
-                numbers[idea.by] += 1
-                if numbers[idea.by] <= MAX_OWN_IDEAS:
-                    found.append(idea)
-        return found
+                counts[idea.by] += 1
+                if counts[idea.by] <= MAX_OWN_IDEAS:
+                    entered.append(idea)
+        return entered
 
     def collect_marks(
         self, ideas: Iterable[Idea], people: Collection[Membership]
     ) -> dict[bytes, dict[Membership, AnswerChoice]]:
-        """Return whether these people could accept these ideas: the id of an idea -> member -> her answer. The
-        question's own id, in place of an idea's, stands for leaving everything as it is.
+        """Return whether these people could accept these ideas: idea id -> member -> answer.
 
-        Until the author of an idea answers, she counts as saying `yes` to it.
+        The question's own id, in place of an idea's, stands for leaving everything as it is. The author of an idea
+        counts as saying `yes` to it until they answer.
         """
-        found: dict[bytes, dict[Membership, AnswerChoice]] = {
+        answers: dict[bytes, dict[Membership, AnswerChoice]] = {
             idea.id: {idea.by: "yes"} if idea.by in people else {} for idea in ideas
         }
-        found[self.id] = {}
-        for who, marks in self.marks.items():
-            for idea_id in marks.keys() & found.keys() if who in people else ():
-                found[idea_id][who] = marks[idea_id]
-        return found
+        answers[self.id] = {}
+        for member, marks in self.marks.items():
+            for idea_id in marks.keys() & answers.keys() if member in people else ():
+                answers[idea_id][member] = marks[idea_id]
+        return answers
 
 
 class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
@@ -136,10 +136,10 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
     def judge(
         self, body: TopicBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return why an operation about an idea question would have no effect, or None if it is valid. For example,
-        only the member who asked a question can end it.
+        """Return why an operation about an idea question would have no effect, or None if it is valid.
 
-        Nothing is ever too late, so that a phone that was offline can still send what its owner entered.
+        For example, only the member who asked a question can end it. The deadline is not checked, so that a phone that
+        was offline can still send what its owner entered.
 
         deps: the ids of the operations on which it directly builds.
         owner: ignored, since only shift lists need it (`Rota.judge`).
@@ -155,11 +155,11 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
                 )
             case TopicHide():
                 return self._judge_hide(body, deps)
-        asked = self.said.get(body.ask) if body.ask in deps else None
-        if asked is None or not isinstance(asked.body, TopicAsk):
+        question = self.said.get(body.ask) if body.ask in deps else None
+        if question is None or not isinstance(question.body, TopicAsk):
             return Refusal("ideas", "it does not refer to a question among its deps.")
         match body:
-            case TopicEnd() if asked.author != author:
+            case TopicEnd() if question.author != author:
                 return Refusal("ideas-by", "only the person who asked a question can end it.")
             case TopicIdea(sources=list(sources)) if not self._are_ideas(sources, body.ask, deps):
                 return Refusal(
@@ -175,15 +175,17 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
             return Refusal("ideas-hide", "it does not refer to an idea among its deps.")
         return Refusal("hide-reason", "give a reason for hiding this.") if body.hidden and body.reason is None else None
 
-    def _are_ideas(self, ids: list[bytes], ask: bytes, deps: tuple[bytes, ...], allowed: Container[bytes] = ()) -> bool:
+    def _are_ideas(
+        self, ids: list[bytes], question: bytes, deps: tuple[bytes, ...], allowed: Container[bytes] = ()
+    ) -> bool:
         """Return whether `ids` are sorted, unique, and all ids of ideas that were suggested for one question.
 
-        ask: the id of the question.
+        question: the id of the question.
         deps: the ids of the operations on which the checked operation directly builds. Each idea must be among them.
         allowed: other ids that are accepted too.
         """
         return ids == sorted(set(ids)) and all(
-            id in allowed or (id in deps and id in self.said and _is_idea_for(self.said[id], ask)) for id in ids
+            id in allowed or (id in deps and id in self.said and _is_idea_for(self.said[id], question)) for id in ids
         )
 
     def all(self) -> list[IdeaQuestion]:
@@ -195,14 +197,16 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
 
     def question(self, id: bytes) -> IdeaQuestion | None:
         """Return the question with this id, with the ideas that members suggested for it and their ratings, or None."""
-        said = self.said.get(id)
-        return None if said is None or not isinstance(said.body, TopicAsk) else self._get_result(id)
+        operation = self.said.get(id)
+        return None if operation is None or not isinstance(operation.body, TopicAsk) else self._get_result(id)
 
     def idea(self, id: bytes) -> Idea | None:
         """Return the idea (a member's suggested answer to an open question) with this id, or None if there is none."""
-        said = self.said.get(id)
+        operation = self.said.get(id)
         return (
-            None if said is None or not isinstance(said.body, TopicIdea) else self._get_result(said.body.ask).ideas[id]
+            None
+            if operation is None or not isinstance(operation.body, TopicIdea)
+            else self._get_result(operation.body.ask).ideas[id]
         )
 
     def folding(
@@ -228,21 +232,21 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
     def _build_result(self, words: list[TopicOperation]) -> IdeaQuestion:
         first, *others = words
         assert isinstance(first.body, TopicAsk)
-        ends = [said.body for said in others if isinstance(said.body, TopicEnd)]
-        ended = next((said.time for said in others if isinstance(said.body, TopicEnd)), None)
-        one = IdeaQuestion(first.id, first.author, first.time, first.body, ended, any(end.back for end in ends))
-        for said in others:
-            match said.body:
+        ends = [operation.body for operation in others if isinstance(operation.body, TopicEnd)]
+        ended = next((operation.time for operation in others if isinstance(operation.body, TopicEnd)), None)
+        question = IdeaQuestion(first.id, first.author, first.time, first.body, ended, any(end.back for end in ends))
+        for operation in others:
+            match operation.body:
                 case TopicIdea():
-                    one.ideas[said.id] = Idea(said.id, said.author, said.time, said.body)
+                    question.ideas[operation.id] = Idea(operation.id, operation.author, operation.time, operation.body)
                 case TopicMark(marks=marks):
-                    one.marks.setdefault(said.author, {}).update(marks)
-                    one.times.setdefault(said.author, {}).update((idea, said.time) for idea, _ in marks)
+                    question.marks.setdefault(operation.author, {}).update(marks)
+                    question.times.setdefault(operation.author, {}).update((idea, operation.time) for idea, _ in marks)
                 case TopicHide(on=idea):
-                    one.ideas[idea].hides.pop(said.author, None)
-                    one.ideas[idea].hides[said.author] = said
-        return one
+                    question.ideas[idea].hides.pop(operation.author, None)
+                    question.ideas[idea].hides[operation.author] = operation
+        return question
 
 
-def _is_idea_for(said: TopicOperation, ask: bytes) -> bool:
-    return isinstance(said.body, TopicIdea) and said.body.ask == ask
+def _is_idea_for(operation: TopicOperation, question: bytes) -> bool:
+    return isinstance(operation.body, TopicIdea) and operation.body.ask == question

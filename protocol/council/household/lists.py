@@ -32,7 +32,7 @@ class ListItem:
     by, time: the member who added it, and when (ms).
     added: the fields of the operation that added it.
     who: the member who has bought, borrowed or taken on the item, if any.
-    since: when she did so, ms.
+    since: when that member did so, in ms.
     is_gone: whether it was removed from the list.
     """
 
@@ -63,8 +63,8 @@ class Lists(Threads[ListBody, ListOperation, ListItem]):
         """
         if isinstance(body, ListAdd):
             return None
-        found = self.said.get(body.item) if body.item in deps else None
-        if found is None or not isinstance(found.body, ListAdd):
+        item = self.said.get(body.item) if body.item in deps else None
+        if item is None or not isinstance(item.body, ListAdd):
             return Refusal("list-item", "what it marks is no item of a list among its deps.")
         return None
 
@@ -78,13 +78,13 @@ class Lists(Threads[ListBody, ListOperation, ListItem]):
     def _build_result(self, words: list[ListOperation]) -> ListItem:
         first, *marks = words
         assert isinstance(first.body, ListAdd)
-        one = ListItem(first.id, first.author, first.time, first.body)
-        for said in marks:
-            match said.body:
-                case ListMark(state="taken") if one.who is None:
-                    one = replace(one, who=said.author, since=said.time)
+        item = ListItem(first.id, first.author, first.time, first.body)
+        for mark in marks:
+            match mark.body:
+                case ListMark(state="taken") if item.who is None:
+                    item = replace(item, who=mark.author, since=mark.time)
                 case ListMark(state="free"):
-                    one = replace(one, who=None, since=None, is_gone=False)
+                    item = replace(item, who=None, since=None, is_gone=False)
                 case ListMark(state="gone"):
-                    one = replace(one, is_gone=True)
-        return one
+                    item = replace(item, is_gone=True)
+        return item

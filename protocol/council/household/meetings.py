@@ -17,7 +17,7 @@ __all__ = ["Meeting", "MeetingBody", "MeetingOperation", "Meetings", "compute_mi
 
 MeetingBody = Call | Reply | Point | Note | Hold | Attest
 
-_MAX_DURATION: Final = 86_400_000
+_MAX_DURATION_MS: Final = 86_400_000
 """The longest time from the beginning of a meeting to its end, ms.
 
 Its beginning can also differ by this much from a time for which it was called.
@@ -52,7 +52,7 @@ class Meeting:
     held: the `meet.hold` that states the end; if several do, the one that most people confirmed.
     others: the remaining `meet.hold` operations that state an end.
     attests: the last confirmation of the minutes (`meet.attest`) by each member who was there.
-    replies: each member's last answer (`meet.say`) to whether she can attend at the time `at`.
+    replies: each member's last answer (`meet.say`) to whether they can attend at the time `at`.
     """
 
     id: bytes
@@ -72,10 +72,11 @@ class Meeting:
 
 
 def compute_minutes_digest(notes: Iterable[MeetingOperation]) -> Digest:
-    """Return the digest of the sentences in a meeting's minutes, in their order. With it, `meet.attest` names the
-    sentences that its author saw.
+    """Return the digest of the sentences in a meeting's minutes, in their order.
+
+    With it, `meet.attest` names the sentences that its author saw.
     """
-    return digest(b"".join(one.id for one in notes))
+    return digest(b"".join(note.id for note in notes))
 
 
 class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
@@ -99,18 +100,18 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
         deps: the ids of the operations on which it directly builds.
         owner: ignored, since only shift lists need it (`Rota.judge`).
         """
-        named = [getattr(body, name, None) for name in ("on", "about", "replaces", "held")]
-        if any(one is not None and one not in deps for one in named):
+        references = [getattr(body, name, None) for name in ("on", "about", "replaces", "held")]
+        if any(id is not None and id not in deps for id in references):
             return Refusal("meeting-deps", "the operation that it refers to is not among its deps.")
         if isinstance(body, Point):
             return None
         if isinstance(body, Call) and body.on is None:
             return None if body.at is not None else Refusal("meeting-time", "a meeting needs a time.")
-        called = self.said.get(body.on or b"")
-        if called is None or not isinstance(called.body, Call) or called.body.on is not None:
+        call = self.said.get(body.on or b"")
+        if call is None or not isinstance(call.body, Call) or call.body.on is not None:
             return Refusal("meeting", "there is no such meeting.")
         match body:
-            case Call() if called.author != author and called.author in self._roll(deps):
+            case Call() if call.author != author and call.author in self._roll(deps):
                 return Refusal(
                     "meeting-whose",
                     "only the person who called a meeting can move or cancel it. Others can call another one.",
@@ -126,15 +127,15 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
         return None
 
     def _judge_hold(self, body: Hold, deps: tuple[bytes, ...]) -> Refusal | None:
-        if body.ended is not None and not body.begun <= body.ended <= body.begun + _MAX_DURATION:
+        if body.ended is not None and not body.begun <= body.ended <= body.begun + _MAX_DURATION_MS:
             return Refusal("meeting-end", "a meeting has to end after it begins, and within a day.")
         if body.people is not None and sum(body.people) > len(self._roll(deps)):
             return Refusal("meeting-people", "there are not that many members.")
         return None
 
-    def _has_operation(self, sort: type[Note | Hold], id: bytes, on: bytes | None) -> bool:
+    def _has_operation(self, body_type: type[Note | Hold], id: bytes, on: bytes | None) -> bool:
         operation = self.said.get(id)
-        return operation is not None and isinstance(operation.body, sort) and operation.body.on == on
+        return operation is not None and isinstance(operation.body, body_type) and operation.body.on == on
 
     def all(self) -> list[Meeting]:
         """Return all meetings, the earliest first, including cancelled ones. Do not change the result."""
@@ -166,31 +167,31 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
     def _build_result(self, words: list[MeetingOperation]) -> Meeting:
         first = words[0]
         call, at, before, where = first, 0, 0, None
-        notes, holds, hours = list[MeetingOperation](), list[MeetingOperation](), list[int]()
-        last, replies = dict[Membership, MeetingOperation](), dict[tuple[Membership, int], MeetingOperation]()
+        notes, holds, start_times = list[MeetingOperation](), list[MeetingOperation](), list[int]()
+        attestations, replies = dict[Membership, MeetingOperation](), dict[tuple[Membership, int], MeetingOperation]()
         for operation in words:
             match operation.body:
                 case Call():
                     call, at, before = operation, at if operation.body.at is None else operation.body.at, at
-                    hours.append(at)
+                    start_times.append(at)
                     where = where if operation.body.title is None else (operation.id, operation.body.title)
-                case Reply(at=asked):
-                    replies[operation.author, asked] = operation
+                case Reply(at=reply_time):
+                    replies[operation.author, reply_time] = operation
                 case Note():
                     notes.append(operation)
                 case Hold():
                     holds.append(operation)
-                case _:  # an attestation, since topics belong to no meeting
-                    last.pop(operation.author, None)
-                    last[operation.author] = operation
-        gone = {operation.body.replaces for operation in notes if isinstance(operation.body, Note)}
+                case _:  # This can only be an attestation, since topics belong to no meeting.
+                    attestations.pop(operation.author, None)
+                    attestations[operation.author] = operation
+        replaced = {operation.body.replaces for operation in notes if isinstance(operation.body, Note)}
         holds = [
             operation
             for operation in holds
-            if min(abs(_get_start(operation) - hour) for hour in hours) <= _MAX_DURATION
+            if min(abs(_get_start(operation) - start) for start in start_times) <= _MAX_DURATION_MS
         ]
         ends = [operation for operation in holds if getattr(operation.body, "ended", None) is not None]
-        confirmed = [operation.body.held for operation in last.values() if isinstance(operation.body, Attest)]
+        confirmed = [operation.body.held for operation in attestations.values() if isinstance(operation.body, Attest)]
         held = max(ends, key=lambda operation: confirmed.count(operation.id), default=None)
         return Meeting(
             id=first.id,
@@ -201,12 +202,12 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
             before=before or at,
             off=getattr(call.body, "at", None) is None,
             where=where,
-            replies=tuple(operation for (_, asked), operation in replies.items() if asked == at),
-            notes=tuple(operation for operation in notes if operation.id not in gone),
+            replies=tuple(operation for (_, reply_time), operation in replies.items() if reply_time == at),
+            notes=tuple(operation for operation in notes if operation.id not in replaced),
             begun=tuple(operation for operation in holds if operation not in ends),
             held=held,
             others=tuple(operation for operation in ends if operation is not held),
-            attests=tuple(last.values()),
+            attests=tuple(attestations.values()),
         )
 
     def points(self) -> list[MeetingOperation]:
@@ -215,11 +216,11 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
 
     def noted(self) -> dict[bytes, set[bytes]]:
         """Map the id of each topic or proposal that minutes mention to the ids of the meetings that discussed it."""
-        found = dict[bytes, set[bytes]]()
+        meetings = dict[bytes, set[bytes]]()
         for operation in self.said.values():
             if isinstance(operation.body, Note) and operation.body.about is not None:
-                found.setdefault(operation.body.about, set()).add(operation.body.on)
-        return found
+                meetings.setdefault(operation.body.about, set()).add(operation.body.on)
+        return meetings
 
 
 def _get_start(operation: MeetingOperation) -> int:

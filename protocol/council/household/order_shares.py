@@ -1,10 +1,9 @@
-"""The shares of an order: who gets how much, and pays how much. Only whole packs are ordered, and all payments add up
-to the invoice.
+"""Split a group order: how many pieces each member gets, and what each pays.
 
-Each piece that fills the last pack goes to one of the members who would take more: the one whose extra pieces have cost
-least so far in this order. If even that fills no pack, there is one pack fewer, and those who have the most go without
-a piece first. The same applies if fewer pieces arrived than were ordered, but members who have left since go without
-first.
+Only whole packs are ordered, and the payments add up to the invoice. Each piece that fills the last pack goes to one of
+the members who would take more: the one whose extra pieces have cost least so far in this order. If even that does not
+fill the pack, one pack fewer is ordered, and the largest shares are reduced first. The same applies if fewer pieces
+arrived than were ordered, except that the shares of members who have left since are reduced before all others.
 """
 
 from collections.abc import Collection, Hashable, Mapping, Sequence
@@ -21,11 +20,11 @@ Who = TypeVar("Who", bound=Hashable)
 
 
 class OrderShares(NamedTuple):
-    """The pieces that each person gets in a group order, and her cost. Money is in the smallest unit of the currency.
+    """The pieces that each person gets in a group order, and the cost. Money is in the smallest unit of the currency.
 
     packs: the number of packs of each article.
     gets: person -> the number of pieces of each article.
-    pays: person -> what she pays for all of it.
+    pays: person -> their total cost.
     whole: the total of the invoice.
     """
 
@@ -38,15 +37,15 @@ class OrderShares(NamedTuple):
 def split_amount(amount: int, weights: Mapping[Who, int]) -> dict[Who, int]:
     """Split an amount by weights, exactly to the last coin.
 
-    The odd coins go to those whose parts were rounded down the most. Equals keep their order.
+    The remainder goes to those whose parts were rounded down the most. Ties are broken by the order of `weights`.
     """
-    whole = sum(weights.values())
-    if not whole:
+    total = sum(weights.values())
+    if not total:
         return dict.fromkeys(weights, 0)
-    found = {who: divmod(amount * weight, whole) for who, weight in weights.items()}
-    odd = amount - sum(part for part, _ in found.values())
-    first = set(sorted(found, key=lambda who: -found[who][1])[:odd])
-    return {who: part + (who in first) for who, (part, _) in found.items()}
+    shares = {key: divmod(amount * weight, total) for key, weight in weights.items()}
+    remainder = amount - sum(part for part, _ in shares.values())
+    rounded_up = set(sorted(shares, key=lambda key: -shares[key][1])[:remainder])
+    return {key: part + (key in rounded_up) for key, (part, _) in shares.items()}
 
 
 def compute_order_shares(
@@ -58,32 +57,32 @@ def compute_order_shares(
 ) -> OrderShares:
     """Return who gets what and pays what. Every node computes the same.
 
-    wishes: person -> the position of an article -> (how many pieces she wants, how many she would take at most).
+    wishes: person -> the position of an article -> (the wanted number of pieces, the maximum that they would take).
     besides: the costs on the invoice in addition to the articles.
     came: the position of an article -> (how many pieces arrived, what they cost together). Articles that it leaves out
         arrived as ordered.
-    gone: people who have left, who go without first if fewer pieces arrived.
+    gone: people who have left, whose shares are reduced first if fewer pieces arrived.
     """
     people = sorted(wishes)
-    gets = {who: [0] * len(articles) for who in people}
-    more = dict.fromkeys(people, Fraction(0))
-    """The value of what each person takes beyond what she wants."""
+    gets = {person: [0] * len(articles) for person in people}
+    extra_costs = dict.fromkeys(people, Fraction(0))
+    """The value of what each person takes beyond what they want."""
     packs = [0] * len(articles)
     cost = dict.fromkeys(people, 0)
-    for place in sorted(range(len(articles)), key=lambda one: (-Fraction(articles[one][2], articles[one][3]), one)):
-        *_, price, pack, least = articles[place]
-        row = {who: wishes[who][place] for who in people if place in wishes[who]}
-        given = _fill_packs(row, pack, least, Fraction(price, pack), more)
-        packs[place] = sum(given.values()) // pack
-        pieces, costs = came.get(place, (sum(given.values()), packs[place] * price))
-        _reduce_shares(given, sum(given.values()) - pieces, gone)
-        for who, number in given.items():
-            gets[who][place] = number
-        for who, part in split_amount(costs, given).items():
-            cost[who] += part
-    weights = cost if any(cost.values()) else {who: sum(counts) for who, counts in gets.items()}
-    for who, part in split_amount(besides, weights).items():
-        cost[who] += part
+    for index in sorted(range(len(articles)), key=lambda i: (-Fraction(articles[i][2], articles[i][3]), i)):
+        *_, price, pack_size, minimum = articles[index]
+        row = {person: wishes[person][index] for person in people if index in wishes[person]}
+        allotted = _fill_packs(row, pack_size, minimum, Fraction(price, pack_size), extra_costs)
+        packs[index] = sum(allotted.values()) // pack_size
+        pieces, costs = came.get(index, (sum(allotted.values()), packs[index] * price))
+        _reduce_shares(allotted, sum(allotted.values()) - pieces, gone)
+        for person, number in allotted.items():
+            gets[person][index] = number
+        for person, part in split_amount(costs, allotted).items():
+            cost[person] += part
+    weights = cost if any(cost.values()) else {person: sum(counts) for person, counts in gets.items()}
+    for person, part in split_amount(besides, weights).items():
+        cost[person] += part
     return OrderShares(packs, gets, cost, sum(cost.values()))
 
 
@@ -96,40 +95,40 @@ def _fill_packs(
 ) -> dict[bytes, int]:
     """Return how many pieces of one article each person gets in a group order, so that only whole packs are ordered.
 
-    wishes: person -> (how many pieces she wants, how many she would take at most).
+    wishes: person -> (the wanted number of pieces, the maximum that they would take).
     minimum: the smallest number of pieces that the supplier sells.
     price: the price of one piece.
-    extra_costs: person -> the cost of the pieces that she takes beyond what she wants. It is updated in place.
+    extra_costs: person -> the cost of the pieces that they take beyond what they want. It is updated in place.
     """
-    gets = {who: wants for who, (wants, _) in wishes.items()}
-    wanted, would = sum(gets.values()), sum(most for _, most in wishes.values())
-    whole = -(-max(wanted, minimum if wanted else 0) // pack_size) * pack_size
-    if whole > would:
-        whole = wanted // pack_size * pack_size
-        whole = whole if whole >= minimum else 0
-    if not whole:
-        return dict.fromkeys(gets, 0)
-    would_take = [(extra_costs[who], who) for who in gets if gets[who] < wishes[who][1]]
+    shares = {person: wants for person, (wants, _) in wishes.items()}
+    wanted, acceptable = sum(shares.values()), sum(maximum for _, maximum in wishes.values())
+    total = -(-max(wanted, minimum if wanted else 0) // pack_size) * pack_size
+    if total > acceptable:
+        total = wanted // pack_size * pack_size
+        total = total if total >= minimum else 0
+    if not total:
+        return dict.fromkeys(shares, 0)
+    would_take = [(extra_costs[person], person) for person in shares if shares[person] < wishes[person][1]]
     heapify(would_take)
-    for _ in range(wanted, whole):
-        _, who = heappop(would_take)
-        gets[who] += 1
-        extra_costs[who] += price
-        if gets[who] < wishes[who][1]:
-            heappush(would_take, (extra_costs[who], who))
-    _reduce_shares(gets, wanted - whole)
-    return gets
+    for _ in range(wanted, total):
+        _, person = heappop(would_take)
+        shares[person] += 1
+        extra_costs[person] += price
+        if shares[person] < wishes[person][1]:
+            heappush(would_take, (extra_costs[person], person))
+    _reduce_shares(shares, wanted - total)
+    return shares
 
 
-def _reduce_shares(gets: dict[bytes, int], pieces: int, first: Collection[bytes] = ()) -> None:
+def _reduce_shares(shares: dict[bytes, int], pieces: int, first: Collection[bytes] = ()) -> None:
     """Reduce the members' shares of an article by `pieces` in total, one by one from the largest remaining share.
 
-    gets: person -> how many pieces she gets. It is updated in place.
+    shares: person -> their number of pieces. It is updated in place.
     first: people who lose all their pieces before anyone else loses one.
     """
-    most = [(who not in first or not number, -number, who) for who, number in gets.items()]
-    heapify(most)
+    heap = [(person not in first or not number, -number, person) for person, number in shares.items()]
+    heapify(heap)
     for _ in range(pieces):
-        late, number, who = heappop(most)
-        gets[who] -= 1
-        heappush(most, (late or number == -1, number + 1, who))
+        is_spared, number, person = heappop(heap)
+        shares[person] -= 1
+        heappush(heap, (is_spared or number == -1, number + 1, person))

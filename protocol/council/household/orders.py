@@ -34,10 +34,10 @@ class Order:
 
     terms: the fields of the operation that opened it, with the articles on offer.
     until: its deadline, ms.
-    wants: member -> the operation that says how much she orders.
+    wants: member -> the operation that says how much they order.
     sent: the operation that says that the order was placed with the supplier, or None.
     came: the operation that reports articles that did not arrive as ordered, or None.
-    late: member -> her last request, if it does not count because the order was already placed or had the maximum
+    late: member -> their last request, if it does not count because the order was already placed or had the maximum
         number of people.
     """
 
@@ -71,11 +71,12 @@ class Order:
 
     def _compute_shares(self, gone: frozenset[bytes]) -> OrderShares:
         wishes: dict[bytes, dict[int, tuple[int, int]]] = {
-            member: {place: (few, most) for place, few, most in _get_wants(said)} for member, said in self.wants.items()
+            member: {index: (wanted, maximum) for index, wanted, maximum in _get_wants(request)}
+            for member, request in self.wants.items()
         }
         came = self.came.body.came if self.came is not None and isinstance(self.came.body, Came) else ()
-        places = {place: (pieces, cost) for place, pieces, cost in came}
-        return compute_order_shares(self.terms.articles, wishes, self.besides, places, gone)
+        delivered = {index: (pieces, cost) for index, pieces, cost in came}
+        return compute_order_shares(self.terms.articles, wishes, self.besides, delivered, gone)
 
 
 class Orders(Threads[OrderBody, OrderOperation, Order]):
@@ -87,31 +88,34 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
     def judge(
         self, body: OrderBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return why an operation about a group order would have no effect, or None if it is valid. For example, only
-        the member who opened an order can place it.
+        """Return why an operation about a group order would have no effect, or None if it is valid.
+
+        For example, only the member who opened an order can place it.
 
         deps: the ids of the operations on which it directly builds.
         owner: ignored, since only shift lists need it (`Rota.judge`).
         """
         if isinstance(body, OpenOrder):
             return None
-        found = self.said.get(body.order) if body.order in deps else None
-        if found is None or not isinstance(found.body, OpenOrder):
+        opening = self.said.get(body.order) if body.order in deps else None
+        if opening is None or not isinstance(opening.body, OpenOrder):
             return Refusal("order", "it does not refer to an order among its deps.")
         if isinstance(body, Wants):
-            return _judge_wants(body, len(found.body.articles))
-        if found.author != author:
+            return _judge_wants(body, len(opening.body.articles))
+        if opening.author != author:
             return Refusal("order-by", "only the person who opened an order can place it, or keep it open for longer.")
         if isinstance(body, Send):
             return self._judge_sent(body, deps)
         if isinstance(body, Came):
-            return _judge_places([place for place, _, _ in body.came], len(found.body.articles))
+            return _judge_indexes([index for index, _, _ in body.came], len(opening.body.articles))
         return None
 
     def _judge_sent(self, body: Send, deps: tuple[bytes, ...]) -> Refusal | None:
-        words = [self.said.get(one) if one in deps else None for one in body.says]
-        told = [one for one in words if one and isinstance(one.body, Wants) and one.body.order == body.order]
-        if len(told) < len(words) or len({one.author for one in told}) < len(told):
+        listed = [self.said.get(id) if id in deps else None for id in body.says]
+        requests = [
+            entry for entry in listed if entry and isinstance(entry.body, Wants) and entry.body.order == body.order
+        ]
+        if len(requests) < len(listed) or len({request.author for request in requests}) < len(requests):
             return Refusal("order-says", "it has to list one entry of each person for this order, all among its deps.")
         return None
 
@@ -142,40 +146,46 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         """
         first, *others = words
         assert isinstance(first.body, OpenOrder)
-        until, says = first.body.until, dict[Membership, OrderOperation]()
+        until, requests = first.body.until, dict[Membership, OrderOperation]()
         sent: OrderOperation | None = None
         came: OrderOperation | None = None
-        for said in others:
-            if isinstance(said.body, Prolong):
-                until = max(until, said.body.until)
-            elif isinstance(said.body, Wants):
-                says[said.author] = said
-            elif isinstance(said.body, Send):
-                sent = sent or said
+        for operation in others:
+            if isinstance(operation.body, Prolong):
+                until = max(until, operation.body.until)
+            elif isinstance(operation.body, Wants):
+                requests[operation.author] = operation
+            elif isinstance(operation.body, Send):
+                sent = sent or operation
             else:
-                came = None if sent is None else said
+                came = None if sent is None else operation
         if sent is None:
-            joined = [member for member, said in says.items() if _get_wants(said)]
-            wants = {member: said for member, said in says.items() if member not in joined[MAX_ORDER_PEOPLE:]}
+            joined = [member for member, operation in requests.items() if _get_wants(operation)]
+            wants = {
+                member: operation for member, operation in requests.items() if member not in joined[MAX_ORDER_PEOPLE:]
+            }
         else:
             assert isinstance(sent.body, Send)
-            wants = {word.author: word for one in sent.body.says if (word := self.said.get(one)) is not None}
-        late = {member: said for member, said in says.items() if _get_wants(said) != _get_wants(wants.get(member))}
+            wants = {request.author: request for id in sent.body.says if (request := self.said.get(id)) is not None}
+        late = {
+            member: operation
+            for member, operation in requests.items()
+            if _get_wants(operation) != _get_wants(wants.get(member))
+        }
         return Order(first.id, first.author, first.time, first.body, until, wants, sent, came, late)
 
 
-def _get_wants(said: OrderOperation | None) -> list[tuple[int, int, int]]:
-    return said.body.wants if said is not None and isinstance(said.body, Wants) else []
+def _get_wants(request: OrderOperation | None) -> list[tuple[int, int, int]]:
+    return request.body.wants if request is not None and isinstance(request.body, Wants) else []
 
 
-def _judge_wants(body: Wants, articles: int) -> Refusal | None:
-    refusal = _judge_places([place for place, _, _ in body.wants], articles)
-    if refusal is None and any(most < wants for _, wants, most in body.wants):
+def _judge_wants(body: Wants, article_count: int) -> Refusal | None:
+    refusal = _judge_indexes([index for index, _, _ in body.wants], article_count)
+    if refusal is None and any(maximum < wants for _, wants, maximum in body.wants):
         return Refusal("order-most", "the largest amount has to be at least as much as you want.")
     return refusal
 
 
-def _judge_places(places: list[int], articles: int) -> Refusal | None:
-    if places != sorted(set(places)) or (places and places[-1] >= articles):
+def _judge_indexes(indexes: list[int], article_count: int) -> Refusal | None:
+    if indexes != sorted(set(indexes)) or (indexes and indexes[-1] >= article_count):
         return Refusal("order-articles", "it has to list articles of this order in ascending order, each once.")
     return None

@@ -57,7 +57,7 @@ class Postings(Subject[PostingBody]):
         deps: the ids of the operations on which it directly builds.
         author, owner: ignored.
         """
-        if set(_list_named(body.data().values())) <= set(deps):
+        if set(_list_referenced_ids(body.data().values())) <= set(deps):
             return None
         return Refusal("posting", "it names an operation that is not among its deps.")
 
@@ -79,14 +79,14 @@ class Postings(Subject[PostingBody]):
 
         sort: the class of their bodies, which stands for the kind.
         """
-        found = (one for one in self._postings.values() if type(one.body) is sort)
-        return sorted(found, key=lambda one: (one.depth, one.id))
+        postings = (posting for posting in self._postings.values() if type(posting.body) is sort)
+        return sorted(postings, key=lambda posting: (posting.depth, posting.id))
 
 
-def _list_named(values: Iterable[Any]) -> Iterable[bytes]:
+def _list_referenced_ids(values: Iterable[Any]) -> Iterable[bytes]:
     """Yield the operation ids (`bytes`) among the values of an operation's fields, including those in nested lists."""
     for value in values:
         if isinstance(value, bytes):
             yield value
         elif isinstance(value, list):
-            yield from _list_named(value)
+            yield from _list_referenced_ids(value)

@@ -55,7 +55,7 @@ class QuickQuestion:
     def several(self) -> bool:
         """True if members respond to each offered answer separately, as in a poll to find a date.
 
-        Otherwise each member picks one answer, and a new response replaces her earlier one.
+        Otherwise each member picks one answer, and a new response replaces the earlier one.
         """
         return self.asked.several or self.asked.days
 
@@ -74,10 +74,10 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
     def judge(
         self, body: QuickBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return why an operation about a quick question would have no effect, such as two chosen answers where only
-        one is allowed, or None if it is valid.
+        """Return why an operation about a quick question would have no effect, or None if it is valid.
 
-        Nothing is ever too late, so that a phone that was offline can still send what its owner entered.
+        For example, it chooses two answers where only one is allowed. The deadline is not checked, so that a phone that
+        was offline can still send what its owner entered.
 
         deps: the ids of the operations on which it directly builds.
         owner: ignored, since only shift lists need it (`Rota.judge`).
@@ -88,20 +88,20 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
             if len(set(body.answers)) < len(body.answers) or (body.days and not body.answers):
                 return Refusal("quick-answers", "an answer is listed twice, or a question about days names none.")
             return None
-        found = self.said.get(body.ask) if body.ask in deps else None
-        if found is None or not isinstance(found.body, QuickAsk):
+        question = self.said.get(body.ask) if body.ask in deps else None
+        if question is None or not isinstance(question.body, QuickAsk):
             return Refusal("quick", "it does not refer to a question among its deps.")
         if isinstance(body, QuickEnd):
             return (
                 None
-                if found.author == author
+                if question.author == author
                 else Refusal("quick-by", "only the person who asked a question can end it.")
             )
-        places = [place for place, _ in body.says]
-        if places != sorted(set(places)) or places[-1] >= max(1, len(found.body.answers)):
+        indexes = [index for index, _ in body.says]
+        if indexes != sorted(set(indexes)) or indexes[-1] >= max(1, len(question.body.answers)):
             return Refusal("quick-says", "it has to list answers to this question in ascending order, each once.")
-        several = found.body.several or found.body.days
-        if not several and sum(says != "no" for _, says in body.says) > 1:
+        allows_several = question.body.several or question.body.days
+        if not allows_several and sum(choice != "no" for _, choice in body.says) > 1:
             return Refusal("quick-one", "this question takes only one answer.")
         return None
 
@@ -114,8 +114,8 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
 
     def question(self, id: bytes) -> QuickQuestion | None:
         """Return the quick question (informal poll) that the operation `id` asked, with its responses, or None."""
-        said = self.said.get(id)
-        return None if said is None or not isinstance(said.body, QuickAsk) else self._get_result(id)
+        operation = self.said.get(id)
+        return None if operation is None or not isinstance(operation.body, QuickAsk) else self._get_result(id)
 
     def _get_thread_id(self, said: QuickOperation) -> bytes:
         return said.id if isinstance(said.body, QuickAsk) else said.body.ask
@@ -123,17 +123,21 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
     def _build_result(self, words: list[QuickOperation]) -> QuickQuestion:
         first, *others = words
         assert isinstance(first.body, QuickAsk)
-        ends = [said for said in others if isinstance(said.body, QuickEnd)]
-        back = any(said.body.back for said in ends if isinstance(said.body, QuickEnd))
-        one = QuickQuestion(first.id, first.author, first.time, first.body, ends[0].time if ends else None, back)
-        for said in others:
-            if isinstance(said.body, QuickSay):
-                if not one.several:
-                    one.says.pop(said.author, None)
-                    one.times.pop(said.author, None)
-                one.says.setdefault(said.author, {}).update(said.body.says)
-                one.times.setdefault(said.author, {}).update((place, said.time) for place, _ in said.body.says)
-        return one
+        ends = [operation for operation in others if isinstance(operation.body, QuickEnd)]
+        is_withdrawn = any(operation.body.back for operation in ends if isinstance(operation.body, QuickEnd))
+        question = QuickQuestion(
+            first.id, first.author, first.time, first.body, ends[0].time if ends else None, is_withdrawn
+        )
+        for operation in others:
+            if isinstance(operation.body, QuickSay):
+                if not question.several:
+                    question.says.pop(operation.author, None)
+                    question.times.pop(operation.author, None)
+                question.says.setdefault(operation.author, {}).update(operation.body.says)
+                question.times.setdefault(operation.author, {}).update(
+                    (index, operation.time) for index, _ in operation.body.says
+                )
+        return question
 
 
 def _is_day(text: str) -> bool:

@@ -55,7 +55,7 @@ class Shift:
     offer: RotaOperation | None = None
     """The operation by which the member looks for someone else to do the shift, while no one has taken it."""
     taken: tuple[RotaOperation, RotaOperation] | None = None
-    """The last offer of this shift that someone took, and the operation by which she took it."""
+    """The last offer of this shift that someone took, and the operation by which they took it."""
     late: list[RotaOperation] = field(default_factory=list)
     """Operations of members who wanted to take the shift after someone else had taken it. These members are informed.
     """
@@ -65,23 +65,23 @@ class Shift:
 class RotaPreferences:
     """A member's availability and preferences for the rota, the plan of who does which task when.
 
-    quarters: how much work she takes on, from 0 (none) to 4 (a full share).
-    away: `(first day, last day)` of each of her absences.
-    can: task -> whether she can do it: `yes`, `rather not` or `no`. Tasks that she never mentioned are left out.
+    quarters: how much work the member takes on, from 0 (none) to 4 (a full share).
+    away: `(first day, last day)` of each absence.
+    can: task -> whether they can do it: `yes`, `rather not` or `no`. Tasks that they never mentioned are left out.
     """
 
     quarters: int = 4
     away: tuple[tuple[date, date], ...] = ()
     can: dict[str, str] = field(default_factory=dict)
     never: frozenset[int] = frozenset()
-    """The weekdays on which she never has a task."""
+    """The weekdays on which the member never has a task."""
 
     def is_away(self, day: date) -> bool:
         """Return whether `day` falls within one of the absences that the member has announced."""
         return any(first <= day <= last for first, last in self.away)
 
     def is_free(self, day: date) -> bool:
-        """Return whether the member can have a shift on `day`: she is not away, and has not ruled out that weekday."""
+        """Return whether the member can have a shift on `day`: they are not away, and allow that weekday."""
         return day.weekday() not in self.never and not self.is_away(day)
 
 
@@ -99,16 +99,14 @@ class Rota(Subject[RotaBody]):
         self.held: CachedValue[Any] = CachedValue()
         self.shown: CachedValue[Any] = CachedValue()
         """Cached results of `rota_lists`, which also depend on the adopted texts."""
-        self._order: list[RotaOperation] | None = None
-        self._moves: dict[
-            bytes, list[RotaOperation]
-        ] = {}  # list -> its offers and who took them, in the order of the log
+        self._ordered: list[RotaOperation] | None = None
+        # Maps a shift list to the operations that offer or take its shifts, in log order.
+        self._swaps: dict[bytes, list[RotaOperation]] = {}
 
     def judge(
         self, body: RotaBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None
     ) -> Refusal | None:
-        """Return why an operation about the rota would have no effect, such as a date that does not exist, or None if
-        it is valid.
+        """Return why an operation about the rota would have no effect, such as an invalid date, or None if it is valid.
 
         deps: the ids of the operations on which it directly builds.
         owner: only used for a shift list, which takes effect when a text is adopted: the author of that text's version.
@@ -122,13 +120,13 @@ class Rota(Subject[RotaBody]):
                 return Refusal("rota-day", "that date does not exist.")
             case ShiftList():
                 return self._judge_list(body, deps, author, owner)
-            case Swap(list=named, shift=shift):
-                found = self.said.get(named) if named in deps else None
-                if found is None or not isinstance(found.body, ShiftList) or shift >= len(found.body.shifts):
+            case Swap(list=target_id, shift=shift):
+                target = self.said.get(target_id) if target_id in deps else None
+                if target is None or not isinstance(target.body, ShiftList) or shift >= len(target.body.shifts):
                     return Refusal("rota-swap", "it does not offer a shift of a list among its deps.")
-            case Take(swap=named):
-                found = self.said.get(named) if named in deps else None
-                if found is None or not isinstance(found.body, Swap):
+            case Take(swap=target_id):
+                target = self.said.get(target_id) if target_id in deps else None
+                if target is None or not isinstance(target.body, Swap):
                     return Refusal("rota-take", "it does not accept an offer among its deps.")
         return None
 
@@ -139,11 +137,11 @@ class Rota(Subject[RotaBody]):
             return Refusal("rota-on", "a list has to belong to a text among its deps by the same author.")
         if not is_valid_date(body.day) or date.fromisoformat(body.day).toordinal() + body.days - 1 > _LAST_DAY:
             return Refusal("rota-day", "that date does not exist.")
-        tasks, people = {task for task, _ in body.tasks}, {who for who, _ in body.people}
+        tasks, people = {task for task, _ in body.tasks}, {person for person, _ in body.people}
         if len(tasks) < len(body.tasks) or len(people) < len(body.people):
             return Refusal("rota-twice", "someone, or a task, is listed twice.")
-        most = (body.days, len(tasks), len(people))
-        if any(place >= limit for shift in body.shifts for place, limit in zip(shift, most, strict=False)):
+        limits = (body.days, len(tasks), len(people))
+        if any(index >= limit for shift in body.shifts for index, limit in zip(shift, limits, strict=False)):
             return Refusal("rota-shift", "a shift refers to a day, a task or a person that is not in the list.")
         return None
 
@@ -162,26 +160,30 @@ class Rota(Subject[RotaBody]):
 
     def _note_change(self) -> None:
         self.changes += 1
-        self._order = None
+        self._ordered = None
 
     def _list_operations(self) -> list[RotaOperation]:
         """Return all operations about the rota, such as new tasks and swaps of shifts, in the order of the log.
 
-        After a change, this also rebuilds `_moves`, the index of swaps by shift list.
+        After a change, this also rebuilds `_swaps`, the index of swaps by shift list.
         """
-        if self._order is None:
-            self._order = sorted(self.said.values(), key=lambda said: (said.depth, said.id))
-            self._moves = {}
-            for said in self._order:
-                swap = self.said.get(said.body.swap) if isinstance(said.body, Take) else said
+        if self._ordered is None:
+            self._ordered = sorted(self.said.values(), key=lambda operation: (operation.depth, operation.id))
+            self._swaps = {}
+            for operation in self._ordered:
+                swap = self.said.get(operation.body.swap) if isinstance(operation.body, Take) else operation
                 if swap is not None and isinstance(swap.body, Swap):
-                    self._moves.setdefault(swap.body.list, []).append(said)
-        return self._order
+                    self._swaps.setdefault(swap.body.list, []).append(operation)
+        return self._ordered
 
     def tasks(self) -> dict[str, Task]:
         """Return the tasks by name, each as it was last defined, without those that were given up."""
-        found = {said.body.task: said.body for said in self._list_operations() if isinstance(said.body, Task)}
-        return {task: body for task, body in sorted(found.items()) if body.days}
+        latest = {
+            operation.body.task: operation.body
+            for operation in self._list_operations()
+            if isinstance(operation.body, Task)
+        }
+        return {task: body for task, body in sorted(latest.items()) if body.days}
 
     def was(self, task: str) -> dict[Membership, TaskType]:
         """Return each member's latest rating of a task: `heavy`, `plain`, `pleasant` or `leading`.
@@ -191,9 +193,9 @@ class Rota(Subject[RotaBody]):
         task: its name, such as `cooking`.
         """
         return {
-            said.author: said.body.was
-            for said in self._list_operations()
-            if isinstance(said.body, Say) and said.body.task == task and said.body.was is not None
+            operation.author: operation.body.was
+            for operation in self._list_operations()
+            if isinstance(operation.body, Say) and operation.body.task == task and operation.body.was is not None
         }
 
     def sort_of(self, task: str) -> TaskType:
@@ -202,71 +204,77 @@ class Rota(Subject[RotaBody]):
         A tie goes to the rating that comes first in this list. If no one has rated the task, it is `plain`. A `leading`
         task lets a member decide, teach or speak for the others.
         """
-        words = list(self.was(task).values())
-        return max(TASK_TYPES, key=lambda sort: (words.count(sort), -TASK_TYPES.index(sort))) if words else "plain"
+        ratings = list(self.was(task).values())
+        return max(TASK_TYPES, key=lambda kind: (ratings.count(kind), -TASK_TYPES.index(kind))) if ratings else "plain"
 
     def wishes(self) -> dict[Membership, RotaPreferences]:
-        """Return how much work each member takes on in the rota, when she is available, and which tasks she can do.
+        """Return how much work each member takes on in the rota, when they are available, and which tasks they can do.
 
         Members who have stated none of this are left out.
         """
-        found: dict[Membership, RotaPreferences] = {}
-        for said in self._list_operations():
-            if isinstance(said.body, Part):
-                mine = found.setdefault(said.author, RotaPreferences())
-                if said.body.quarters is not None:
-                    mine.quarters = said.body.quarters
-                if said.body.away is not None:
-                    mine.away = tuple((date.fromisoformat(a), date.fromisoformat(b)) for a, b in said.body.away)
-            elif isinstance(said.body, Week):
-                found.setdefault(said.author, RotaPreferences()).never = frozenset(said.body.never)
-            elif isinstance(said.body, Say) and said.body.can is not None:
-                found.setdefault(said.author, RotaPreferences()).can[said.body.task] = said.body.can
-        return found
+        preferences: dict[Membership, RotaPreferences] = {}
+        for operation in self._list_operations():
+            if isinstance(operation.body, Part):
+                own = preferences.setdefault(operation.author, RotaPreferences())
+                if operation.body.quarters is not None:
+                    own.quarters = operation.body.quarters
+                if operation.body.away is not None:
+                    own.away = tuple((date.fromisoformat(a), date.fromisoformat(b)) for a, b in operation.body.away)
+            elif isinstance(operation.body, Week):
+                preferences.setdefault(operation.author, RotaPreferences()).never = frozenset(operation.body.never)
+            elif isinstance(operation.body, Say) and operation.body.can is not None:
+                preferences.setdefault(operation.author, RotaPreferences()).can[operation.body.task] = (
+                    operation.body.can
+                )
+        return preferences
 
     def lists(self) -> list[tuple[RotaOperation, ShiftList]]:
         """Return every proposed plan of who does which task on which day (shift list), in the order of the log.
 
         Each is paired with the operation that contains it. Plans that the council has not adopted are included.
         """
-        return [(said, said.body) for said in self._list_operations() if isinstance(said.body, ShiftList)]
+        return [
+            (operation, operation.body)
+            for operation in self._list_operations()
+            if isinstance(operation.body, ShiftList)
+        ]
 
     def shifts(self, list_: bytes, roll: Container[Membership]) -> list[Shift]:
         """Return the shifts (one task on one day) of a proposed rota, each with the person who does it after all swaps.
 
         list_: the id of the operation with that rota's list of shifts.
-        roll: the present members. Only a member herself can offer her shift for others to take over, but anyone can
-            offer that of a person who is no longer a member.
+        roll: the present members. Members can only offer their own shifts for others to take over, but anyone can
+            offer the shift of a person who is no longer a member.
         """
         plan = self.said[list_].body
         assert isinstance(plan, ShiftList)
         first = date.fromisoformat(plan.day).toordinal()
-        found = [
+        shifts = [
             Shift(
                 list_,
                 number,
                 date.fromordinal(first + day),
                 *plan.tasks[task],
-                Membership(plan.people[who[0]][0]) if who else None,
+                Membership(plan.people[assignee[0]][0]) if assignee else None,
             )
-            for number, (day, task, *who) in enumerate(plan.shifts)
+            for number, (day, task, *assignee) in enumerate(plan.shifts)
         ]
         offered: dict[bytes, Shift] = {}
         self._list_operations()
-        for said in self._moves.get(list_, ()):
-            match said.body:
+        for operation in self._swaps.get(list_, ()):
+            match operation.body:
                 case Swap(shift=number):
-                    shift = found[number]
-                    if shift.who == said.author or shift.who not in roll:
-                        offered[said.id] = shift
-                        shift.offer = shift.offer or said
+                    shift = shifts[number]
+                    if shift.who == operation.author or shift.who not in roll:
+                        offered[operation.id] = shift
+                        shift.offer = shift.offer or operation
                 case Take(swap=swap) if swap in offered:
                     shift = offered[swap]
                     if shift.offer is not None:
-                        shift.taken = shift.offer, said
-                        shift.who, shift.offer = said.author, None
-                    elif shift.who != said.author:
-                        shift.late.append(said)
+                        shift.taken = shift.offer, operation
+                        shift.who, shift.offer = operation.author, None
+                    elif shift.who != operation.author:
+                        shift.late.append(operation)
                 case _:
                     pass
-        return found
+        return shifts

@@ -31,9 +31,7 @@ __all__ = [
 
 _PAST_PERIOD: Final = timedelta(days=182)
 _MAX_SURPLUS: Final = 3 * SHIFT_UNIT
-"""The most work that someone did too much or too little in the past and that one list evens out, so that no one has the
-work of months in a week.
-"""
+"""The largest past surplus or deficit of work that one list evens out, so no one gets months of work at once."""
 
 _MAX_SHARE: Final = 1600
 """The highest number with which a list can state a person's share of the work."""
@@ -49,7 +47,7 @@ class PromisedWork(NamedTuple):
 
     Shifts are then divided by these promises, and not by the members' usual shares or their past work.
 
-    parts: member -> how much she promised, relative to the others.
+    parts: member -> how much they promised, relative to the others.
     short: how much of the needed work no one has promised, in the same unit. Shifts for that much stay unassigned.
     long: task -> the minutes that it takes. Any other task takes `DEFAULT_TASK_MINUTES`.
     """
@@ -63,7 +61,7 @@ class PromisedWork(NamedTuple):
 class RotaDraft:
     """A computed plan of who does which task (such as cooking) on which day, which a member can propose to the council.
 
-    people: each with her share of the work.
+    people: `(member, share of the work)` for each person.
     shifts: `(day, task, person)`, as positions in the period and in the lists `tasks` and `people`. The person is None
         if no one can do it.
     """
@@ -84,8 +82,10 @@ class RotaDraft:
             "day": self.first.isoformat(),
             "days": self.days,
             "tasks": [list(task) for task in self.tasks],
-            "people": [list(one) for one in self.people],
-            "shifts": [[day, task] if who is None else [day, task, who] for day, task, who in self.shifts],
+            "people": [list(person) for person in self.people],
+            "shifts": [
+                [day, task] if assignee is None else [day, task, assignee] for day, task, assignee in self.shifts
+            ],
         }
 
 
@@ -113,14 +113,17 @@ def list_task_days(task: Task, first: date, days: int) -> Iterator[int]:
     """
     since = 1 if task.since is None else date.fromisoformat(task.since).toordinal()
     for day in range(days):
-        at = first.toordinal() + day  # day 1 was a Monday
-        if (at - 1) % 7 in task.days and at >= since and ((at - 1) // 7 - (since - 1) // 7) % task.weeks == 0:
+        ordinal = first.toordinal() + day  # The day with the ordinal 1 was a Monday.
+        if (
+            (ordinal - 1) % 7 in task.days
+            and ordinal >= since
+            and ((ordinal - 1) // 7 - (since - 1) // 7) % task.weeks == 0
+        ):
             yield day
 
 
 def draft_rota(council: Council, first: date, days: int, promised: PromisedWork | None = None) -> RotaDraft:
-    """Return a shift list for `days` days from `first` on, which divides the work among the members as fairly as
-    possible.
+    """Return a shift list for `days` days starting on `first`, which divides the work as fairly as possible.
 
     promised: the work that members promised for these days, if they were asked.
     """
@@ -139,26 +142,26 @@ def prepare_rota_draft(
     promised: the work that members promised for these days, if they were asked.
     """
     tasks = council.rota.tasks()
-    sorts = [(name, council.rota.sort_of(name)) for name in tasks]
+    task_types = [(name, council.rota.sort_of(name)) for name in tasks]
     people = _list_people(council, first, days, promised)
-    crew = _Crew(council, first, sorts, people, promised=promised)
+    crew = _Crew(council, first, task_types, people, promised=promised)
 
-    def work_out() -> RotaDraft:
+    def compute_draft() -> RotaDraft:
         slots = sorted(
             (day, number)
             for number, task in enumerate(tasks.values())
             for day in list_task_days(task, first, days)
             for _ in range(task.people)
         )
-        places, works = crew.works(slots)
-        given = divide_shifts(crew.doers, works).given if people else [{} for _ in works]
+        open_shifts, groups = crew.works(slots)
+        counts = divide_shifts(crew.doers, groups).given if people else [{} for _ in groups]
         shifts = [
-            (place.day, place.task, None if who == len(people) else who)
-            for place, who in zip(places, assign_shifts(places, given, days), strict=True)
+            (shift.day, shift.task, None if person == len(people) else person)
+            for shift, person in zip(open_shifts, assign_shifts(open_shifts, counts, days), strict=True)
         ]
-        return RotaDraft(first, days, sorts, people, shifts)
+        return RotaDraft(first, days, task_types, people, shifts)
 
-    return work_out
+    return compute_draft
 
 
 def find_shift_list_issues(
@@ -170,34 +173,34 @@ def find_shift_list_issues(
     promised: the work that members promised for the days of the list, if they were asked.
     """
     first, _ = get_shift_list_period(body)
-    people = [(Membership(who), part) for who, part in body.people]
+    people = [(Membership(member), part) for member, part in body.people]
     crew = _Crew(council, first, body.tasks, people, said.id, promised)
-    places, works = crew.works([(day, task) for day, task, *_ in body.shifts])
-    given = [defaultdict[int, int](int) for _ in works]
+    open_shifts, groups = crew.works([(day, task) for day, task, *_ in body.shifts])
+    counts = [defaultdict[int, int](int) for _ in groups]
     cannot, away, twice, seen = list[int](), list[int](), list[int](), set[tuple[int, ...]]()
-    for number, ((day, _, work), (_, task, *who)) in enumerate(zip(places, body.shifts, strict=True)):
-        for one in who:
-            given[work][one] += 1
-            if crew.wish(one, task) == "no":
+    for number, ((day, _, group), (_, task, *assignee)) in enumerate(zip(open_shifts, body.shifts, strict=True)):
+        for person in assignee:
+            counts[group][person] += 1
+            if crew.wish(person, task) == "no":
                 cannot.append(number)
-            elif crew.is_away(one, day):
+            elif crew.is_away(person, day):
                 away.append(number)
-            elif not crew.is_free(one, day):
+            elif not crew.is_free(person, day):
                 cannot.append(number)
-            if (day, task, one) in seen:
+            if (day, task, person) in seen:
                 twice.append(number)
-            seen.add((day, task, one))
-        if not who and len(crew.doers) > len(people):
-            given[work][len(people)] += 1
+            seen.add((day, task, person))
+        if not assignee and len(crew.doers) > len(people):
+            counts[group][len(people)] += 1
     due = dict(_list_people(council, first, body.days, promised))
     parts = sorted(
         member for member, part in {**dict.fromkeys(due, 0), **dict(people)}.items() if due.get(member, 0) != part
     )
-    full = all(
-        sum(some.values()) >= min(work.count, work.each * len(work.able))
-        for work, some in zip(works, given, strict=True)
+    is_full = all(
+        sum(assigned.values()) >= min(group.count, group.each * len(group.able))
+        for group, assigned in zip(groups, counts, strict=True)
     )
-    uneven = not (cannot or away or twice) and (not full or ShiftDivision(crew.doers, works, given).improve())
+    uneven = not (cannot or away or twice) and (not is_full or ShiftDivision(crew.doers, groups, counts).improve())
     return ShiftListIssues(parts, cannot, away, twice, uneven)
 
 
@@ -207,18 +210,22 @@ def _list_people(
     """Return `(member, weight)` for everyone among whom the shifts of a list are divided.
 
     The weight is proportional to the work that the member `promised`. Without promises, it is the number of days on
-    which she is not away, multiplied by her workload in quarters (4 for a full share).
+    which the member is not away, multiplied by their workload in quarters (4 for a full share).
     """
     if promised is not None:
-        gives = council.head.members.keys() & promised.parts.keys()
-        return [(who, _scale_part(promised, promised.parts[who])) for who in sorted(gives) if promised.parts[who]]
-    wishes, found = council.rota.wishes(), []
-    for who, member in sorted(council.head.members.items()):
-        mine = wishes.get(who, _NO_PREFERENCES)
-        here = sum(not mine.is_away(first + timedelta(days=day)) for day in range(days))
-        if member.seat is None and not member.absent and mine.quarters and here:
-            found.append((who, mine.quarters * here))
-    return found
+        promisers = council.head.members.keys() & promised.parts.keys()
+        return [
+            (membership, _scale_part(promised, promised.parts[membership]))
+            for membership in sorted(promisers)
+            if promised.parts[membership]
+        ]
+    preferences, people = council.rota.wishes(), []
+    for membership, member in sorted(council.head.members.items()):
+        own = preferences.get(membership, _NO_PREFERENCES)
+        present_days = sum(not own.is_away(first + timedelta(days=day)) for day in range(days))
+        if member.seat is None and not member.absent and own.quarters and present_days:
+            people.append((membership, own.quarters * present_days))
+    return people
 
 
 def _scale_part(promised: PromisedWork, part: int) -> int:
@@ -226,8 +233,8 @@ def _scale_part(promised: PromisedWork, part: int) -> int:
 
     If any share is larger than that, all are reduced in proportion.
     """
-    most = max([promised.short, *promised.parts.values()])
-    return part if most <= _MAX_SHARE else -(-part * _MAX_SHARE // most)
+    largest = max([promised.short, *promised.parts.values()])
+    return part if largest <= _MAX_SHARE else -(-part * _MAX_SHARE // largest)
 
 
 class _Crew:
@@ -236,7 +243,7 @@ class _Crew:
     If the members promised less work than is needed, `doers` ends with a placeholder, whose shifts stay unassigned.
 
     first: the first day of the list.
-    people: each member with her share of the work.
+    people: `(member, share of the work)` for each person.
     skip: the id of the list itself, which does not count as past work.
     """
 
@@ -249,37 +256,37 @@ class _Crew:
         skip: bytes = b"",
         promised: PromisedWork | None = None,
     ) -> None:
-        wishes, before = council.rota.wishes(), {} if promised else _compute_past_surplus(council, first, skip)
+        wishes, surplus = council.rota.wishes(), {} if promised else _compute_past_surplus(council, first, skip)
         self._first, self._tasks = first, tasks
         self._promised = promised
-        self._wishes = [wishes.get(member, _NO_PREFERENCES) for member, _ in people]
-        self.doers = [RotaWorker(part, before.get(member, (0, 0, 0, 0, 0))) for member, part in people]
+        self._preferences = [wishes.get(member, _NO_PREFERENCES) for member, _ in people]
+        self.doers = [RotaWorker(part, surplus.get(member, (0, 0, 0, 0, 0))) for member, part in people]
         if promised and promised.short:
-            self._wishes.append(_NO_PREFERENCES)
+            self._preferences.append(_NO_PREFERENCES)
             self.doers.append(RotaWorker(_scale_part(promised, promised.short)))
 
-    def wish(self, who: int, task: int) -> str:
+    def wish(self, person: int, task: int) -> str:
         """Return what a person says about a task: `yes`, `rather not` or `no`.
 
-        who, task: positions in the lists of people and tasks.
+        person, task: positions in the lists of people and tasks.
         """
-        return self._wishes[who].can.get(self._tasks[task][0], "yes")
+        return self._preferences[person].can.get(self._tasks[task][0], "yes")
 
-    def is_away(self, who: int, day: int) -> bool:
-        """Return whether a member has said that she is away on a day of the shift list, and so cannot take a shift.
+    def is_away(self, person: int, day: int) -> bool:
+        """Return whether a member has announced an absence on a day of the shift list, and so cannot take a shift.
 
-        who: the position in the list of people.
+        person: the position in the list of people.
         day: counted from 0 on the first day.
         """
-        return self._wishes[who].is_away(self._first + timedelta(days=day))
+        return self._preferences[person].is_away(self._first + timedelta(days=day))
 
-    def is_free(self, who: int, day: int) -> bool:
-        """Return whether a person can have a task on a day: she is not away, and has not ruled out that weekday.
+    def is_free(self, person: int, day: int) -> bool:
+        """Return whether a person can have a task on a day: they are not away, and have not ruled out that weekday.
 
-        who: the position in the list of people.
+        person: the position in the list of people.
         day: counted from 0 on the first day.
         """
-        return self._wishes[who].is_free(self._first + timedelta(days=day))
+        return self._preferences[person].is_free(self._first + timedelta(days=day))
 
     def works(self, slots: Sequence[tuple[int, int]]) -> tuple[list[OpenShift], list[ShiftGroup]]:
         """Group shifts that are interchangeable, and return `(shifts with the index of their group, groups)`.
@@ -289,59 +296,62 @@ class _Crew:
         slots: `(day index, task index)` of each shift.
         """
         numbers: dict[tuple[int, tuple[int, ...]], int] = {}
-        here = {day: [who for who in range(len(self.doers)) if self.is_free(who, day)] for day, _ in slots}
-        places = []
+        available = {
+            day: [person for person in range(len(self.doers)) if self.is_free(person, day)] for day, _ in slots
+        }
+        shifts = []
         for day, task in slots:
-            able = tuple(who for who in here[day] if self.wish(who, task) != "no")
-            places.append(OpenShift(day, task, numbers.setdefault((task, able), len(numbers))))
+            able = tuple(person for person in available[day] if self.wish(person, task) != "no")
+            shifts.append(OpenShift(day, task, numbers.setdefault((task, able), len(numbers))))
         days: list[set[int]] = [set() for _ in numbers]
         counts = [0] * len(numbers)
-        for day, _, work in places:
-            days[work].add(day)
-            counts[work] += 1
-        works = [
+        for day, _, group in shifts:
+            days[group].add(day)
+            counts[group] += 1
+        groups = [
             ShiftGroup(
                 TASK_TYPES.index(self._tasks[task][1]),
                 counts[number],
                 len(days[number]),
                 able,
-                frozenset(who for who in able if self.wish(who, task) == "rather not"),
+                frozenset(person for person in able if self.wish(person, task) == "rather not"),
                 SHIFT_UNIT
                 if self._promised is None
                 else self._promised.long.get(self._tasks[task][0], DEFAULT_TASK_MINUTES),
             )
             for (task, able), number in numbers.items()
         ]
-        return places, works
+        return shifts, groups
 
 
 def _compute_past_surplus(council: Council, first: date, skipped_list: bytes) -> dict[Membership, tuple[int, ...]]:
-    """Return how many more shifts (such as cooking) than her share each member had in the half year before `first`.
+    """Return how many more shifts (such as cooking) than their share each member had in the half year before `first`.
 
     The shifts are read from the lists in force. Each member has one number for each type of task and one for all
-    together, in units of `1 / SHIFT_UNIT` of a shift. It is negative if she had fewer, and at most `_MAX_SURPLUS` in
+    together, in units of `1 / SHIFT_UNIT` of a shift. It is negative if they had fewer, and at most `_MAX_SURPLUS` in
     either direction.
 
     skipped_list: the id of a shift list to leave out.
     """
-    found: defaultdict[Membership, list[int]] = defaultdict(lambda: [0] * (ALL_KINDS_INDEX + 1))
-    for one in list_active_shift_lists(council):
-        begin, end = get_shift_list_period(one.body)
-        if one.said.id == skipped_list or begin >= first or end < first - _PAST_PERIOD:
+    surplus: defaultdict[Membership, list[int]] = defaultdict(lambda: [0] * (ALL_KINDS_INDEX + 1))
+    for active in list_active_shift_lists(council):
+        start, end = get_shift_list_period(active.body)
+        if active.said.id == skipped_list or start >= first or end < first - _PAST_PERIOD:
             continue
-        did = [
+        past_shifts = [
             shift
-            for shift in council.rota.shifts(one.said.id, council.head.members)
-            if first - _PAST_PERIOD <= shift.day < first and one.holds(shift.day)
+            for shift in council.rota.shifts(active.said.id, council.head.members)
+            if first - _PAST_PERIOD <= shift.day < first and active.holds(shift.day)
         ]
-        for sort in range(ALL_KINDS_INDEX + 1):
-            counted = [shift for shift in did if sort == ALL_KINDS_INDEX or shift.sort == TASK_TYPES[sort]]
-            whole = sum(part for _, part in one.body.people)
-            for who, part in one.body.people:
-                found[Membership(who)][sort] -= SHIFT_UNIT * len(counted) * part // whole
+        for kind in range(ALL_KINDS_INDEX + 1):
+            counted = [shift for shift in past_shifts if kind == ALL_KINDS_INDEX or shift.sort == TASK_TYPES[kind]]
+            total = sum(part for _, part in active.body.people)
+            for person, part in active.body.people:
+                surplus[Membership(person)][kind] -= SHIFT_UNIT * len(counted) * part // total
             for shift in counted:
                 if shift.who is not None:
-                    found[shift.who][sort] += SHIFT_UNIT
+                    surplus[shift.who][kind] += SHIFT_UNIT
     return {
-        member: tuple(max(-_MAX_SURPLUS, min(_MAX_SURPLUS, more)) for more in some) for member, some in found.items()
+        member: tuple(max(-_MAX_SURPLUS, min(_MAX_SURPLUS, amount)) for amount in amounts)
+        for member, amounts in surplus.items()
     }

@@ -1,8 +1,8 @@
 """Divide shifts fairly among people, by minimum-cost flow in whole numbers, so that every node gets the same result.
 
 The cost of a division is a sum of squares. For each person, and for each type of task and all types together, it adds
-the square of her shifts (including her past surplus) divided by her share. Of the divisions with the lowest cost, the
-one with the fewest shifts against people's wishes is best. Shifts flow from their groups through one node for each
+the square of their shifts (including the past surplus) divided by their share. Of the divisions with the lowest cost,
+the one with the fewest shifts against people's wishes is best. Shifts flow from their groups through one node for each
 person and type to the people. A division is optimal if no cycle of changes has a negative cost, so a given division can
 be checked without computing one.
 
@@ -30,9 +30,9 @@ ALL_KINDS_INDEX: Final = 4
 class RotaWorker(NamedTuple):
     """A person who can be given shifts.
 
-    part: her share of the work, relative to the shares of the others.
-    before: the work that she has done beyond her share so far: one number for each of the four types of task, then the
-        total. `SHIFT_UNIT` stands for one shift.
+    part: the person's share of the work, relative to the shares of the others.
+    before: the work that they have done beyond their share so far: one number for each of the four types of task, then
+        the total. `SHIFT_UNIT` stands for one shift.
     """
 
     part: int
@@ -64,33 +64,33 @@ class ShiftDivision:
 
     doers: the people.
     works: the shifts, in groups.
-    given: for each group, the index of a person -> how many of its shifts she has.
+    given: for each group, the index of a person -> how many of its shifts they have.
     """
 
     def __init__(
         self, doers: Sequence[RotaWorker], works: Sequence[ShiftGroup], given: Sequence[dict[int, int]]
     ) -> None:
-        self.given = [{who: count for who, count in some.items() if count} for some in given]
-        self._works = works
-        self._has = [list(doer.before) for doer in doers]
-        for work, some in zip(works, self.given, strict=True):
-            for who, count in some.items():
-                self._has[who][work.sort] += work.long * count
-                self._has[who][ALL_KINDS_INDEX] += work.long * count
-        self._lengths = sorted({work.long for work in works}, reverse=True)
-        # Even shares matter more than all wishes together.
-        wishes = 1 + sum(work.count for work in works)
-        whole = lcm(*(doer.part for doer in doers))
-        self._weight = [wishes * (whole // doer.part) for doer in doers]
+        self.given = [{person: count for person, count in counts.items() if count} for counts in given]
+        self._groups = works
+        self._loads = [list(doer.before) for doer in doers]
+        for group, counts in zip(works, self.given, strict=True):
+            for person, count in counts.items():
+                self._loads[person][group.sort] += group.long * count
+                self._loads[person][ALL_KINDS_INDEX] += group.long * count
+        self._lengths = sorted({group.long for group in works}, reverse=True)
+        # These weights make an even division count for more than all preferences together.
+        scale = 1 + sum(group.count for group in works)
+        common_multiple = lcm(*(doer.part for doer in doers))
+        self._weight = [scale * (common_multiple // doer.part) for doer in doers]
 
     def _compute_cost_change(self, person: int, type_index: int, extra_work: int) -> int:
         """Return the change in the unfairness score (the cost) if a person does more or less work of one type.
 
-        person: her index.
-        type_index: the type of task, or `ALL_KINDS_INDEX` for her total.
+        person: the person's index.
+        type_index: the type of task, or `ALL_KINDS_INDEX` for the total.
         extra_work: the additional work, in the unit of `ShiftGroup.long`; negative for less.
         """
-        return extra_work * (2 * self._has[person][type_index] + extra_work) * self._weight[person]
+        return extra_work * (2 * self._loads[person][type_index] + extra_work) * self._weight[person]
 
     def fill(self) -> None:
         """Assign each unassigned shift to the available person who keeps the workload most even.
@@ -98,60 +98,60 @@ class ShiftDivision:
         Long shifts are assigned first. Among shifts of equal length, those that few people can do come first.
         """
         order = sorted(
-            range(len(self._works)),
-            key=lambda number: (-self._works[number].long, len(self._works[number].able), number),
+            range(len(self._groups)),
+            key=lambda number: (-self._groups[number].long, len(self._groups[number].able), number),
         )
         for number in order:
-            work, some = self._works[number], self.given[number]
-            for _ in range(work.count - sum(some.values())):
-                free = [who for who in work.able if some.get(who, 0) < work.each]
+            group, counts = self._groups[number], self.given[number]
+            for _ in range(group.count - sum(counts.values())):
+                free = [person for person in group.able if counts.get(person, 0) < group.each]
                 if not free:
                     break
-                self._change_count(number, min(free, key=lambda who: (self._compute_price(work, who), who)), 1)
+                self._change_count(number, min(free, key=lambda person: (self._compute_cost(group, person), person)), 1)
 
-    def _compute_price(self, work: ShiftGroup, who: int) -> int:
-        steps = self._compute_cost_change(who, work.sort, work.long) + self._compute_cost_change(
-            who, ALL_KINDS_INDEX, work.long
+    def _compute_cost(self, group: ShiftGroup, person: int) -> int:
+        cost = self._compute_cost_change(person, group.sort, group.long) + self._compute_cost_change(
+            person, ALL_KINDS_INDEX, group.long
         )
-        return steps + (who in work.unwilling)
+        return cost + (person in group.unwilling)
 
-    def _change_count(self, number: int, who: int, count: int) -> None:
-        some, has, work = self.given[number], self._has[who], self._works[number]
-        some[who] = some.get(who, 0) + count
-        has[work.sort] += work.long * count
-        has[ALL_KINDS_INDEX] += work.long * count
+    def _change_count(self, number: int, person: int, count: int) -> None:
+        counts, load, group = self.given[number], self._loads[person], self._groups[number]
+        counts[person] = counts.get(person, 0) + count
+        load[group.sort] += group.long * count
+        load[ALL_KINDS_INDEX] += group.long * count
 
     def improve(self) -> bool:
         """Move shifts between people to spread the work more fairly. Return whether anything changed.
 
         If all shifts are equally long, False means that no division is better.
         """
-        return any(self._apply_cycles(long) for long in self._lengths) or self._exchange_lengths()
+        return any(self._apply_cycles(length) for length in self._lengths) or self._exchange_lengths()
 
-    def _apply_cycles(self, long: int) -> bool:
+    def _apply_cycles(self, length: int) -> bool:
         """Even out the workload by passing shifts on, such as one from Ana to Ben and another from Ben to Cleo.
 
         Such moves are cycles with a negative cost in the graph from `_list_arcs`. Return whether there were any.
 
-        long: only shifts of this length are moved.
+        length: only shifts of this length are moved.
         """
-        arcs, size = self._list_arcs(long)
-        best, came = [0] * size, [-1] * size
+        arcs, size = self._list_arcs(length)
+        distances, predecessors = [0] * size, [-1] * size
         while True:
             changed = False
-            for start, end, price in arcs:
-                if best[start] + price < best[end]:
-                    best[end], came[end], changed = best[start] + price, start, True
+            for start, end, cost in arcs:
+                if distances[start] + cost < distances[end]:
+                    distances[end], predecessors[end], changed = distances[start] + cost, start, True
             if not changed:
                 return False
-            circles = _find_cycles(came)
-            for circle in circles:
-                self._apply_cycle(circle)
-            if circles:
+            cycles = _find_cycles(predecessors)
+            for cycle in cycles:
+                self._apply_cycle(cycle)
+            if cycles:
                 return True
 
-    def _get_node(self, who: int, sort: int) -> int:
-        return len(self._works) + (ALL_KINDS_INDEX + 1) * who + sort
+    def _get_node(self, person: int, type_index: int) -> int:
+        return len(self._groups) + (ALL_KINDS_INDEX + 1) * person + type_index
 
     def _list_arcs(self, length: int) -> tuple[list[tuple[int, int, int]], int]:
         """Build the graph of possible moves of one shift of this length between people. Return `(arcs, node count)`.
@@ -160,98 +160,106 @@ class ShiftDivision:
         that people would rather not do. Moving shifts along a cycle with a negative total cost improves the division.
 
         The nodes are, in order: one for each `ShiftGroup` (interchangeable shifts); for each person, one per type of
-        task and one for her total; and one that connects all people.
+        task and one for the total; and one that connects all people.
         """
-        meet, own = self._get_node(len(self._has), 0), [[False] * (ALL_KINDS_INDEX + 1) for _ in self._has]
+        hub, own = self._get_node(len(self._loads), 0), [[False] * (ALL_KINDS_INDEX + 1) for _ in self._loads]
         gives, sums, ends, begins, parts, takes = [], [], [], [], [], []
-        for number, (work, some) in enumerate(zip(self._works, self.given, strict=True)):
-            for who in work.able if some and work.long == length else ():
-                place, wish, has = self._get_node(who, work.sort), int(who in work.unwilling), some.get(who, 0)
-                if has < work.each:
-                    gives.append((number, place, wish))
-                if has:
-                    takes.append((place, number, -wish))
-                    own[who][work.sort] = own[who][ALL_KINDS_INDEX] = True
-        for who, some_own in enumerate(own):
-            whole = self._get_node(who, ALL_KINDS_INDEX)
-            for sort in range(ALL_KINDS_INDEX):
-                place = self._get_node(who, sort)
-                sums.append((place, whole, self._compute_cost_change(who, sort, length)))
-                if some_own[sort]:
-                    parts.append((whole, place, self._compute_cost_change(who, sort, -length)))
-            ends.append((whole, meet, self._compute_cost_change(who, ALL_KINDS_INDEX, length)))
-            if some_own[ALL_KINDS_INDEX]:
-                begins.append((meet, whole, self._compute_cost_change(who, ALL_KINDS_INDEX, -length)))
-        return [*gives, *sums, *ends, *begins, *parts, *takes], meet + 1
+        for number, (group, counts) in enumerate(zip(self._groups, self.given, strict=True)):
+            for person in group.able if counts and group.long == length else ():
+                node, penalty, count = (
+                    self._get_node(person, group.sort),
+                    int(person in group.unwilling),
+                    counts.get(person, 0),
+                )
+                if count < group.each:
+                    gives.append((number, node, penalty))
+                if count:
+                    takes.append((node, number, -penalty))
+                    own[person][group.sort] = own[person][ALL_KINDS_INDEX] = True
+        for person, has_type in enumerate(own):
+            total_node = self._get_node(person, ALL_KINDS_INDEX)
+            for kind in range(ALL_KINDS_INDEX):
+                node = self._get_node(person, kind)
+                sums.append((node, total_node, self._compute_cost_change(person, kind, length)))
+                if has_type[kind]:
+                    parts.append((total_node, node, self._compute_cost_change(person, kind, -length)))
+            ends.append((total_node, hub, self._compute_cost_change(person, ALL_KINDS_INDEX, length)))
+            if has_type[ALL_KINDS_INDEX]:
+                begins.append((hub, total_node, self._compute_cost_change(person, ALL_KINDS_INDEX, -length)))
+        return [*gives, *sums, *ends, *begins, *parts, *takes], hub + 1
 
-    def _apply_cycle(self, circle: list[int]) -> None:
-        works = len(self._works)
-        for start, end in zip(circle, [*circle[1:], circle[0]], strict=True):
-            if start < works:
-                self._change_count(start, (end - works) // (ALL_KINDS_INDEX + 1), 1)
-            elif end < works:
-                self._change_count(end, (start - works) // (ALL_KINDS_INDEX + 1), -1)
+    def _apply_cycle(self, cycle: list[int]) -> None:
+        group_count = len(self._groups)
+        for start, end in zip(cycle, [*cycle[1:], cycle[0]], strict=True):
+            if start < group_count:
+                self._change_count(start, (end - group_count) // (ALL_KINDS_INDEX + 1), 1)
+            elif end < group_count:
+                self._change_count(end, (start - group_count) // (ALL_KINDS_INDEX + 1), -1)
 
     def _exchange_lengths(self) -> bool:
         """Swap longer shifts for shorter ones between pairs of people, as long as that evens out the workload.
 
         Return whether any were swapped.
         """
-        kinds, changed = sorted({(work.sort, work.long) for work in self._works}), False
-        for one, other in combinations(kinds, 2):
-            while one[1] != other[1] and self._exchange_one(one, other):
+        kinds, changed = sorted({(group.sort, group.long) for group in self._groups}), False
+        for first, second in combinations(kinds, 2):
+            while first[1] != second[1] and self._exchange_one(first, second):
                 changed = True
         return changed
 
-    def _exchange_one(self, one: tuple[int, int], other: tuple[int, int]) -> bool:
+    def _exchange_one(self, first: tuple[int, int], second: tuple[int, int]) -> bool:
         """Swap one pair of shifts between two people if that evens out the workload. Return whether it did.
 
-        one, other: `(type of task, length)` of each of the two shifts.
+        first, second: `(type of task, length)` of each of the two shifts.
         """
-        some, others = self._list_holders(*one), self._list_holders(*other)
-        mine = sorted((self._compute_exchange_cost(who, one, other), who) for who in some)
-        yours = sorted((self._compute_exchange_cost(who, other, one), who) for who in others)
-        for price, who in mine:
-            for back, whom in yours:
-                if price + back >= 0:
+        first_holders, second_holders = self._list_holders(*first), self._list_holders(*second)
+        first_costs = sorted((self._compute_exchange_cost(person, first, second), person) for person in first_holders)
+        second_costs = sorted((self._compute_exchange_cost(person, second, first), person) for person in second_holders)
+        for cost, person in first_costs:
+            for partner_cost, partner in second_costs:
+                if cost + partner_cost >= 0:
                     break
-                gives = next((number for number in some[who] if self._can_take_more(number, whom)), None)
-                gets = next((number for number in others[whom] if self._can_take_more(number, who)), None)
-                if who != whom and gives is not None and gets is not None:
-                    for number, loses, wins in ((gives, who, whom), (gets, whom, who)):
-                        self._change_count(number, loses, -1)
-                        self._change_count(number, wins, 1)
+                gives = next((number for number in first_holders[person] if self._can_take_more(number, partner)), None)
+                gets = next((number for number in second_holders[partner] if self._can_take_more(number, person)), None)
+                if person != partner and gives is not None and gets is not None:
+                    for number, giver, taker in ((gives, person, partner), (gets, partner, person)):
+                        self._change_count(number, giver, -1)
+                        self._change_count(number, taker, 1)
                     return True
         return False
 
     def _list_holders(self, type_index: int, length: int) -> dict[int, list[int]]:
         """Return who has shifts of this type of task and this length, as a person's index -> indices of groups.
 
-        These are the groups of interchangeable shifts (`ShiftGroup`) of which she has at least one.
+        These are the groups of interchangeable shifts (`ShiftGroup`) of which the person has at least one.
         """
-        found: dict[int, list[int]] = {}
-        for number, (work, some) in enumerate(zip(self._works, self.given, strict=True)):
-            for who, count in some.items() if (work.sort, work.long) == (type_index, length) else ():
+        holders: dict[int, list[int]] = {}
+        for number, (group, counts) in enumerate(zip(self._groups, self.given, strict=True)):
+            for person, count in counts.items() if (group.sort, group.long) == (type_index, length) else ():
                 if count:
-                    found.setdefault(who, []).append(number)
-        return found
+                    holders.setdefault(person, []).append(number)
+        return holders
 
     def _compute_exchange_cost(self, person: int, gives: tuple[int, int], gets: tuple[int, int]) -> int:
         """Return the change in the unfairness score (the cost) if a person gives up one shift and gets another.
 
-        person: her index.
+        person: the person's index.
         gives, gets: `(type of task, length)` of each shift.
         """
-        (sort, less), (other, more) = gives, gets
-        whole = self._compute_cost_change(person, ALL_KINDS_INDEX, more - less)
-        if sort == other:
-            return whole + self._compute_cost_change(person, sort, more - less)
-        return whole + self._compute_cost_change(person, sort, -less) + self._compute_cost_change(person, other, more)
+        (old_type, old_length), (new_type, new_length) = gives, gets
+        total = self._compute_cost_change(person, ALL_KINDS_INDEX, new_length - old_length)
+        if old_type == new_type:
+            return total + self._compute_cost_change(person, old_type, new_length - old_length)
+        return (
+            total
+            + self._compute_cost_change(person, old_type, -old_length)
+            + self._compute_cost_change(person, new_type, new_length)
+        )
 
     def _can_take_more(self, group_index: int, person_index: int) -> bool:
         """Return whether a person can do the shifts of a `ShiftGroup`, and has fewer than its limit per person."""
-        work = self._works[group_index]
-        return person_index in work.able and self.given[group_index].get(person_index, 0) < work.each
+        group = self._groups[group_index]
+        return person_index in group.able and self.given[group_index].get(person_index, 0) < group.each
 
 
 def _find_cycles(predecessors: list[int]) -> list[list[int]]:
@@ -259,16 +267,16 @@ def _find_cycles(predecessors: list[int]) -> list[list[int]]:
 
     predecessors: one for each node, -1 for none.
     """
-    found, seen = [], [-1] * len(predecessors)
+    cycles, seen = [], [-1] * len(predecessors)
     for start in range(len(predecessors)):
-        way, place = [], start
-        while place >= 0 and seen[place] < 0:
-            seen[place] = start
-            way.append(place)
-            place = predecessors[place]
-        if place >= 0 and seen[place] == start:
-            found.append(way[way.index(place) :][::-1])
-    return found
+        path, node = [], start
+        while node >= 0 and seen[node] < 0:
+            seen[node] = start
+            path.append(node)
+            node = predecessors[node]
+        if node >= 0 and seen[node] == start:
+            cycles.append(path[path.index(node) :][::-1])
+    return cycles
 
 
 def divide_shifts(doers: Sequence[RotaWorker], works: Sequence[ShiftGroup]) -> ShiftDivision:

@@ -48,30 +48,33 @@ def list_active_shift_lists(council: Council) -> list[ActiveShiftList]:
     Each list is attached to a proposal, and is in force while that proposal is. The list must have existed before the
     decision: the motion or ballot has to build on it. If a proposal has several such lists, the last one counts.
     """
-    found: list[ActiveShiftList] = council.rota.held.of(
+    lists: list[ActiveShiftList] = council.rota.held.of(
         (council.head, council.rota.changes), lambda: _find_active_shift_lists(council)
     )
-    return found
+    return lists
 
 
 def _find_active_shift_lists(council: Council) -> list[ActiveShiftList]:
-    head, found = council.head, dict[bytes, ActiveShiftList]()
-    for said, body in council.rota.lists():
+    head, by_version = council.head, dict[bytes, ActiveShiftList]()
+    for operation, body in council.rota.lists():
         proposal = council.talk.proposal_of[body.on]
         text = head.in_force(proposal)
         if text is None or text.version != body.on:
             continue
         effects = council.branch.links[text.epoch].effects
-        adopted = (one for one in effects if one["kind"] == "adopt" and one["version"] == body.on)
-        if any(_is_known_at_adoption(council, one, said) for one in adopted):
-            found[body.on] = ActiveShiftList(said, body, text.epoch, *get_shift_list_period(body))
-    every = sorted(
-        found.values(), key=lambda one: (one.epoch, _get_adoption_index(council, one), one.said.depth, one.said.id)
+        adopted = (active for active in effects if active["kind"] == "adopt" and active["version"] == body.on)
+        if any(_is_known_at_adoption(council, effect, operation) for effect in adopted):
+            by_version[body.on] = ActiveShiftList(operation, body, text.epoch, *get_shift_list_period(body))
+    ordered = sorted(
+        by_version.values(),
+        key=lambda effect: (effect.epoch, _get_adoption_index(council, effect), effect.said.depth, effect.said.id),
     )
-    for number, one in enumerate(every):
-        beside = (later for later in every[number + 1 :] if later.first <= one.last and one.first <= later.last)
-        one.instead.extend((later.first, later.last) for later in beside)
-    return every
+    for number, item in enumerate(ordered):
+        overlapping = (
+            later for later in ordered[number + 1 :] if later.first <= item.last and item.first <= later.last
+        )
+        item.instead.extend((later.first, later.last) for later in overlapping)
+    return ordered
 
 
 def _get_adoption_index(council: Council, shift_list: ActiveShiftList) -> int:
@@ -83,7 +86,7 @@ def _get_adoption_index(council: Council, shift_list: ActiveShiftList) -> int:
     if not council.charters[shift_list.epoch - 1].prompt:
         return 0
     effects = council.branch.links[shift_list.epoch].effects
-    return next((place for place, effect in enumerate(effects) if effect.get("version") == shift_list.body.on), 0)
+    return next((index for index, effect in enumerate(effects) if effect.get("version") == shift_list.body.on), 0)
 
 
 def _is_known_at_adoption(council: Council, adoption: Mapping[str, bytes], list_operation: RotaOperation) -> bool:
@@ -102,15 +105,15 @@ def list_shifts(council: Council) -> list[Shift]:
 
     The result is cached, so do not change it.
     """
-    found: list[Shift] = council.rota.shown.of((council.head, council.rota.changes), lambda: _collect_shifts(council))
-    return found
+    shifts: list[Shift] = council.rota.shown.of((council.head, council.rota.changes), lambda: _collect_shifts(council))
+    return shifts
 
 
 def _collect_shifts(council: Council) -> list[Shift]:
-    found = [
+    shifts = [
         shift
-        for one in list_active_shift_lists(council)
-        for shift in council.rota.shifts(one.said.id, council.head.members)
-        if one.holds(shift.day)
+        for active in list_active_shift_lists(council)
+        for shift in council.rota.shifts(active.said.id, council.head.members)
+        if active.holds(shift.day)
     ]
-    return sorted(found, key=lambda shift: (shift.day, shift.task, shift.of, shift.number))
+    return sorted(shifts, key=lambda shift: (shift.day, shift.task, shift.of, shift.number))

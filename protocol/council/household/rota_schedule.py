@@ -33,31 +33,36 @@ def assign_shifts(places: Sequence[OpenShift], given: Sequence[Mapping[int, int]
 
     places: the shifts to fill, sorted by day and task.
     given: for each `ShiftGroup` (shifts of one type that the same people can do), a person's index -> how many of these
-        shifts she gets.
+        shifts they get.
     days: the length of the period.
     """
-    left, every = [dict(some) for some in given], Counter[int]()
-    for some in given:
-        every.update(some)
-    ahead = Counter(place.work for place in set(places))  # group -> the number of its remaining days
+    remaining, totals = [dict(counts) for counts in given], Counter[int]()
+    for counts in given:
+        totals.update(counts)
+    days_left = Counter(shift.work for shift in set(places))  # The number of remaining days for each group.
     done, busy = Counter[int](), defaultdict[int, Counter[int]](Counter)
-    out: list[int | None] = []
-    for (day, _, work), same in groupby(places):
-        some, count = left[work], len(list(same))
+    assignees: list[int | None] = []
+    for (day, _, group), same in groupby(places):
+        counts, count = remaining[group], len(list(same))
         free = sorted(
             # People who need a shift on each remaining day come first. Otherwise no one would be left for the last one.
-            (some[who] < ahead[work], busy[day][who], (2 * done[who] + 1) * days * _DAY_PARTS // every[who], who)
-            for who in some
-            if some[who]
+            (
+                counts[person] < days_left[group],
+                busy[day][person],
+                (2 * done[person] + 1) * days * _DAY_PARTS // totals[person],
+                person,
+            )
+            for person in counts
+            if counts[person]
         )
-        chosen = [who for *_, who in free[:count]]
-        for who in chosen:
-            some[who] -= 1
+        chosen = [person for *_, person in free[:count]]
+        for person in chosen:
+            counts[person] -= 1
         done.update(chosen)
         busy[day].update(chosen)
-        ahead[work] -= 1
-        out += [*chosen, *[None] * (count - len(chosen))]
-    return _avoid_double_shifts(places, out, busy)
+        days_left[group] -= 1
+        assignees += [*chosen, *[None] * (count - len(chosen))]
+    return _avoid_double_shifts(places, assignees, busy)
 
 
 def _avoid_double_shifts(
@@ -70,20 +75,20 @@ def _avoid_double_shifts(
     assignees: the person who does each shift.
     busy: day -> how many shifts each person has then.
     """
-    of = defaultdict[int, list[int]](list)
-    for number, place in enumerate(shifts):
-        of[place.work].append(number)
-    for number, place in enumerate(shifts):
-        me, day = assignees[number], place.day
-        if me is None or busy[day][me] < 2:
+    by_group = defaultdict[int, list[int]](list)
+    for number, shift in enumerate(shifts):
+        by_group[shift.work].append(number)
+    for number, shift in enumerate(shifts):
+        person, day = assignees[number], shift.day
+        if person is None or busy[day][person] < 2:
             continue
-        for other in sorted(of[place.work], key=lambda other: (abs(shifts[other].day - day), other)):
-            you, then = assignees[other], shifts[other].day
-            if you is not None and not busy[then][me] and not busy[day][you]:
-                assignees[number], assignees[other] = you, me
-                busy[day].subtract([me])
-                busy[then].subtract([you])
-                busy[day][you] += 1
-                busy[then][me] += 1
+        for other in sorted(by_group[shift.work], key=lambda other: (abs(shifts[other].day - day), other)):
+            partner, other_day = assignees[other], shifts[other].day
+            if partner is not None and not busy[other_day][person] and not busy[day][partner]:
+                assignees[number], assignees[other] = partner, person
+                busy[day].subtract([person])
+                busy[other_day].subtract([partner])
+                busy[day][partner] += 1
+                busy[other_day][person] += 1
                 break
     return assignees

@@ -101,19 +101,19 @@ class SignupList:
         """Return who has a place in each slot and who waits for one. Only the council's present `members` count."""
         slots = []
         for places, *entrants in zip(self.places, self.queues, self.late, strict=True):
-            queue, late = ([one for one in some.values() if one.member in members] for some in entrants)
+            queue, late = ([entrant for entrant in group.values() if entrant.member in members] for group in entrants)
             slots.append(Slot(places, queue[:places], queue[places:], late))
         return slots
 
-    def _apply_answer(self, said: SignupOperation, answer: SignupAnswer) -> None:
-        who, queue, late = said.author, self.queues[answer.slot], self.late[answer.slot]
-        self.answered.add(who)
-        entrants = queue if who in queue or self.state == "open" else late
+    def _apply_answer(self, operation: SignupOperation, answer: SignupAnswer) -> None:
+        member, queue, late = operation.author, self.queues[answer.slot], self.late[answer.slot]
+        self.answered.add(member)
+        entrants = queue if member in queue or self.state == "open" else late
         if answer.says == "no":
-            entrants.pop(who, None)
+            entrants.pop(member, None)
         else:
-            is_confirmed = entrants[who].is_confirmed if who in entrants else said.id not in self.unconfirmed
-            entrants[who] = Entrant(who, is_confirmed, answer.says, said.time)
+            is_confirmed = entrants[member].is_confirmed if member in entrants else operation.id not in self.unconfirmed
+            entrants[member] = Entrant(member, is_confirmed, answer.says, operation.time)
 
     def _apply_change(self, change: SignupChange) -> None:
         if self.state == "cancelled":
@@ -138,35 +138,36 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
     def __init__(self, dag: Dag, branch: Branch) -> None:
         super().__init__()
         self._dag, self._branch = dag, branch
-        self._replaced: dict[bytes, int] = {}  # a former teller's key -> the first epoch without it
+        self._replaced: dict[bytes, int] = {}  # Maps a former teller's key to the first epoch without it.
 
     def note_epoch(self) -> None:
         """Update the sign-up lists after the council got a new signed state (epoch), which may replace its tellers."""
-        before, now = ({teller.key for teller in link.tellers} for link in self._branch.links[-2:])
-        if before != now:
-            replaced = self._replaced | dict.fromkeys(before, self._branch.head.number)
-            self._replaced = {key: number for key, number in replaced.items() if key not in now}
+        previous, current = ({teller.key for teller in link.tellers} for link in self._branch.links[-2:])
+        if previous != current:
+            replaced = self._replaced | dict.fromkeys(previous, self._branch.head.number)
+            self._replaced = {key: number for key, number in replaced.items() if key not in current}
             self.changes += 1
             self._made.clear()
 
     def judge(
         self, body: SignupBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return why an operation about a sign-up list would have no effect, such as an answer for a slot that does not
-        exist, or None if it is valid.
+        """Return why an operation about a sign-up list would have no effect, such as an unknown slot, or None.
 
         deps: the ids of the operations on which it directly builds.
-        owner: the member who created the list. Only she may change it.
+        owner: the member who created the list. No one else may change it.
         """
         if isinstance(body, SignupOffer):
             return None if _is_day(body.day) else Refusal("signup-day", "that date does not exist.")
-        found = self.said.get(body.on) if body.on in deps else None
-        if found is None or not isinstance(found.body, SignupOffer):
+        offer = self.said.get(body.on) if body.on in deps else None
+        if offer is None or not isinstance(offer.body, SignupOffer):
             return Refusal("signup", "it does not refer to a sign-up list among its deps.")
-        slots = len(found.body.places)
+        slots = len(offer.body.places)
         if isinstance(body, SignupsSeen):
-            named = set(body.seen) <= set(deps)
-            return None if named else Refusal("signup-seen", "it confirms an operation that is not among its deps.")
+            is_in_deps = set(body.seen) <= set(deps)
+            return (
+                None if is_in_deps else Refusal("signup-seen", "it confirms an operation that is not among its deps.")
+            )
         if isinstance(body, SignupAnswer):
             return None if body.slot < slots else Refusal("signup-slot", "the sign-up list has no such slot.")
         if owner != author:
@@ -181,8 +182,8 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
 
     def find(self, id: bytes) -> SignupList | None:
         """Return the sign-up list that an operation began or belongs to, or None."""
-        said = self.said.get(id)
-        return None if said is None else self._get_result(self._get_thread_id(said))
+        operation = self.said.get(id)
+        return None if operation is None else self._get_result(self._get_thread_id(operation))
 
     def _get_thread_id(self, said: SignupOperation) -> bytes:
         return said.id if isinstance(said.body, SignupOffer) else said.body.on
@@ -191,7 +192,7 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
         first, *others = words
         offer = first.body
         assert isinstance(offer, SignupOffer)
-        one = SignupList(
+        signup_list = SignupList(
             first.id,
             first.author,
             first.time,
@@ -200,47 +201,51 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
             [{} for _ in offer.places],
             [{} for _ in offer.places],
         )
-        steps = [said for said in others if not isinstance(said.body, SignupsSeen)]
+        steps = [operation for operation in others if not isinstance(operation.body, SignupsSeen)]
         ranks, tellers = self._read_confirmations(others)
-        one.unconfirmed = {said.id: tellers.get(said.id, set()) for said in steps if said.id not in ranks}
-        for said in sorted(steps, key=lambda said: ranks.get(said.id, inf)):
-            if isinstance(said.body, SignupAnswer):
-                one._apply_answer(said, said.body)
+        signup_list.unconfirmed = {
+            operation.id: tellers.get(operation.id, set()) for operation in steps if operation.id not in ranks
+        }
+        for operation in sorted(steps, key=lambda operation: ranks.get(operation.id, inf)):
+            if isinstance(operation.body, SignupAnswer):
+                signup_list._apply_answer(operation, operation.body)
             else:
-                assert isinstance(said.body, SignupChange)
-                one._apply_change(said.body)
-        return one
+                assert isinstance(operation.body, SignupChange)
+                signup_list._apply_change(operation.body)
+        return signup_list
 
-    def _read_confirmations(self, words: Iterable[SignupOperation]) -> tuple[dict[bytes, int], dict[bytes, set[bytes]]]:
+    def _read_confirmations(
+        self, operations: Iterable[SignupOperation]
+    ) -> tuple[dict[bytes, int], dict[bytes, set[bytes]]]:
         """Read the tellers' confirmations of a sign-up list, and return `(ranks, tellers)`, both by operation id.
 
         `ranks` orders the operations that a quorum of tellers confirmed: a rank is the depth in the log of the
         confirmation that completed the quorum. `tellers` has the keys of the tellers that confirmed each operation.
 
-        words: the operations about the sign-up list, in the order of the log.
+        operations: the operations about the sign-up list, in the order of the log.
         """
         ranks, tellers = dict[bytes, int](), dict[bytes, set[bytes]]()
-        for said in words:
-            if not isinstance(said.body, SignupsSeen) or not self._is_before_replacement(said):
+        for operation in operations:
+            if not isinstance(operation.body, SignupsSeen) or not self._is_before_replacement(operation):
                 continue
-            epoch = self._branch.links[self._dag.epoch[self._dag.rows[said.id]]]
+            epoch = self._branch.links[self._dag.epoch[self._dag.rows[operation.id]]]
             keys, quorum = {teller.key for teller in epoch.tellers}, TELLER_PROFILES[epoch.profile].q
-            for id in said.body.seen:
-                tellers.setdefault(id, set()).add(said.author)
+            for id in operation.body.seen:
+                tellers.setdefault(id, set()).add(operation.author)
                 if len(tellers[id] & keys) >= quorum:
-                    ranks.setdefault(id, said.depth)
+                    ranks.setdefault(id, operation.depth)
         return ranks, tellers
 
-    def _is_before_replacement(self, said: SignupOperation) -> bool:
-        """Return whether a teller published its confirmation of sign-ups (`said`) while it was still a teller.
+    def _is_before_replacement(self, confirmation: SignupOperation) -> bool:
+        """Return whether a teller published its confirmation of sign-ups (`confirmation`) while it was still a teller.
 
         If the teller was replaced since, the epoch (signed state) that replaced it must build on the confirmation.
         Otherwise anyone who found a former teller's key could backdate confirmations.
         """
-        number = self._replaced.get(said.author)
-        if number is None or self._dag.absorbed[self._dag.rows[said.id]] <= number:
+        number = self._replaced.get(confirmation.author)
+        if number is None or self._dag.absorbed[self._dag.rows[confirmation.id]] <= number:
             return True
-        return self._dag.builds_on(self._branch.links[number].operation, [said.id])
+        return self._dag.builds_on(self._branch.links[number].operation, [confirmation.id])
 
 
 def _is_day(text: str) -> bool:

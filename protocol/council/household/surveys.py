@@ -34,8 +34,8 @@ class Survey:
     """A survey that asks the members of all member councils what they think of some statements.
 
     asked: the fields of the operation that started it.
-    ended: when its author ended it, ms, or None if she has not.
-    back: whether she withdrew it.
+    ended: when its author ended it, ms, or None if it was not ended.
+    back: whether its author withdrew it.
     sums: a member council's seat -> the ids of the operations that report its totals, in the order of the log. The
         first valid one counts.
     """
@@ -63,8 +63,9 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
     def judge(
         self, body: SurveyBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
     ) -> Refusal | None:
-        """Return why an operation about a survey would have no effect, or None if it is valid. For example, only the
-        member who asked can end a survey.
+        """Return why an operation about a survey would have no effect, or None if it is valid.
+
+        For example, only the member who started a survey can end it.
 
         deps: the ids of the operations on which it directly builds.
         owner: ignored, since only shift lists need it (`Rota.judge`).
@@ -73,10 +74,10 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
             if len(set(body.statements)) < len(body.statements):
                 return Refusal("survey-statements", "it names a statement twice.")
             return None
-        asked = self.said.get(body.ask) if body.ask in deps else None
-        if asked is None or not isinstance(asked.body, SurveyAsk):
+        survey = self.said.get(body.ask) if body.ask in deps else None
+        if survey is None or not isinstance(survey.body, SurveyAsk):
             return Refusal("survey", "what it is about is no survey among its deps.")
-        if isinstance(body, SurveyEnd) and asked.author != author:
+        if isinstance(body, SurveyEnd) and survey.author != author:
             return Refusal("survey-by", "only the person who asked can end a survey.")
         return None
 
@@ -86,8 +87,8 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
 
     def survey(self, id: bytes) -> Survey | None:
         """Return a survey by its id, or None if there is none."""
-        said = self.said.get(id)
-        return None if said is None or not isinstance(said.body, SurveyAsk) else self._get_result(id)
+        operation = self.said.get(id)
+        return None if operation is None or not isinstance(operation.body, SurveyAsk) else self._get_result(id)
 
     def _get_thread_id(self, said: SurveyOperation) -> bytes:
         return said.id if isinstance(said.body, SurveyAsk) else said.body.ask
@@ -95,10 +96,10 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
     def _build_result(self, words: list[SurveyOperation]) -> Survey:
         first, *others = words
         assert isinstance(first.body, SurveyAsk)
-        ends = [(said.time, said.body.back) for said in others if isinstance(said.body, SurveyEnd)]
+        ends = [(operation.time, operation.body.back) for operation in others if isinstance(operation.body, SurveyEnd)]
         ended = ends[0][0] if ends else None
-        one = Survey(first.id, first.author, first.time, first.body, ended, any(back for _, back in ends))
-        for said in others:
-            if isinstance(said.body, SurveySum):
-                one.sums.setdefault(said.body.seat, []).append(said.id)
-        return one
+        survey = Survey(first.id, first.author, first.time, first.body, ended, any(back for _, back in ends))
+        for operation in others:
+            if isinstance(operation.body, SurveySum):
+                survey.sums.setdefault(operation.body.seat, []).append(operation.id)
+        return survey

@@ -13,7 +13,7 @@ __all__ = ["read_founding"]
 
 
 def read_founding(operation: Operation, *, verified: bool) -> tuple[Found, Charter] | Refusal:
-    """Return the body and the charter of a founding operation, or why it founds nothing.
+    """Return the body and the charter of a founding operation, or why it is invalid.
 
     Raises `Malformed` for a body or charter that breaks the format, and `UnknownRules` for a charter whose rules this
     program lacks.

@@ -21,7 +21,7 @@ class Invitations:
         self._standings = standings
         self.invites: dict[bytes, Invite | Choose] = {}
         """Every invitation by a member's device, whether the log keeps it or not."""
-        self._requests: dict[bytes, Any] = {}  # invitation -> SortedList of (request id, row)
+        self._requests: dict[bytes, Any] = {}  # Maps an invitation to a SortedList of `(request id, row)`.
 
     def add_request(self, operation: Operation, deps: list[int], epoch: int, standing: Standing) -> int:
         """Insert a request to join and return its row in the log.
@@ -35,18 +35,18 @@ class Invitations:
         invitation = operation.deps[0]
         uses = self.invites[invitation].uses
         requests = self._requests.setdefault(invitation, SortedList())
-        place = requests.bisect_left((operation.id, 0))
-        root = place < uses and self._keeps_requests(invitation)
-        row = self._dag.add(operation, deps, epoch, standing.number, root)
+        rank = requests.bisect_left((operation.id, 0))
+        is_root = rank < uses and self._keeps_requests(invitation)
+        row = self._dag.add(operation, deps, epoch, standing.number, is_root)
         requests.add((operation.id, row))
-        if place < uses < len(requests):
+        if rank < uses < len(requests):
             self._dag.set_root(requests[uses][1], False)
         return row
 
     def _keeps_requests(self, invitation: bytes) -> bool:
         """Return whether the log keeps the join requests that use an invitation, even if nothing refers to them.
 
-        False if the invitation's author published it only after losing her right to write to the log. Otherwise a
+        False if the invitation's author published it only after losing the right to write to the log. Otherwise a
         removed member could fill the log with any number of invitations and requests.
         """
         row = self._dag.rows[invitation]
@@ -61,10 +61,10 @@ class Invitations:
 
         ended: the `Standing.number` of each right to write that has ended, such as that of a removed member's device.
         """
-        gone = set(ended)
+        ended_numbers = set(ended)
         for invitation, requests in self._requests.items():
             row = self._dag.rows.get(invitation)
-            if row is not None and self._dag.standing[row] in gone and not self._keeps_requests(invitation):
+            if row is not None and self._dag.standing[row] in ended_numbers and not self._keeps_requests(invitation):
                 for _, request in requests[: self.invites[invitation].uses]:
                     self._dag.set_root(request, False)
 

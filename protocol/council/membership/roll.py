@@ -130,13 +130,16 @@ def list_departed_members(effects: Iterable[Mapping[str, Any]]) -> dict[bytes, f
 
 
 def list_departures(effects: Iterable[Mapping[str, Any]]) -> dict[bytes, frozenset[bytes]]:
-    """Return who leaves by these changes of a council, including member councils: membership -> the operations that
-    decided it.
+    """Map each member or member council that leaves by `effects` to the ids of the operations that decided it.
 
     effects: the changes, as a signed state (epoch) records them.
     """
     effects = list(effects)
-    seats = {one["seat"]: frozenset({one["reason"]}) for one in effects if one["kind"] == "carried" and one["left"]}
+    seats = {
+        effect["seat"]: frozenset({effect["reason"]})
+        for effect in effects
+        if effect["kind"] == "carried" and effect["left"]
+    }
     return list_departed_members(effects) | seats
 
 

@@ -1,5 +1,4 @@
-"""The right to write to the log: which keys have it, and from which epoch (a numbered, signed state of the council) to
-which.
+"""The right to write to the log: which keys have it, and in which epochs (numbered, signed states of the council).
 
 A *standing* is this right for one key in one role: a device of a membership, a teller, an invitation, or a node that
 may copy the signed states of a council with a seat in this one. It has a number, begins with an epoch and may end with
@@ -74,8 +73,7 @@ class Standings:
         return standing
 
     def end(self, key: bytes, role: Role, until: int) -> int:
-        """End the right of `key` to write to the log in `role`, and return the integer that identifies that right
-        (`Standing.number`).
+        """End the right of `key` to write to the log in `role`, and return that right's `Standing.number`.
 
         until: the number of the first epoch (signed state) in which it no longer applies.
         """
@@ -84,10 +82,9 @@ class Standings:
         return standing.number
 
     def follow(self, before: Writers, after: Writers) -> list[int]:
-        """Begin and end rights to write to the log according to the changes from one epoch (a numbered, signed state of
-        the council) to the next. For example, the right of a revoked device ends.
+        """Begin and end rights to write to the log, according to the changes from one epoch to the next.
 
-        Return the `Standing.number` of each right that ended.
+        For example, the right of a revoked device ends. Return the `Standing.number` of each right that ended.
 
         before, after: the states of these epochs.
         """
@@ -114,8 +111,7 @@ class Standings:
         return None
 
     def carrier(self, key: bytes, epoch: int) -> Standing | None:
-        """Return the right of a member council's node (`key`) to copy its council's signed states (epochs) into this
-        log, or None.
+        """Return the right of a member council's node (`key`) to copy its council's epochs into this log, or None.
 
         This is separate from the other rights to write, since a council could list the keys of people's devices as its
         nodes.
@@ -138,8 +134,9 @@ class Standings:
         return None
 
     def invitation(self, key: bytes, epoch: int) -> Standing:
-        """Return the right to send requests to join that are signed with an invitation's key. It begins with its first
-        use and does not end.
+        """Return the right to send requests to join that are signed with an invitation's key.
+
+        The right is created when the key is first used, and never ends.
 
         epoch: the number of the epoch (a numbered, signed state of the council) in which it is used.
         """
