@@ -26,9 +26,7 @@ def names() -> list[str]:
 
 
 def middle(results: Sequence[Any]) -> Any:
-    """Return the results of several runs as one: the median of each number, and the first run's value of everything
-    else.
-    """
+    """Merge the results of several runs: the median of each number, and the first run's value of everything else."""
     first = results[0]
     if isinstance(first, dict):
         return {key: middle([result[key] for result in results]) for key in first}
@@ -45,22 +43,22 @@ def main(args: Sequence[str] | None = None) -> int:
     parser.add_argument("--quick", action="store_true", help="smaller sizes: does it run, rather than how fast")
     parser.add_argument("--sample", action="store_true", help="a part of what takes long (federation), in a minute")
     parser.add_argument("--runs", type=int, default=1, metavar="N", help="measure so often, and print medians (1)")
-    chosen = parser.parse_args(args)
-    if chosen.runs < 1:
+    options = parser.parse_args(args)
+    if options.runs < 1:
         parser.error("--runs is at least 1")
-    if unknown := [name for name in chosen.name if name not in names()]:
+    if unknown := [name for name in options.name if name not in names()]:
         parser.error(f"there is no benchmark {unknown[0]!r}; there are: {', '.join(names())}")
     results = {}
-    for name in chosen.name or names():
+    for name in options.name or names():
         module = importlib.import_module(f"bench.{name}")
-        if not chosen.name and getattr(module, "ONLY_BY_NAME", False):
+        if not options.name and getattr(module, "ONLY_BY_NAME", False):
             continue
-        part = getattr(module, "sample", None) if chosen.sample or not (chosen.name or chosen.quick) else None
-        results[name] = middle([module.run(chosen.quick) if part is None else part() for _ in range(chosen.runs)])
-        if not chosen.json:
+        sample = getattr(module, "sample", None) if options.sample or not (options.name or options.quick) else None
+        results[name] = middle([module.run(options.quick) if sample is None else sample() for _ in range(options.runs)])
+        if not options.json:
             print(f"{name}\n{'-' * len(name)}\n{module.table(results[name]).rstrip()}\n", flush=True)
-    if chosen.json:
-        print(json.dumps(results[chosen.name[0]] if len(chosen.name) == 1 else results))
+    if options.json:
+        print(json.dumps(results[options.name[0]] if len(options.name) == 1 else results))
     return 0
 
 

@@ -1,7 +1,7 @@
-"""List every request that the benchmark `years` measures: each page for a council's members and each GET of the API, as
-found in their routes.
+"""List the requests that the benchmark `years` measures: each page for members and each GET of the API.
 
-If a route has a new kind of placeholder in its address, that benchmark stops until `_places` has a value for it.
+They are read from the routes. If a route has a new placeholder, the benchmark fails until `_fill_placeholders` has a
+value for it.
 """
 
 import re
@@ -24,19 +24,19 @@ from tests.page_client import Opened
 
 __all__ = ["Asked", "answer", "every"]
 
-_ENDLESS: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bundle|export|slip)$")
+_STREAMING_ROUTES: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bundle|export|slip)$")
 """Routes that are left out because they stream events, ask other computers, or send data piece by piece."""
-_NONE: Final = re.compile(
+_UNUSED_ROUTES: Final = re.compile(
     r"\{parent\}|\{child\}|\{subject\}|/asked/|/traces/|/committee$|^/public/"  # councils above or below, committees, outside readers
-    r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/undo/|^/along$|^/hello$|^/keeper"  # after an act that no one did here
+    r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/undo/|^/along$|^/hello$|^/keeper"  # need an action that no member took
     r"|/a/\{proposal\}/page$"  # the file itself, which a frame requests
 )
 """Routes that are left out because this commune or this member does not use the pages."""
-_WHOLE: Final = re.compile(
+_UNLIMITED_ROUTES: Final = re.compile(
     r"/book/\{file\}|/export$|/bundle$|/hours/all$|/entries$|/open$|/waits$|/apps/\{proposal\}|/v1/councils/\{council\}/(application|epochs|meetings|motions)$|/c/\{council\}/application$"
 )
-"""Routes that return all data there is, as a file or a list without a limit."""
-_BOUNDS: Final = {
+"""Routes that return all of their data, as a file or a list without a limit."""
+_LIMIT_QUERIES: Final = {
     "/v1/councils/{council}": "digest=false",
     "/v1/councils/{council}/ballots": "since={week}",
     "/v1/councils/{council}/decided": "most=20",
@@ -49,7 +49,7 @@ _BOUNDS: Final = {
     "/v1/councils/{council}/year/sample": "lot=rain&unit=EUR&count=20&since={year}-01-01",
 }
 """Routes of the API that read everything unless a query string sets a limit -> that query string."""
-_ASKS: Final = {
+_REQUIRED_QUERIES: Final = {
     "/c/{council}/search": "q=larch",
     "/v1/councils/{council}/agreeing/{operation}": "membership={me}",
     "/v1/councils/{council}/called": "name=Person%205",
@@ -68,7 +68,7 @@ class Asked(NamedTuple):
     """A request to measure.
 
     name: its route, shortened.
-    whole: whether it returns all data there is.
+    whole: whether it returns all of its data, without a limit.
     api: whether it goes to the API and not to the pages.
     path: the address to request.
     """
@@ -80,34 +80,39 @@ class Asked(NamedTuple):
 
 
 def every(hall: Opened, council: Council, me: bytes) -> Iterator[Asked]:
-    """Yield a request for each page and each GET of the API, as a member would send it who is responsible for the
-    money.
+    """Yield a request for each page and each GET of the API, as the member responsible for the money would send it.
 
     hall: the node under test, which serves the pages.
-    council: the one whose pages they are.
-    me: the id of her membership.
+    council: the council whose pages are requested.
+    me: the id of that member's membership.
     """
-    places = _places(hall, council, me)
+    values = _fill_placeholders(hall, council, me)
     for api, app in ((False, build_litestar_app(False)), (True, build_litestar_application())):
         for route in sorted({route.path_format for route in app.routes if "GET" in getattr(route, "methods", ())}):
-            if _ENDLESS.search(route) or _NONE.search(route):
+            if _STREAMING_ROUTES.search(route) or _UNUSED_ROUTES.search(route):
                 continue
-            asks = _ASKS.get(route)
-            if route in _BOUNDS:
-                yield _asked(route, _BOUNDS[route], places, api=api)
-            yield _asked(route, asks, places, api=api, whole=route in _BOUNDS or _WHOLE.search(route) is not None)
+            query = _REQUIRED_QUERIES.get(route)
+            if route in _LIMIT_QUERIES:
+                yield _asked(route, _LIMIT_QUERIES[route], values, api=api)
+            yield _asked(
+                route,
+                query,
+                values,
+                api=api,
+                whole=route in _LIMIT_QUERIES or _UNLIMITED_ROUTES.search(route) is not None,
+            )
 
 
-def _asked(route: str, asks: str | None, places: Mapping[str, object], *, api: bool, whole: bool = False) -> Asked:
-    address = route if asks is None else f"{route}?{asks}"
-    one = "app" if re.search(r"/(a|apps)/\{proposal\}", route) else "proposal"
+def _asked(route: str, query: str | None, values: Mapping[str, object], *, api: bool, whole: bool = False) -> Asked:
+    address = route if query is None else f"{route}?{query}"
+    placeholder = "app" if re.search(r"/(a|apps)/\{proposal\}", route) else "proposal"
     file = "order.csv" if "{order}" in route else "money.csv"
-    path = address.replace("{proposal}", f"{{{one}}}").format(**places, file=file)
+    path = address.replace("{proposal}", f"{{{placeholder}}}").format(**values, file=file)
     name = address.replace("/v1/councils/{council}", "API …").replace("/c/{council}", "…")
     return Asked(name, path, whole, api)
 
 
-def _places(hall: Opened, council: Council, me: bytes) -> dict[str, object]:
+def _fill_placeholders(hall: Opened, council: Council, me: bytes) -> dict[str, object]:
     """Return a value for each placeholder in the routes, such as the id of the latest proposal.
 
     hall: the node under test.
@@ -115,7 +120,7 @@ def _places(hall: Opened, council: Council, me: bytes) -> dict[str, object]:
     me: the id of the member who requests them.
     """
     proposals, now = list(council.talk.proposals), time.time()
-    texts = {
+    ids = {
         "council": council.id,
         "proposal": proposals[-1],
         "app": next(
@@ -123,20 +128,20 @@ def _places(hall: Opened, council: Council, me: bytes) -> dict[str, object]:
         ),
         "ballot": list(council.box.ballots)[-1],
         "motion": list(council.motions)[-1],
-        "order": [id for id, one in council.orders.said.items() if isinstance(one.body, OpenOrder)][-1],
+        "order": [id for id, posting in council.orders.said.items() if isinstance(posting.body, OpenOrder)][-1],
         "meeting": [meeting.id for meeting in council.meetings.all()][-1],
         "ask": council.quick.all()[-1].id,
         "entry": [entry.id for entry in council.book.entries() if entry.body.unit == MINUTES][-1],
         "me": me,
     }
-    found: dict[str, object] = {name: format_operation_id(id) for name, id in texts.items()}
-    found |= dict.fromkeys(("member", "membership", "voter", "of"), found["me"])
-    found |= {"operation": found["proposal"], "word": format_operation_id(list(council.talk.remarks)[-1])}
+    values: dict[str, object] = {name: format_operation_id(id) for name, id in ids.items()}
+    values |= dict.fromkeys(("member", "membership", "voter", "of"), values["me"])
+    values |= {"operation": values["proposal"], "word": format_operation_id(list(council.talk.remarks)[-1])}
     secret = hall.hall.calendar_links.create_link(council.id, me, "en")
     digits = hall.hall.invitation_codes.add_key_renewal(council.id, me, me)
     days = {"today": time.strftime("%Y-%m-%d"), "year": time.strftime("%Y"), "week": int(now - 7 * 86_400) * 1000}
     return {
-        **found,
+        **values,
         **days,
         "epoch": council.head.number - 1,
         "index": 0,
@@ -155,18 +160,18 @@ async def answer(local: NodeContext, path: str) -> tuple[int, int]:
     local: the node.
     path: the address to request, with its query string.
     """
-    came: list[Any] = []
-    asked = trio.Event()
+    messages: list[Any] = []
+    request_sent = trio.Event()
 
     async def receive() -> dict[str, Any]:
-        if asked.is_set():
+        if request_sent.is_set():
             await trio.sleep_forever()  # the connection stays open until the whole answer has arrived
-        asked.set()
+        request_sent.set()
         return {"type": "http.request", "body": b"", "more_body": False}
 
     async def send(message: Any) -> None:
         await trio.lowlevel.checkpoint()
-        came.append(message)
+        messages.append(message)
 
     address, _, query = path.partition("?")
     scope: dict[str, Any] = {
@@ -185,4 +190,4 @@ async def answer(local: NodeContext, path: str) -> tuple[int, int]:
         "state": {"local": local},
     }
     await cast(Any, build_litestar_application())(scope, receive, send)
-    return came[0]["status"], sum(len(one.get("body", b"")) for one in came[1:])
+    return messages[0]["status"], sum(len(message.get("body", b"")) for message in messages[1:])

@@ -1,4 +1,4 @@
-"""The least work for any program that signs and sends like Folkmoot: the limit in `bench.peers`.
+"""The baseline of `bench.peers`: the minimum work of any program that signs and sends like Folkmoot.
 
 `bench.peers` also sends the commands. The same texts are sent over Noise and Yamux of libp2p, and PyNaCl verifies their
 signatures one by one. There is no log and no disk, and nothing is read, compared or answered.
@@ -23,20 +23,18 @@ from protocol.log.operation import decode_envelope
 
 __all__ = ["Bare"]
 
-_TALK = "/folkmoot/bench/1"
-_BATCH = 256 * 1024
+_PROTOCOL_ID = "/folkmoot/bench/1"
+_BATCH_BYTES = 256 * 1024
 
 
 class Bare:
-    """A peer that sends signed texts to another one, or the peer that receives and verifies them, with nothing else
-    that a real program does.
-    """
+    """A minimal peer that only sends signed texts to another peer, or receives and verifies them."""
 
     def __init__(self, entries: int) -> None:
         self.village = Village()
         self.said = list(self.village.talk(entries + MOST, texts=True))
-        opened = [decode_envelope(data).operation for data in self.said]
-        self.signed = [(each.signature + OPERATION_DOMAIN + each.header, each.author) for each in opened]
+        operations = [decode_envelope(data).operation for data in self.said]
+        self.signed = [(op.signature + OPERATION_DOMAIN + op.header, op.author) for op in operations]
         self.host: Host
         self.nursery: trio.Nursery
         self.open_host = AsyncExitStack()
@@ -49,7 +47,7 @@ class Bare:
         )
         self.nursery = await self.open_host.enter_async_context(trio.open_nursery())
 
-    def _arrived(self, count: int) -> None:
+    def _set_count(self, count: int) -> None:
         self.here = count
         self.news.set()
         self.news = trio.Event()
@@ -59,43 +57,43 @@ class Bare:
         no data is saved.
         """
         await self._start(0, "/ip4/127.0.0.1/tcp/0")
-        self._arrived(entries)
-        self.host.handle(_TALK, self._give)
+        self._set_count(entries)
+        self.host.handle(_PROTOCOL_ID, self._send_texts)
         return self.host.addresses[0]
 
-    async def _give(self, stream: Stream) -> None:
+    async def _send_texts(self, stream: Stream) -> None:
         known = await stream.receive(8)
         assert known is not None
-        given = int.from_bytes(known, "big")
+        sent = int.from_bytes(known, "big")
         while True:
-            while given == self.here:
+            while sent == self.here:
                 await self.news.wait()
             batch, size = [], 0
-            while given < self.here and size < _BATCH:
-                batch.append(self.said[given])
-                size += len(self.said[given])
-                given += 1
+            while sent < self.here and size < _BATCH_BYTES:
+                batch.append(self.said[sent])
+                size += len(self.said[sent])
+                sent += 1
             await stream.send(msgspec.msgpack.encode(batch))
 
     async def more(self) -> None:
         """Add one more text."""
-        self._arrived(self.here + 1)
+        self._set_count(self.here + 1)
 
     async def open(self, _home: str, server: str) -> None:
         """Connect to the peer at the address `server`, and tell it how many texts have arrived here. `_home` is not
         used.
         """
         await self._start(1)
-        stream = await self.host.open(await self.host.dial(server), _TALK)
+        stream = await self.host.open(await self.host.dial(server), _PROTOCOL_ID)
         await stream.send(self.here.to_bytes(8, "big"))
-        self.nursery.start_soon(self._get, stream)
+        self.nursery.start_soon(self._receive_texts, stream)
 
-    async def _get(self, stream: Stream) -> None:
-        while (data := await stream.receive(2 * _BATCH, timeout=math.inf)) is not None:
+    async def _receive_texts(self, stream: Stream) -> None:
+        while (data := await stream.receive(2 * _BATCH_BYTES, timeout=math.inf)) is not None:
             count = len(msgspec.msgpack.decode(data, type=list[bytes]))
             for message, key in self.signed[self.here : self.here + count]:
                 crypto_sign_open(message, key)
-            self._arrived(self.here + count)
+            self._set_count(self.here + count)
 
     async def until(self, entries: int) -> None:
         """Wait until this many texts are verified."""
@@ -116,11 +114,11 @@ async def obey(entries: int) -> None:
     """Run the commands that arrive on standard input, one on each line, with a peer that has this many texts."""
     bare = Bare(entries)
     async with open_host(HostSettings(bare.village.node_seed(2))):
-        pass  # load all imports now, since the others have also loaded theirs when they begin
+        pass  # Finish lazy imports before timing starts, as the other programs do.
     async with bare.open_host:
         while line := await trio.to_thread.run_sync(sys.stdin.readline):
-            command, *given = json.loads(line)
-            tell(await getattr(bare, command)(*given))
+            command, *args = json.loads(line)
+            tell(await getattr(bare, command)(*args))
 
 
 if __name__ == "__main__":

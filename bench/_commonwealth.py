@@ -50,7 +50,7 @@ _DIGEST: Final = CHARTER.digest()
 _QUORUM: Final = CHARTER.profile().q
 _TIME: Final = 1_790_000_000_000
 _ANSWERS: Final = ["yes"] * 17 + ["no"] * 5 + ["abstain"] * 3
-_EVERY: Final = 32  # PyNaCl alone also verifies the signatures of one in this many councils
+_SAMPLE_EVERY: Final = 32  # For one in this many councils, PyNaCl alone verifies the signatures again.
 
 
 class _Key(NamedTuple):
@@ -68,7 +68,7 @@ def _key(*names: object) -> _Key:
 
 @dataclass
 class Work:
-    """The total work.
+    """Counts and timings, summed over all councils.
 
     seconds, cpu: the time for checking votes and results; raw_seconds, raw_cpu: the time in which PyNaCl alone verified
         `raw` signatures.
@@ -95,9 +95,9 @@ class Work:
     @contextmanager
     def checking(self) -> Iterator[None]:
         """Add the time that this block takes to `seconds` and `cpu`, the time for checking votes and results."""
-        begun, cpu = perf_counter(), process_time()
+        start, cpu = perf_counter(), process_time()
         yield
-        self.seconds += perf_counter() - begun
+        self.seconds += perf_counter() - start
         self.cpu += process_time() - cpu
 
     def compare(self, signed: list[tuple[bytes, bytes]]) -> None:
@@ -105,11 +105,11 @@ class Work:
 
         signed: (signature and message, key).
         """
-        begun, cpu = perf_counter(), process_time()
+        start, cpu = perf_counter(), process_time()
         for message, key in signed:
             crypto_sign_open(message, key)
         self.raw += len(signed)
-        self.raw_seconds += perf_counter() - begun
+        self.raw_seconds += perf_counter() - start
         self.raw_cpu += process_time() - cpu
 
     def read_alone(self, casts: list[bytes]) -> None:
@@ -121,7 +121,7 @@ class Work:
 
 
 class Above(NamedTuple):
-    """The council above the present one in the tree, and its ballot about which the present one votes, by their ids."""
+    """The ids of a parent council and of its ballot, on which a lower council votes."""
 
     council: bytes
     ballot: bytes
@@ -210,12 +210,12 @@ class Commonwealth:
                 for teller, node in zip(tellers, nodes, strict=True)
             ],
         }
-        id, founding = _operation(device, "council.found", body)
+        id, founding = _sign_operation(device, "council.found", body)
         keys = tuple(zip([teller.public for teller in tellers], nodes, strict=True))
         link = EpochLink(id, 0, Digest(id), b"", bytes(32), _DIGEST, "4", keys)
         if above is None:
             return Founded(place, founding, device, tellers, link)
-        record = _record(link, [{"kind": "join", "parent": above}])
+        record = _encode_next_record(link, [{"kind": "join", "parent": above}])
         link = replace(link, number=1, digest=digest(record), previous=id, parents=frozenset({above}))
         return Founded(place, founding, device, tellers, link, record)
 
@@ -234,12 +234,12 @@ class Commonwealth:
         devices = [] if seats else [founded.opener]
         devices += [_key("device", founded.place, number) for number in range(1, self.widths[-1])] if devices else []
         if seats:
-            below = self._people(len(founded.place) + 1)
-            rows = [_seat(seat.link, below) for seat in seats]
+            people = self._count_people(len(founded.place) + 1)
+            rows = [_make_seat(seat.link, people) for seat in seats]
         else:
-            rows = [_person(link.council, number, key.public) for number, key in enumerate(devices)]
+            rows = [_make_person(link.council, number, key.public) for number, key in enumerate(devices)]
         roll = {row.membership: row for row in sorted(rows, key=lambda row: row.membership)}
-        record = _record(replace(link, roll=compute_roll_digest(roll)), [])
+        record = _encode_next_record(replace(link, roll=compute_roll_digest(roll)), [])
         head = replace(
             link, number=link.number + 1, digest=digest(record), previous=link.digest, roll=compute_roll_digest(roll)
         )
@@ -253,27 +253,27 @@ class Commonwealth:
             split = [[1, 1, "yes"]]
             body["effect"] = {"kind": "instruct", "parent": above.council, "ballot": above.ballot, "split": split}
         title = Content(seed("salt")[:16], b"Shall the river run free?")
-        id, opening = _operation(founded.opener, "ballot.open", body, link, title)
+        id, opening = _sign_operation(founded.opener, "ballot.open", body, link, title)
         tellers = tuple(Teller(key, node) for key, node in link.tellers)
         with self.work.checking():
             operation = decode_envelope(opening).operation
             assert operation.signed()
-            read = parse_body(operation)
-            assert isinstance(read, OpenBallot)
-            ballot = Ballot(id, link.council, next(iter(roll)), read, head.number, CHARTER, roll, tellers)
-        self._compare([(operation.signature + OPERATION_DOMAIN + operation.header, operation.author)])
+            parsed = parse_body(operation)
+            assert isinstance(parsed, OpenBallot)
+            ballot = Ballot(id, link.council, next(iter(roll)), parsed, head.number, CHARTER, roll, tellers)
+        self._record_signatures([(operation.signature + OPERATION_DOMAIN + operation.header, operation.author)])
         return Asked(founded, opening, ballot, head, record, devices)
 
-    def _people(self, tier: int) -> int:
+    def _count_people(self, tier: int) -> int:
         """Return the number of people whom a council in this tier represents."""
         people = 1
         for width in self.widths[tier:]:
             people *= width
         return people
 
-    def _compare(self, signed: list[tuple[bytes, bytes]]) -> None:
+    def _record_signatures(self, signed: list[tuple[bytes, bytes]]) -> None:
         self.work.signatures += len(signed)
-        if self.work.councils % _EVERY == 0:
+        if self.work.councils % _SAMPLE_EVERY == 0:
             self.work.compare(signed)
 
     # --- votes -----------------------------------------------------------------------------------
@@ -282,35 +282,37 @@ class Commonwealth:
         """Cast the votes of everyone in these councils, verify them and add them to the ballots. Return the signed
         operation with the first vote in each council.
         """
-        said = [self._cast(asked) for asked in every]
+        batches = [self._sign_votes(asked) for asked in every]
         with self.work.checking():
-            # Like a node, read and verify operations together that arrive together, even those of different councils.
+            # Like a node, decode and verify operations in batches, which may span several councils.
             operations = [
-                operation for job in jobs([one for casts in said for one in casts]) for operation in _read(job)
+                operation
+                for job in jobs([data for casts in batches for data in casts])
+                for operation in _decode_and_verify(job)
             ]
-            rest = iter(operations)
-            for asked, casts in zip(every, said, strict=True):
-                self._take_in(asked.ballot, islice(rest, len(casts)))
+            remaining = iter(operations)
+            for asked, casts in zip(every, batches, strict=True):
+                self._add_votes(asked.ballot, islice(remaining, len(casts)))
         self.work.casts += len(operations)
-        signed = [(one.signature + OPERATION_DOMAIN + one.header, one.author) for one in operations]
-        for place, casts in enumerate(said):
-            self._compare(signed[place * len(casts) : (place + 1) * len(casts)])
-        if self.work.councils % _EVERY == 0:
-            self.work.read_alone([one for casts in said for one in casts])
-        return [casts[0] for casts in said]
+        signed = [(op.signature + OPERATION_DOMAIN + op.header, op.author) for op in operations]
+        for index, casts in enumerate(batches):
+            self._record_signatures(signed[index * len(casts) : (index + 1) * len(casts)])
+        if self.work.councils % _SAMPLE_EVERY == 0:
+            self.work.read_alone([data for casts in batches for data in casts])
+        return [casts[0] for casts in batches]
 
     @staticmethod
-    def _cast(asked: Asked) -> list[bytes]:
-        said = []
+    def _sign_votes(asked: Asked) -> list[bytes]:
+        casts = []
         for number, device in enumerate(asked.devices):
             answer = _ANSWERS[(number * 7 + sum(asked.founded.place)) % len(_ANSWERS)] if number else "yes"
             body = {"ballot": asked.ballot.id, "revision": 0, "choice": answer}
-            said.append(_operation(device, "ballot.cast", body, asked.head)[1])
-        return said
+            casts.append(_sign_operation(device, "ballot.cast", body, asked.head)[1])
+        return casts
 
     @staticmethod
-    def _take_in(ballot: Ballot, casts: Iterable[Operation]) -> None:
-        voters = {next(iter(member.devices)): who for who, member in ballot.roll.items()}
+    def _add_votes(ballot: Ballot, casts: Iterable[Operation]) -> None:
+        voters = {next(iter(member.devices)): membership for membership, member in ballot.roll.items()}
         for operation in casts:
             cast = parse_body(operation)
             assert isinstance(cast, CastBody)
@@ -318,15 +320,17 @@ class Commonwealth:
             assert ballot.judge_cast(cast, voter, operation.deps) is None
             ballot.add_cast(operation.id, cast, voter, operation.author, operation.time)
 
-    def gather(self, asked: Asked, told: list[Told]) -> Told:
+    def gather(self, asked: Asked, results: list[Told]) -> Told:
         """Count the ballot of a council after the councils below it have decided how they vote.
 
-        told: the results of these councils.
+        results: the results of these councils.
         """
         with self.work.checking():
-            for one in told:
-                asked.ballot.standpoints.add(digest(one.link.digest), _membership(one.link.council), one.link)
-        return self.count([asked], told[0].legs, told[0].own)[0]
+            for result in results:
+                asked.ballot.standpoints.add(
+                    digest(result.link.digest), _derive_membership(result.link.council), result.link
+                )
+        return self.count([asked], results[0].legs, results[0].own)[0]
 
     # --- the count -------------------------------------------------------------------------------
 
@@ -345,24 +349,24 @@ class Commonwealth:
         ]
         effects = []
         with self.work.checking():
-            for asked, (value, record), message, words in zip(every, closed, messages, seals, strict=True):
-                assert sum(verify(key, DECISION_DOMAIN, message, seal) for key, seal in words) == _QUORUM
+            for asked, (value, record), message, signatures in zip(every, closed, messages, seals, strict=True):
+                assert sum(verify(key, DECISION_DOMAIN, message, seal) for key, seal in signatures) == _QUORUM
                 counted = asked.ballot.counted(asked.ballot.instances[0], value)
                 effects.append((find_due_effect(asked.ballot, read_decision(record), counted), counted))
-        told = self._tell(every, [effect for effect, _ in effects], closed)
-        for message, words in zip(messages, seals, strict=True):
-            self._compare([(seal + DECISION_DOMAIN + message, key) for key, seal in words])
+        results = self._report_results(every, [effect for effect, _ in effects], closed)
+        for message, signatures in zip(messages, seals, strict=True):
+            self._record_signatures([(seal + DECISION_DOMAIN + message, key) for key, seal in signatures])
             self.work.councils += 1
         for asked in every:
-            asked.ballot.instances.clear()  # they refer to their ballot, which is no longer needed
+            asked.ballot.instances.clear()  # This breaks the reference cycle, so that the ballot can be freed.
         first = every[0]
         if any(first.founded.place):
-            return told
+            return results
         rows = [(bytes(cast.id), bytes(cast.voter), cast.revision) for cast in effects[0][1]]
-        shown = TracedBallot(closed[0][1], pack_signatures(0, seals[0]), rows, first.opening)
-        epoch = told[0].said
-        leg = TraceLeg(first.founded.founding, [] if epoch is None else [(*epoch, None)], None, shown)
-        return [replace(told[0], legs=(leg, *below), own=own), *told[1:]]
+        traced = TracedBallot(closed[0][1], pack_signatures(0, seals[0]), rows, first.opening)
+        epoch = results[0].said
+        leg = TraceLeg(first.founded.founding, [] if epoch is None else [(*epoch, None)], None, traced)
+        return [replace(results[0], legs=(leg, *below), own=own), *results[1:]]
 
     @staticmethod
     def _close(ballot: Ballot) -> tuple[bytes, bytes]:
@@ -379,32 +383,34 @@ class Commonwealth:
         instance.values[value] = tuple(sorted(instance.closes))
         return value, ballot.record(instance, value)
 
-    def _tell(self, every: list[Asked], effects: list[Any], closed: list[tuple[bytes, bytes]]) -> list[Told]:
+    def _report_results(
+        self, councils: list[Asked], effects: list[Any], closed: list[tuple[bytes, bytes]]
+    ) -> list[Told]:
         """Create the councils' epochs (numbered, signed states) with the effects of the ballots, and check them as the
         council above does. Return the results.
 
         closed: what `_close` returned for each ballot.
-        every: the councils.
+        councils: the councils.
         effects: what their ballots decided.
         """
-        said = []
-        for asked, effect, (value, record) in zip(every, effects, closed, strict=True):
+        epochs = []
+        for asked, effect, (value, record) in zip(councils, effects, closed, strict=True):
             if isinstance(effect, Instruct):
                 due = {"kind": "instruct", **effect.data(), "record": digest(record), "reason": value}
-                told = _record(asked.head, [due])
-                message, words = asked.founded.seal(told)
-                said.append(((told, pack_signatures(0, words)), message, words))
-        if not said:
-            return [Told(asked.head, None) for asked in every]
+                new_record = _encode_next_record(asked.head, [due])
+                message, signatures = asked.founded.seal(new_record)
+                epochs.append(((new_record, pack_signatures(0, signatures)), message, signatures))
+        if not epochs:
+            return [Told(asked.head, None) for asked in councils]
         with self.work.checking():
-            links = [follow_epoch(asked.head, *epoch) for asked, (epoch, _, _) in zip(every, said, strict=True)]
-        for _, message, words in said:
-            self._compare([(seal + EPOCH_DOMAIN + message, key) for key, seal in words])
-        out = []
-        for link, (epoch, _, _) in zip(links, said, strict=True):
+            links = [follow_epoch(asked.head, *epoch) for asked, (epoch, _, _) in zip(councils, epochs, strict=True)]
+        for _, message, signatures in epochs:
+            self._record_signatures([(seal + EPOCH_DOMAIN + message, key) for key, seal in signatures])
+        results = []
+        for link, (epoch, _, _) in zip(links, epochs, strict=True):
             assert isinstance(link, EpochLink), link
-            out.append(Told(link, epoch))
-        return out
+            results.append(Told(link, epoch))
+        return results
 
     def decide(self, founded: Founded, above: Above | None) -> Told:
         """Let the council and everyone below it vote, and return its result.
@@ -417,22 +423,22 @@ class Commonwealth:
             return self._primary([founded], above)[0]
         seats = self.seats(founded)
         asked = self.ask(founded, seats, above)
-        here = Above(founded.link.council, asked.ballot.id)
+        parent = Above(founded.link.council, asked.ballot.id)
         if len(founded.place) == len(self.widths) - 2:
-            return self.gather(asked, self._primary(seats, here))
-        return self.gather(asked, [self.decide(seat, here) for seat in seats])
+            return self.gather(asked, self._primary(seats, parent))
+        return self.gather(asked, [self.decide(seat, parent) for seat in seats])
 
     def _primary(self, councils: list[Founded], above: Above | None) -> list[Told]:
         """Hold the ballots of councils whose members are people, and return the results.
 
         above: the ballot of the council above about which they vote.
         """
-        every = [self.ask(founded, [], above) for founded in councils]
-        own = self.vote(every)[0]
-        return self.count(every, own=own)
+        opened = [self.ask(founded, [], above) for founded in councils]
+        own = self.vote(opened)[0]
+        return self.count(opened, own=own)
 
 
-def _read(job: Sequence[bytes]) -> list[Operation]:
+def _decode_and_verify(job: Sequence[bytes]) -> list[Operation]:
     """Return the operations in encoded form (`job`), after verifying their signatures."""
     operations = [envelope.operation for envelope in decode_envelopes(job) if isinstance(envelope, Envelope)]
     assert len(operations) == len(job)
@@ -440,7 +446,7 @@ def _read(job: Sequence[bytes]) -> list[Operation]:
     return operations
 
 
-def _operation(
+def _sign_operation(
     author: _Key, kind: str, body: dict[str, Any], link: EpochLink | None = None, *contents: Content
 ) -> tuple[bytes, bytes]:
     """Return the id and the encoded form of a new operation, signed by `author`.
@@ -453,11 +459,11 @@ def _operation(
     depth, deps = (0, []) if link is None else (link.number + 1, [link.digest])
     council = b"" if link is None else link.council
     header = encode([1, council, author.public, depth, deps, _TIME, kind, body, refs])
-    given = [[content.salt, content.data] for content in contents]
-    return sha256(header).digest(), encode([header, author.sign(OPERATION_DOMAIN, header), given])
+    attachments = [[content.salt, content.data] for content in contents]
+    return sha256(header).digest(), encode([header, author.sign(OPERATION_DOMAIN, header), attachments])
 
 
-def _record(link: EpochLink, effects: list[dict[str, Any]]) -> bytes:
+def _encode_next_record(link: EpochLink, effects: list[dict[str, Any]]) -> bytes:
     """Return the record of the epoch (a numbered, signed state of the council) after `link`, with these effects."""
     return encode(
         {
@@ -474,16 +480,16 @@ def _record(link: EpochLink, effects: list[dict[str, Any]]) -> bytes:
     )
 
 
-def _membership(*names: object) -> Membership:
+def _derive_membership(*names: object) -> Membership:
     return Membership(seed("membership", *names))
 
 
-def _person(council: bytes, number: int, device: bytes) -> Member:
-    member = _membership(council, number)
+def _make_person(council: bytes, number: int, device: bytes) -> Member:
+    member = _derive_membership(council, number)
     return Member(member, seed("person", member), 1, frozenset({device}), {})
 
 
-def _seat(link: EpochLink, people: int) -> Member:
+def _make_seat(link: EpochLink, people: int) -> Member:
     nodes = {node: NodeListing(node, ()) for _, node in link.tellers}
-    shown = SeatStatus(link.number, link.digest, people)
-    return Member(_membership(link.council), link.council, 1, frozenset(), nodes, False, shown)
+    status = SeatStatus(link.number, link.digest, people)
+    return Member(_derive_membership(link.council), link.council, 1, frozenset(), nodes, False, status)

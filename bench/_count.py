@@ -25,9 +25,9 @@ class Count:
         self.village = village
         self.council = village.council
         self.now = 1_790_000_000_000
-        self.said: dict[bytes, Envelope] = {bytes(said.operation.id): said for said in village.envelopes}
+        self.said: dict[bytes, Envelope] = {bytes(envelope.operation.id): envelope for envelope in village.envelopes}
         self._at: dict[bytes, int] = {}
-        self._offices = [TellerTasks(self.council, village.teller_seed(number), self) for number in range(TELLERS)]
+        self._tellers = [TellerTasks(self.council, village.teller_seed(number), self) for number in range(TELLERS)]
 
     def received(self, operation: bytes) -> int | None:
         """Return when an operation arrived, in ms by the tellers' clock, or None if it did not."""
@@ -60,32 +60,32 @@ class Count:
 
     def settle(self) -> None:
         """Let the tellers write operations for the ballot until none of them has anything to do at this time."""
-        while any(self._speaks(office) for office in self._offices):
+        while any(self._poll_teller(teller) for teller in self._tellers):
             pass
 
-    def _speaks(self, office: TellerTasks) -> bool:
-        deed = office.poll(self.now)
-        if deed is not None:
-            self.say(office.seed, deed)
-        return deed is not None
+    def _poll_teller(self, teller: TellerTasks) -> bool:
+        action = teller.poll(self.now)
+        if action is not None:
+            self.say(teller.seed, action)
+        return action is not None
 
 
 def question(council: Council, deadline: int) -> dict[str, Any]:
     """Return the body of the operation that opens a yes-or-no ballot until `deadline`, ms.
 
-    council: the one that is asked.
+    council: the council that votes.
     """
     return {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0, "deadline": deadline}
 
 
-def operation(council: Council, author: bytes, deed: TellerAction, at: int) -> Envelope:
-    """Return an operation with the content `deed` that is signed with the seed `author` at the time `at` (ms) and
+def operation(council: Council, author: bytes, action: TellerAction, at: int) -> Envelope:
+    """Return an operation with the content `action` that is signed with the seed `author` at the time `at` (ms) and
     builds on the newest ones in the council's log.
     """
-    heads = council.draft(deed.needs)
-    deps = deed.needs if deed.alone else heads.deps  # type: ignore[union-attr]  # no operation is missing
+    heads = council.draft(action.needs)
+    deps = action.needs if action.alone else heads.deps  # type: ignore[union-attr]  # no operation is missing
     depth = 1 + max(council.dag.depth[council.dag.rows[dep]] for dep in deps)
-    title = (Content(seed("salt")[:16], b"Heat the hall?"),) if deed.kind == "ballot.open" else ()
-    contents = title + tuple(Content(b"", part) for part in deed.parts)
-    draft = Draft(council.id, derive_public_key(author), depth, tuple(deps), at, deed.kind, deed.body, contents)
+    title = (Content(seed("salt")[:16], b"Heat the hall?"),) if action.kind == "ballot.open" else ()
+    contents = title + tuple(Content(b"", part) for part in action.parts)
+    draft = Draft(council.id, derive_public_key(author), depth, tuple(deps), at, action.kind, action.body, contents)
     return draft.signed(author)

@@ -37,7 +37,7 @@ class Contender:
             node_at(Path(home), keys=keys_of(self.village, member), pace=RetryIntervals())
         )
 
-    def _held(self) -> int:
+    def _count_comments(self) -> int:
         council = self.node.service.councils.get(self.village.id)
         return 0 if council is None else len(council) - len(self.village.envelopes)
 
@@ -47,10 +47,10 @@ class Contender:
 
         home: its data folder.
         """
-        talk = list(self.village.talk(entries + MOST, texts=True))
-        self.later = talk[entries:]
+        comments = list(self.village.talk(entries + MOST, texts=True))
+        self.later = comments[entries:]
         await self._start(home, 0)
-        await self.node.service.submit([*self.village.founding(), *talk[:entries]])
+        await self.node.service.submit([*self.village.founding(), *comments[:entries]])
         return address(self.node)
 
     async def more(self) -> None:
@@ -65,11 +65,11 @@ class Contender:
 
     async def until(self, entries: int) -> None:
         """Wait until this many comments are verified and on disk."""
-        await settled(self.node, lambda: self._held() >= entries)
+        await settled(self.node, lambda: self._count_comments() >= entries)
 
     async def held(self) -> int:
         """Return the number of comments that this node has."""
-        return self._held()
+        return self._count_comments()
 
     async def close(self) -> None:
         """Stop this node."""
@@ -81,11 +81,11 @@ async def obey() -> None:
     contender = Contender()
     with TemporaryDirectory() as folder:
         async with node_at(Path(folder)):
-            pass  # load all imports now, since the others have also loaded theirs when they begin
+            pass  # Finish lazy imports before timing starts, as the other programs do.
     async with contender.open_node:
         while line := await trio.to_thread.run_sync(sys.stdin.readline):
-            command, *given = json.loads(line)
-            tell(await getattr(contender, command)(*given))
+            command, *args = json.loads(line)
+            tell(await getattr(contender, command)(*args))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """Measure the time that the libraries need for operations in addition to verifying signatures: to read CBOR, to hash,
 and to check types.
 
-Taking in operations cannot cost less than that.
+This is a lower bound for the cost of ingesting operations.
 """
 
 from collections import Counter
@@ -42,18 +42,18 @@ class Laps(Counter[str]):
     def timed(self, name: str, work: Callable[[_Given], _Found]) -> Callable[[_Given], _Found]:
         """Return a function that does the same as `work`, and adds its time to the kind of work called `name`."""
 
-        def watched(given: _Given) -> _Found:
+        def wrapper(argument: _Given) -> _Found:
             self.begin()
-            found = work(given)
+            result = work(argument)
             self.end(name)
-            return found
+            return result
 
-        return watched
+        return wrapper
 
 
-def jobs(said: Sequence[bytes]) -> Iterator[Sequence[bytes]]:
-    """Yield encoded operations (`said`) in batches of the size in which a node reads them."""
-    return (said[begin : begin + JOB_SIZE] for begin in range(0, len(said), JOB_SIZE))
+def jobs(encoded: Sequence[bytes]) -> Iterator[Sequence[bytes]]:
+    """Yield encoded operations (`encoded`) in batches of the size in which a node reads them."""
+    return (encoded[start : start + JOB_SIZE] for start in range(0, len(encoded), JOB_SIZE))
 
 
 def read_alone(job: Sequence[bytes], laps: Laps) -> list[Any]:
@@ -72,7 +72,7 @@ def read_alone(job: Sequence[bytes], laps: Laps) -> list[Any]:
             sha256(salt + text).digest()
     laps.end("hashes")
     signatures = [signature for _, signature, _ in values]
-    rows = [(id, *each[1:], *raw) for id, each, *raw in zip(ids, fields, headers, signatures, strict=True)]
+    rows = [(id, *decoded[1:], *raw) for id, decoded, *raw in zip(ids, fields, headers, signatures, strict=True)]
     msgspec.convert(rows, list[Operation], builtin_types=(bytes,))
     laps.end("types")
     return [(id, *value) for id, value in zip(ids, values, strict=True)]
@@ -80,5 +80,5 @@ def read_alone(job: Sequence[bytes], laps: Laps) -> list[Any]:
 
 def budget_line(budget: dict[str, float]) -> str:
     """Format a budget in one line: the microseconds that each part of the work takes, and their sum."""
-    parts = ", ".join(f"{part} {spent:.1f}" for part, spent in budget.items())
+    parts = ", ".join(f"{part} {micros:.1f}" for part, micros in budget.items())
     return f"{sum(budget.values()):.1f} microseconds: {parts}"

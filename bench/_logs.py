@@ -30,18 +30,18 @@ def carried(legs: Sequence[int]) -> list[dict[str, Any]]:
     legs: the sizes, in bytes, of the parts of a trace (a file that proves how a decision follows from votes), from the
     highest council down.
     """
-    operations, size = _held(_primary())
-    out = [{"tiers": 1, "operations": operations, "bytes": size, "what": "her own council's log, after one ballot"}]
-    more, larger = _held(_above())
-    operations, size = operations + more, size + larger
-    out.append({"tiers": 2, "operations": operations, "bytes": size, "what": "and that of the council above"})
+    operations, size = _measure_log(_simulate_primary_council())
+    rows = [{"tiers": 1, "operations": operations, "bytes": size, "what": "her own council's log, after one ballot"}]
+    parent_operations, parent_size = _measure_log(_simulate_parent_council())
+    operations, size = operations + parent_operations, size + parent_size
+    rows.append({"tiers": 2, "operations": operations, "bytes": size, "what": "and that of the council above"})
     for tier, leg in enumerate(legs[-3::-1], 3):
         size += leg
-        out.append({"tiers": tier, "operations": operations, "bytes": size, "what": "and a part of each trace"})
-    return out
+        rows.append({"tiers": tier, "operations": operations, "bytes": size, "what": "and a part of each trace"})
+    return rows
 
 
-def _held(count: Count) -> tuple[int, int]:
+def _measure_log(count: Count) -> tuple[int, int]:
     """Return the number of operations in the log of a simulated council (`count`), and their size in bytes."""
     return len(count.said), sum(len(envelope.encode()) for envelope in count.said.values())
 
@@ -56,15 +56,15 @@ def _open(count: Count) -> bytes:
     return ballot
 
 
-def _close(count: Count, ballot: bytes, voted: int) -> None:
-    held = count.council.box.ballots[ballot]
-    count.now = held.body.deadline
-    count.wait(lambda: held.certified)
-    (certified,) = held.certified.values()
-    assert len(held.counted(held.instances[0], next(iter(held.instances[0].values)))) == voted, certified
+def _close(count: Count, ballot: bytes, vote_count: int) -> None:
+    state = count.council.box.ballots[ballot]
+    count.now = state.body.deadline
+    count.wait(lambda: state.certified)
+    (certified,) = state.certified.values()
+    assert len(state.counted(state.instances[0], next(iter(state.instances[0].values)))) == vote_count, certified
 
 
-def _primary() -> Count:
+def _simulate_primary_council() -> Count:
     """Create a council of 25 people, hold a ballot in it, and return it."""
     count = Count(Village(SIZE, TELLERS))
     ballot = _open(count)
@@ -75,7 +75,7 @@ def _primary() -> Count:
     return count
 
 
-def _above() -> Count:
+def _simulate_parent_council() -> Count:
     """Create a council with 25 others as members, let them vote in a ballot, and return it."""
     count = Count(Village(1, TELLERS))
     council, children = count.council, Commonwealth((SIZE, SIZE))
@@ -83,26 +83,29 @@ def _above() -> Count:
     seats = []
     for child in founded:
         epochs = encode([[child.joined, pack_signatures(0, child.seal(child.joined)[1]), None]])
-        asked = count.say(
+        application = count.say(
             _FOUNDER, TellerAction("seat.apply", {"founding": 0, "epochs": 1}, (), (child.founding, epochs))
         )
-        count.say(_FOUNDER, TellerAction("motion.move", {"effect": {"kind": "seat", "application": asked}}, (asked,)))
-        seats.append(asked)
+        count.say(
+            _FOUNDER,
+            TellerAction("motion.move", {"effect": {"kind": "seat", "application": application}}, (application,)),
+        )
+        seats.append(application)
     count.wait(lambda: len(council.head.seats) == SIZE)
     ballot = _open(count)
     for child, seat in zip(founded, seats, strict=True):
         below = children.ask(child, [], Above(council.id, ballot))
         (own,) = children.vote([below])
-        (told,) = children.count([below], own=own)
-        assert told.said is not None
-        epochs = encode([[below.record, pack_signatures(0, child.seal(below.record)[1]), None], [*told.said, None]])
+        (result,) = children.count([below], own=own)
+        assert result.said is not None
+        epochs = encode([[below.record, pack_signatures(0, child.seal(below.record)[1]), None], [*result.said, None]])
         count.say(_FOUNDER, TellerAction("seat.carry", {"seat": seat, "epochs": 0}, (), (epochs,)))
-    count.wait(lambda: _instructed(council, ballot) == SIZE)
+    count.wait(lambda: _count_instructed_seats(council, ballot) == SIZE)
     for seat in seats:
         count.say(_FOUNDER, TellerAction("seat.tell", {"ballot": ballot, "seat": seat}, (ballot,)))
     _close(count, ballot, SIZE)
     return count
 
 
-def _instructed(council: Council, ballot: bytes) -> int:
+def _count_instructed_seats(council: Council, ballot: bytes) -> int:
     return sum((council.id, ballot) in link.instructions for link in council.head.seats.values())

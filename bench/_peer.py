@@ -58,11 +58,11 @@ def cpu_seconds(process: int, *, ended: bool = False) -> float:
 
 
 @contextmanager
-def peer(*words: str) -> Iterator[Popen[str]]:
+def peer(*args: str) -> Iterator[Popen[str]]:
     """Run `python -m bench._peer` with these arguments until the end of the block. The caller reads its standard
     output.
     """
-    with Popen([sys.executable, "-m", "bench._peer", *words], stdout=PIPE, stdin=PIPE, text=True) as process:
+    with Popen([sys.executable, "-m", "bench._peer", *args], stdout=PIPE, stdin=PIPE, text=True) as process:
         try:
             yield process
         finally:
@@ -78,14 +78,14 @@ async def serve(home: Path, count: int, texts: bool) -> None:
     village = Village()
     async with node_at(home, keys=keys_of(village, 0), pace=SELDOM) as node:
         await node.service.submit(village.founding())
-        said = list(village.talk(count, texts=texts))
-        await node.service.submit(said)
-        size = sum(map(len, said)) + sum(map(len, village.founding()))
+        encoded = list(village.talk(count, texts=texts))
+        await node.service.submit(encoded)
+        size = sum(map(len, encoded)) + sum(map(len, village.founding()))
         tell({"address": address(node), "operations": len(node.service.councils[village.id]), "bytes": size})
         await trio.sleep_forever()
 
 
-class _Clock:
+class _AgeRecorder:
     """Records the age of each operation when it is on disk here: the clock minus the operation's own time, in ms."""
 
     def __init__(self) -> None:
@@ -123,21 +123,21 @@ async def listen(home: Path, member: int, publisher: str, count: int) -> None:
         while parse_address(publisher).peer not in node.host.list_connected_peers():
             await anext(events)
         for _ in range(2):
-            clock = _Clock()
-            node.service.observe(clock)
+            recorder = _AgeRecorder()
+            node.service.observe(recorder)
             tell({"ready": member})
-            while len(clock.ages) < count:
+            while len(recorder.ages) < count:
                 await node.service.changed.wait()
-            ages = sorted(clock.ages)
-            tell({"last": clock.last, "p50": ages[len(ages) // 2], "p95": ages[len(ages) * 95 // 100]})
+            ages = sorted(recorder.ages)
+            tell({"last": recorder.last, "p50": ages[len(ages) // 2], "p95": ages[len(ages) * 95 // 100]})
 
 
-def main(words: Sequence[str]) -> None:
-    """Run this process as the node that `words` describes: its role (`serve` or `listen`), its data folder, and further
+def main(args: Sequence[str]) -> None:
+    """Run this process as the node that `args` describes: its role (`serve` or `listen`), its data folder, and further
     arguments.
     """
     logging.disable()
-    role, home, *rest = words
+    role, home, *rest = args
     if role == "serve":
         trio.run(serve, Path(home), int(rest[0]), rest[1] == "texts")
     else:

@@ -60,7 +60,7 @@ class Village:
             "person": derive_public_key(seed("person", 0)),
             "grant": self._enrolment(nonce, 0)["grant"],
             "tellers": [self._teller(nonce, number) for number in range(self.tellers)],
-            **self._listing(nonce, 0),
+            **self._sign_listing(nonce, 0),
         }
         founding = Draft(b"", self.device(0), 0, (), _TIME, "council.found", body).signed(seed("device", 0))
         council = Council.found(founding)
@@ -116,11 +116,11 @@ class Village:
             "possession": sign(seed("device", member), POSSESSION_DOMAIN, message),
         }
 
-    def _listing(self, context: bytes, member: int) -> dict[str, bytes]:
+    def _sign_listing(self, context: bytes, member: int) -> dict[str, bytes]:
         node = self.node(member)
         return {"node": node, "node_possession": sign(self.node_seed(member), NODE_DOMAIN, node_message(context, node))}
 
-    def _enter(self, envelope: Envelope) -> bytes:
+    def _insert(self, envelope: Envelope) -> bytes:
         outcome = self.council.insert(envelope, verified=True)
         assert isinstance(outcome, InsertedOperation), outcome
         self.envelopes.append(envelope)
@@ -138,17 +138,17 @@ class Village:
         assert isinstance(heads, Heads), heads
         contents = (Content(seed("salt", text)[:16], text.encode()),) if text else ()
         draft = Draft(self.id, derive_public_key(author), heads.depth, heads.deps, _TIME, kind, body, contents)
-        return self._enter(draft.signed(author))
+        return self._insert(draft.signed(author))
 
     def _admit(self, member: int) -> None:
         ticket = seed("ticket", member)
         invitation = self.say(seed("device", 0), "council.invite", {"key": derive_public_key(ticket), "uses": 1})
         depth = self.council.dag.depth[self.council.dag.rows[invitation]]
-        body: dict[str, Any] = {**self._enrolment(invitation, member), **self._listing(invitation, member)}
-        asked = Draft(
+        body: dict[str, Any] = {**self._enrolment(invitation, member), **self._sign_listing(invitation, member)}
+        envelope = Draft(
             self.id, derive_public_key(ticket), depth + 1, (invitation,), _TIME, "council.request", body
         ).signed(ticket)
-        request = self._enter(asked)
+        request = self._insert(envelope)
         effect = {"kind": "admit", "request": request}
         motion = self.say(seed("device", 0), "motion.move", {"effect": effect}, (request,))
         for other in range(1, member // 2 + 1):
@@ -161,7 +161,7 @@ class Village:
         parts = (Content(b"", record.data), Content(b"", pack_signatures(0, signatures)))
         body = {"number": record.number, "record": 0, "signatures": 1}
         epoch = Draft(self.id, self.teller, depth, record.basis, _TIME, "council.epoch", body, parts)
-        self._enter(epoch.signed(seed("teller")))
+        self._insert(epoch.signed(seed("teller")))
 
     def founding(self) -> list[bytes]:
         """Return, in encoded form, the operations that founded the council and admitted its members."""
@@ -175,22 +175,22 @@ class Village:
 
         chance: the seed of the random numbers.
         """
-        dice = random.Random(chance)
+        rng = random.Random(chance)
         depths = {bytes(id): self.council.dag.depth[self.council.dag.rows[id]] for id in self.council.heads()}
         heads = list(depths)
         base = heads[0]
         floor = depths[base]
         for number in range(count):
-            member = dice.randrange(self.members)
-            deps = set(dice.sample(heads, min(len(heads), 2)))
+            member = rng.randrange(self.members)
+            deps = set(rng.sample(heads, min(len(heads), 2)))
             if texts:
                 deps.add(base)
-                text = f"{number}: {dice.randbytes(30).hex()} and so on."
+                text = f"{number}: {rng.randbytes(30).hex()} and so on."
                 body: dict[str, Any] = {"on": base, "text": 0}
-                contents: tuple[Content, ...] = (Content(dice.randbytes(16), text.encode()),)
+                contents: tuple[Content, ...] = (Content(rng.randbytes(16), text.encode()),)
                 kind = "comment.write"
             else:
-                body = {"answer": dice.randbytes(32), "value": dice.randrange(5)}
+                body = {"answer": rng.randbytes(32), "value": rng.randrange(5)}
                 contents, kind = (), "poll.answer"
             depth = 1 + max(depths.get(dep, floor) for dep in deps)
             author = seed("device", member)
@@ -199,9 +199,9 @@ class Village:
             heads.append(envelope.operation.id)
             depths[envelope.operation.id] = depth
             if len(heads) > 3:
-                gone = heads.pop(dice.randrange(len(heads)))
-                if gone != base:
-                    del depths[gone]
+                dropped = heads.pop(rng.randrange(len(heads)))
+                if dropped != base:
+                    del depths[dropped]
             yield envelope.encode()
 
 
@@ -210,7 +210,7 @@ def verify_seconds(envelopes: list[Envelope]) -> float:
     other times are compared.
     """
     messages = [(e.operation.signature + OPERATION_DOMAIN + e.operation.header, e.operation.author) for e in envelopes]
-    begun = perf_counter()
+    start = perf_counter()
     for message, key in messages:
         crypto_sign_open(message, key)
-    return perf_counter() - begun
+    return perf_counter() - start

@@ -49,10 +49,10 @@ __all__ = ["DAY", "HALL", "Commune", "device", "hold"]
 
 DAY: Final = 86_400_000
 _HOUR: Final = 3_600_000
-_SAID: Final = "Larch lasts as long as oak if we oil it once a year, and I can do that on a Saturday. "
+_COMMENT_TEXT: Final = "Larch lasts as long as oak if we oil it once a year, and I can do that on a Saturday. "
 _APP: Final = b"<!doctype html><title>Cakes</title><p>Who bakes?</p>"
 _WEEKS: Final = 52
-_AT_ONCE: Final = 400
+_BATCH_SIZE: Final = 400
 _TASKS: Final = ("cook", "clean")
 _SWAPS: Final = 3
 """The number of shifts in each shift list that another member takes over."""
@@ -68,27 +68,27 @@ HALL: Final = NodeKeys(_seed("node", "hall"), _seed("teller", "hall"))
 def device(number: int) -> bytes:
     """Return the seed from which the key of a person's device is derived.
 
-    number: the person's.
+    number: the person's number.
     """
     return _seed("device", number)
 
 
-class _Keys:
+class _MemoryKeys:
     """A teller's keys for opening secret ballots, kept in memory."""
 
     def __init__(self) -> None:
-        self._kept: dict[bytes, int] = {}
+        self._secrets: dict[bytes, int] = {}
         self._pledged: dict[bytes, bytes] = {}
         self.chance = randbelow
 
     def keep(self, key: bytes, secret: int) -> None:
-        self._kept[key] = secret
+        self._secrets[key] = secret
 
     def secret(self, key: bytes) -> int | None:
-        return self._kept.get(key)
+        return self._secrets.get(key)
 
     def forget(self, key: bytes, _: Any) -> None:
-        self._kept.pop(key, None)
+        self._secrets.pop(key, None)
 
     def pledge(self, ballot: bytes, value: bytes) -> bool:
         return self._pledged.setdefault(ballot, value) == value
@@ -104,9 +104,9 @@ class Commune:
     """
 
     def __init__(self, years: int, part: float = 1.0, members: int = 45) -> None:
-        self._part, self._dice = part, Random("Mill Lane")
+        self._part, self._rng = part, Random("Mill Lane")
         self._now = time.time_ns() // 1_000_000 - years * 365 * DAY
-        self._publics: dict[bytes, bytes] = {}
+        self._public_keys: dict[bytes, bytes] = {}
         nonce = _seed("nonce")
         charter = create_charter(
             "commune",
@@ -120,22 +120,22 @@ class Commune:
         )
         key, node = self._public(HALL.teller_seed), self._public(HALL.host_seed)
         possession = sign(HALL.teller_seed, TELLER_DOMAIN, teller_message(nonce, key, node))
-        mine = self._enrolment(nonce, 0)
+        founder = self._enrolment(nonce, 0)
         body = {
             "nonce": nonce,
             "charter": charter.data(),
             "tellers": [{"key": key, "node": node, "possession": possession}],
-            "person": mine["person"],
-            "grant": mine["grant"],
+            "person": founder["person"],
+            "grant": founder["grant"],
             "name": 0,
         }
-        founding = Draft(b"", mine["device"], 0, (), self._now, "council.found", body, (_text("Ada"),))
+        founding = Draft(b"", founder["device"], 0, (), self._now, "council.found", body, (_text("Ada"),))
         self.said = [founding.signed(device(0))]
         council = Council.found(self.said[0])
         assert isinstance(council, Council), council
         self.council = council
-        self._teller = TellerTasks(council, HALL.teller_seed, self, keys=_Keys())  # type: ignore[arg-type]  # all that it needs
-        self._who: dict[int, bytes] = {0: bytes(council.id)}  # number of a person -> membership
+        self._teller = TellerTasks(council, HALL.teller_seed, self, keys=_MemoryKeys())  # type: ignore[arg-type]  # a partial environment
+        self._memberships: dict[int, bytes] = {0: bytes(council.id)}  # number of a person -> membership
         self._next = 1
         self._bought, self._bill, self._payer, self._app = b"", b"", 0, b""
         self._step = self._entries = 0
@@ -143,10 +143,10 @@ class Commune:
         for task in _TASKS:
             self._say(device(0), "rota.task", {"task": task, "days": list(range(7))})
         for _ in range(years):
-            self._year()
+            self._simulate_year()
 
     def _public(self, secret: bytes) -> bytes:
-        return self._publics.get(secret) or self._publics.setdefault(secret, derive_public_key(secret))
+        return self._public_keys.get(secret) or self._public_keys.setdefault(secret, derive_public_key(secret))
 
     def _enrolment(self, context: bytes, n: int) -> dict[str, bytes]:
         person, key = _seed("person", n), self._public(device(n))
@@ -195,14 +195,16 @@ class Commune:
             rows = self.council.dag.rows
             deps, depth = tuple(map(OperationId, needs)), 1 + max(self.council.dag.depth[rows[dep]] for dep in needs)
         self._now += 1
-        said = (*map(_text, texts), *contents)
-        draft = Draft(self.council.id, self._public(author), depth, deps, self._now, kind, body, said)
+        attachments = (*map(_text, texts), *contents)
+        draft = Draft(self.council.id, self._public(author), depth, deps, self._now, kind, body, attachments)
         return self._insert(draft.signed(author))
 
     def _settle(self) -> None:
-        while (deed := self._teller.poll(self._now)) is not None:
-            parts = tuple(Content(b"", part) for part in deed.parts)
-            self._say(HALL.teller_seed, deed.kind, deed.body, tuple(deed.needs), contents=parts, alone=deed.alone)
+        while (action := self._teller.poll(self._now)) is not None:
+            parts = tuple(Content(b"", part) for part in action.parts)
+            self._say(
+                HALL.teller_seed, action.kind, action.body, tuple(action.needs), contents=parts, alone=action.alone
+            )
 
     # --- people -----------------------------------------------------------------------------------
 
@@ -226,40 +228,40 @@ class Commune:
                 body,
                 (_text(f"Person {n}"),),
             )
-            asked = self._insert(draft.signed(secret))
-            motion = self._say(device(0), "motion.move", {"effect": {"kind": "admit", "request": asked}}, (asked,))
-            for other in [n for n in self._who if n] if count == 1 else []:  # the first members need no assents
+            request = self._insert(draft.signed(secret))
+            motion = self._say(device(0), "motion.move", {"effect": {"kind": "admit", "request": request}}, (request,))
+            for other in [n for n in self._memberships if n] if count == 1 else []:  # the first members need no assents
                 if self.council.count(self.council.pending().motions[motion]).met:
                     break
                 self._say(device(other), "motion.assent", {"motion": motion}, (motion,))
-            self._who[n] = asked
+            self._memberships[n] = request
         self._settle()
 
     def _leave(self) -> None:
-        n = self._dice.choice([n for n in self._who if n])
-        message = leave_message(self.council.id, self._who.pop(n))
+        n = self._rng.choice([n for n in self._memberships if n])
+        message = leave_message(self.council.id, self._memberships.pop(n))
         self._say(device(n), "member.leave", {"grant": sign(_seed("person", n), LEAVE_DOMAIN, message)})
         self._settle()
 
-    # --- what they do -----------------------------------------------------------------------------
+    # --- activities -------------------------------------------------------------------------------
 
     def _propose(self, photographs: int = 0, app: bytes = b"") -> bytes:
         self._step += 1
-        files = tuple(Content(self._dice.randbytes(16), self._dice.randbytes(40_000)) for _ in range(photographs))
-        files += (Content(self._dice.randbytes(16), app),) if app else ()
+        files = tuple(Content(self._rng.randbytes(16), self._rng.randbytes(40_000)) for _ in range(photographs))
+        files += (Content(self._rng.randbytes(16), app),) if app else ()
         body: dict[str, Any] = {"title": 0, "text": 1}
         if files:
             body["files"] = list(range(2, 2 + len(files)))
-        texts = f"Bench number {self._step}", f"{self._step}: {_SAID * 5}"
-        return self._say(device(self._anybody()), "proposal.open", body, (), *texts, contents=files)
+        texts = f"Bench number {self._step}", f"{self._step}: {_COMMENT_TEXT * 5}"
+        return self._say(device(self._pick_member()), "proposal.open", body, (), *texts, contents=files)
 
-    def _anybody(self) -> int:
-        return self._dice.choice(list(self._who))
+    def _pick_member(self) -> int:
+        return self._rng.choice(list(self._memberships))
 
     def _comment(self, on: bytes) -> None:
         self._step += 1
-        author = device(self._anybody())
-        self._say(author, "comment.write", {"on": on, "text": 0}, (on,), f"{self._step}: {_SAID}")
+        author = device(self._pick_member())
+        self._say(author, "comment.write", {"on": on, "text": 0}, (on,), f"{self._step}: {_COMMENT_TEXT}")
 
     def _vote(self, proposal: bytes | None, *, secret: bool = False, adopt: bool = False, voters: int = 30) -> None:
         self._step += 1
@@ -268,7 +270,7 @@ class Commune:
         body: dict[str, Any] = {"epoch": council.head.digest, "question": question, "title": 0, "deadline": deadline}
         needs: list[bytes] = []
         if secret:
-            needs += council.box.keys.to_name([one.key for one in council.head.tellers])
+            needs += council.box.keys.to_name([teller.key for teller in council.head.tellers])
             body["secret"] = list(needs)
         if proposal is not None:
             body |= {"proposal": proposal, "pins": [proposal]}
@@ -276,15 +278,15 @@ class Commune:
             if adopt:
                 body["effect"] = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
         title = f"Shall we, number {self._step}?"
-        ballot = council.box.ballots[self._say(device(self._anybody()), "ballot.open", body, tuple(needs), title)]
+        ballot = council.box.ballots[self._say(device(self._pick_member()), "ballot.open", body, tuple(needs), title)]
         self._settle()
-        for n in self._dice.sample(list(self._who), min(voters, len(self._who))):
-            choice = "no" if self._dice.random() < 0.2 else "yes"
+        for n in self._rng.sample(list(self._memberships), min(voters, len(self._memberships))):
+            choice = "no" if self._rng.random() < 0.2 else "yes"
             cast: dict[str, Any] = {"ballot": ballot.id, "revision": 0, "choice": choice}
             parts: tuple[Content, ...] = ()
             if ballot.votes is not None:
                 vote = encode_secret_choice(*get_choice_format(ballot.body.question), choice)
-                parts = (Content(b"", seal_vote(vote, ballot.votes.sums, ballot.id + self._who[n], randbelow)),)
+                parts = (Content(b"", seal_vote(vote, ballot.votes.sums, ballot.id + self._memberships[n], randbelow)),)
                 cast |= {"choice": None, "sealed": 0}
             self._say(device(n), "ballot.cast", cast, (ballot.id,), contents=parts)
         self._now = deadline
@@ -293,29 +295,33 @@ class Commune:
             self._now += 250
         self._settle()
 
-    def _shifts(self) -> None:
-        proposal, numbers, people = self._propose(), list(self._who), list(self._who.values())
-        day, count = _day(self._now + 4 * DAY), 33
+    def _plan_shifts(self) -> None:
+        proposal, numbers, people = self._propose(), list(self._memberships), list(self._memberships.values())
+        day, count = _format_day(self._now + 4 * DAY), 33
         body: dict[str, Any] = {
             "on": proposal,
             "day": day,
             "days": 31,
             "tasks": [[task, "plain"] for task in _TASKS],
-            "people": [[one, 4] for one in people],
-            "shifts": [[n * 31 // count, n % 2, self._dice.randrange(len(people))] for n in range(count)],
+            "people": [[membership, 4] for membership in people],
+            "shifts": [[n * 31 // count, n % 2, self._rng.randrange(len(people))] for n in range(count)],
         }
-        author = next(n for n, one in self._who.items() if one == self.council.membership_of(proposal))
-        listed = self._say(device(author), "rota.list", body, (proposal,))
+        author = next(
+            n for n, membership in self._memberships.items() if membership == self.council.membership_of(proposal)
+        )
+        shift_list = self._say(device(author), "rota.list", body, (proposal,))
         self._vote(proposal, adopt=True)
         for shift in range(_SWAPS):
-            whose = body["shifts"][shift][2]
-            swap = self._say(device(numbers[whose]), "rota.swap", {"list": listed, "shift": shift}, (listed,))
-            self._say(device(numbers[whose - 1]), "rota.take", {"swap": swap}, (swap,))
+            holder = body["shifts"][shift][2]
+            swap = self._say(device(numbers[holder]), "rota.swap", {"list": shift_list, "shift": shift}, (shift_list,))
+            self._say(device(numbers[holder - 1]), "rota.take", {"swap": swap}, (swap,))
 
     def _close(self) -> None:
         """Adopt the report that closes a year's accounts. The entries of that year cannot change any more."""
         proposal, book = self._propose(), self.council.book
-        author = next(n for n, one in self._who.items() if one == self.council.membership_of(proposal))
+        author = next(
+            n for n, membership in self._memberships.items() if membership == self.council.membership_of(proposal)
+        )
         body: dict[str, Any] = {"on": proposal, "balances": compute_balances_digest(book.closing(()).balances)}
         last = [period.close for period in book.periods()[-1:] if period.close is not None]
         if last:
@@ -324,86 +330,102 @@ class Commune:
         self._vote(proposal, adopt=True)
 
     def _order(self) -> None:
-        opener = device(self._anybody())
+        opener = device(self._pick_member())
         articles = [[f"Article {n}", "kg", 500 + n, 5, 5] for n in range(12)]
         body: dict[str, Any] = {"title": 0, "until": self._now + 3 * DAY, "money": "EUR", "articles": articles}
         order = self._say(opener, "order.open", body, (), "Flour")
         wants = [{"order": order, "wants": [[n % 12, 2, 4]]} for n in range(20)]
-        some = list(self._who)[:20]
-        says = [self._say(device(n), "order.say", want, (order,)) for n, want in zip(some, wants, strict=True)]
+        buyers = list(self._memberships)[:20]
+        wishes = [self._say(device(n), "order.say", want, (order,)) for n, want in zip(buyers, wants, strict=True)]
         self._now += 3 * DAY
-        self._say(opener, "order.sent", {"order": order, "says": sorted(says), "besides": 0}, (order, *says))
+        self._say(opener, "order.sent", {"order": order, "says": sorted(wishes), "besides": 0}, (order, *wishes))
 
     def _ask(self) -> None:
         """Ask a quick question, which twelve people answer, and end it."""
-        asker = device(self._anybody())
+        asker = device(self._pick_member())
         ask = self._say(asker, "quick.ask", {"title": 0, "until": self._now + DAY}, (), "Who eats with us today?")
-        for n in self._dice.sample(list(self._who), 12):
+        for n in self._rng.sample(list(self._memberships), 12):
             self._say(device(n), "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
         self._say(asker, "quick.end", {"ask": ask}, (ask,))
 
-    def _bake(self) -> None:
+    def _add_app_entry(self) -> None:
         """Add an entry to an app that the council adopted."""
         if not self._app:
             self._app = self._propose(app=_APP)
             self._vote(self._app, adopt=True)
-        entry = {"on": self._app, "version": self._app, "word": "cake", "title": 0, "data": {"day": _day(self._now)}}
-        self._say(device(self._anybody()), "app.say", entry, (self._app,), "A cake with plums")
+        entry = {
+            "on": self._app,
+            "version": self._app,
+            "word": "cake",
+            "title": 0,
+            "data": {"day": _format_day(self._now)},
+        }
+        self._say(device(self._pick_member()), "app.say", entry, (self._app,), "A cake with plums")
 
-    def _meet(self) -> None:
+    def _hold_meeting(self) -> None:
         """Hold a meeting, with notes by several people, and three who confirm the minutes."""
-        caller, begun = device(self._anybody()), self._now + DAY
-        call = self._say(caller, "meet.call", {"at": begun, "title": 0}, (), "In the hall")
-        self._now = begun
+        caller, start = device(self._pick_member()), self._now + DAY
+        call = self._say(caller, "meet.call", {"at": start, "title": 0}, (), "In the hall")
+        self._now = start
         for number in range(6):
             note = {"on": call, "text": 0}
             self._say(
-                device(self._anybody()), "meet.note", note, (call,), f"We talked about larch for the {number}. time."
+                device(self._pick_member()),
+                "meet.note",
+                note,
+                (call,),
+                f"We talked about larch for the {number}. time.",
             )
-        hold = {"on": call, "begun": begun, "ended": begun + 2 * _HOUR, "people": [20, 0]}
+        hold = {"on": call, "begun": start, "ended": start + 2 * _HOUR, "people": [20, 0]}
         held = self._say(caller, "meet.hold", hold, (call,))
-        saw = compute_minutes_digest(self.council.meetings.meeting(call).notes)
-        for n in self._dice.sample(list(self._who), 3):
-            self._say(device(n), "meet.attest", {"on": call, "held": held, "saw": saw}, (call, held))
+        minutes_digest = compute_minutes_digest(self.council.meetings.meeting(call).notes)
+        for n in self._rng.sample(list(self._memberships), 3):
+            self._say(device(n), "meet.attest", {"on": call, "held": held, "saw": minutes_digest}, (call, held))
 
-    def _enter(self) -> None:
+    def _add_book_entry(self) -> None:
         """Add one accounting entry.
 
         Half of all entries are hours, a third are shares of a bill that one person paid for five, and the others are
         money from the common fund.
         """
         self._entries += 1
-        number, everybody = self._entries, list(self._who)
-        place = number % len(everybody)
-        who, whom = everybody[place], everybody[(number * 7 + 1 + number // len(everybody)) % len(everybody)]
-        if whom == who:
-            whom = everybody[(place + 1) % len(everybody)]
-        amount, turn = 15 * (1 + number % 12), number % 12
-        gave, had = (MEMBER_ACCOUNT, self._who[who]), (MEMBER_ACCOUNT, self._who[whom])
-        if turn < 6:
-            entry = self._write(who if turn % 2 else whom, gave, had, MINUTES, amount)
-            if turn % 2:
-                self._confirm(whom, entry)
-        elif turn < 10:
-            if turn == 6 or self._payer not in self._who:
-                self._payer = who
-                bill = {"day": _day(self._now), "unit": "EUR", "paid": 5 * amount, "by": self._who[who], "text": 0}
-                self._bill = self._say(device(who), "book.bill", bill, (), f"supper {number}")
-            other = next(n for n in (whom, who, *everybody) if n != self._payer)
-            paid, ate = (MEMBER_ACCOUNT, self._who[self._payer]), (MEMBER_ACCOUNT, self._who[other])
+        number, people = self._entries, list(self._memberships)
+        index = number % len(people)
+        giver, receiver = people[index], people[(number * 7 + 1 + number // len(people)) % len(people)]
+        if receiver == giver:
+            receiver = people[(index + 1) % len(people)]
+        amount, phase = 15 * (1 + number % 12), number % 12
+        source, target = (MEMBER_ACCOUNT, self._memberships[giver]), (MEMBER_ACCOUNT, self._memberships[receiver])
+        if phase < 6:
+            entry = self._write(giver if phase % 2 else receiver, source, target, MINUTES, amount)
+            if phase % 2:
+                self._confirm(receiver, entry)
+        elif phase < 10:
+            if phase == 6 or self._payer not in self._memberships:
+                self._payer = giver
+                bill = {
+                    "day": _format_day(self._now),
+                    "unit": "EUR",
+                    "paid": 5 * amount,
+                    "by": self._memberships[giver],
+                    "text": 0,
+                }
+                self._bill = self._say(device(giver), "book.bill", bill, (), f"supper {number}")
+            other = next(n for n in (receiver, giver, *people) if n != self._payer)
+            paid, ate = (MEMBER_ACCOUNT, self._memberships[self._payer]), (MEMBER_ACCOUNT, self._memberships[other])
             self._confirm(other, self._write(self._payer, paid, ate, "EUR", amount, self._bill))
-        elif turn == 10:
-            self._payer, self._bought = who, self._write(who, gave, (COMMON_ACCOUNT, b"kitchen"), "EUR", amount)
-            self._confirm(0 if who else everybody[1], self._bought)
-        elif self._payer in self._who and self._payer:
-            back = (MEMBER_ACCOUNT, self._who[self._payer])
-            self._confirm(self._payer, self._write(0, (PLACE_ACCOUNT, TILL), back, "EUR", amount, self._bought))
+        elif phase == 10:
+            self._payer, self._bought = giver, self._write(giver, source, (COMMON_ACCOUNT, b"kitchen"), "EUR", amount)
+            self._confirm(0 if giver else people[1], self._bought)
+        elif self._payer in self._memberships and self._payer:
+            refund = (MEMBER_ACCOUNT, self._memberships[self._payer])
+            self._confirm(self._payer, self._write(0, (PLACE_ACCOUNT, TILL), refund, "EUR", amount, self._bought))
 
     def _write(
         self, by: int, up: tuple[str, bytes], down: tuple[str, bytes], unit: str, amount: int, on: bytes = b""
     ) -> bytes:
         body: dict[str, Any] = {
-            "day": _day(self._now),
+            "day": _format_day(self._now),
             "unit": unit,
             "lines": [list(x) for x in make_entry_lines(up, down, amount)],
         }
@@ -414,21 +436,21 @@ class Commune:
     def _confirm(self, by: int, entry: bytes) -> None:
         self._say(device(by), "book.sign", {"entries": [entry]}, (entry,))
 
-    def _year(self) -> None:
+    def _simulate_year(self) -> None:
         """Create the events of a year, week by week."""
         begin = self._now
         for week in range(_WEEKS):
             self._now = max(self._now, begin + week * 7 * DAY)
 
-            def times(of: int, week: int = week) -> range:
-                part = max(1, of * self._part) / _WEEKS
+            def times(per_year: int, week: int = week) -> range:
+                part = max(1, per_year * self._part) / _WEEKS
                 return range(int(part * (week + 1)) - int(part * week))
 
             opened = [self._propose(10 if n == 0 else 0) for n in times(300)]
             for n in times(10_000) if opened else ():
                 self._comment(opened[0 if n % 3 == 0 else n % len(opened)])
             for _ in times(3_000):
-                self._enter()
+                self._add_book_entry()
             for n in times(128):
                 self._vote(opened[n % len(opened)] if opened else None, adopt=n == 0 and week % 2 == 0)
             for _ in times(10):
@@ -436,28 +458,28 @@ class Commune:
             for _ in times(12):
                 self._leave()
                 self._admit(1)
-                self._shifts()
+                self._plan_shifts()
             for _ in times(6):
                 self._order()
             for _ in times(50):
                 self._ask()
             for _ in times(24):
-                self._meet()
+                self._hold_meeting()
             for _ in times(500):
-                self._bake()
+                self._add_app_entry()
         self._close()
 
 
-def _text(words: str) -> Content:
-    return Content(_seed("salt", words)[:16], words.encode())
+def _text(text: str) -> Content:
+    return Content(_seed("salt", text)[:16], text.encode())
 
 
-def _day(now: int) -> str:
+def _format_day(now: int) -> str:
     return time.strftime("%Y-%m-%d", time.gmtime(now / 1000))
 
 
 def hold(home: Path, commune: Commune) -> None:
-    """Write the commune's operations to the database of a new data folder, as a node does that received them."""
+    """Write the commune's operations to the database of a new data folder, as if a node had received them."""
     home.mkdir(parents=True, mode=0o700)
     config = load_config(home)
     give_keys(config, HALL)
@@ -466,18 +488,24 @@ def hold(home: Path, commune: Commune) -> None:
     )
     store = Store(config.database_path)
     service = CouncilService(store, lambda: 0, derive_public_key(HALL.host_seed), derive_public_key(HALL.teller_seed))
-    for at in range(0, len(commune.said), _AT_ONCE):
-        some = commune.said[at : at + _AT_ONCE]
-        raws = [Envelope(one.operation, select_inline_contents(one.contents)).encode() for one in some]
-        out = service._insert_and_save(
-            [(one, raw, True) for one, raw in zip(decode_incoming(raws), raws, strict=True)], None, settled=False
+    for start in range(0, len(commune.said), _BATCH_SIZE):
+        envelopes = commune.said[start : start + _BATCH_SIZE]
+        raws = [
+            Envelope(envelope.operation, select_inline_contents(envelope.contents)).encode() for envelope in envelopes
+        ]
+        outcomes = service._insert_and_save(
+            [(envelope, raw, True) for envelope, raw in zip(decode_incoming(raws), raws, strict=True)],
+            None,
+            settled=False,
         )
-        assert all(isinstance(one, Accepted) for one in out), out
+        assert all(isinstance(envelope, Accepted) for envelope in outcomes), outcomes
         batch, stored = StoreBatch(), service._stored[commune.council.id]
-        for one in some:
-            for place, (here, whole) in enumerate(zip(select_inline_contents(one.contents), one.contents, strict=True)):
-                if here is None and whole is not None:
-                    assert stored.add_attachment(one.operation.id, place, whole, batch) is None
+        for envelope in envelopes:
+            for index, (inline, content) in enumerate(
+                zip(select_inline_contents(envelope.contents), envelope.contents, strict=True)
+            ):
+                if inline is None and content is not None:
+                    assert stored.add_attachment(envelope.operation.id, index, content, batch) is None
         service.disk.save(batch, wait_for_disk=False)
     service.disk.flush()
     store.close()

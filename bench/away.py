@@ -25,8 +25,8 @@ from protocol.ids import format_node_key
 __all__ = ["run", "table"]
 
 MEMBERS = 40
-_MONTH = 30 * 86_400
-_PHONE = Settings(listen=(), mdns=False, api_port=0)
+_MONTH_SECONDS = 30 * 86_400
+_PHONE_SETTINGS = Settings(listen=(), mdns=False, api_port=0)
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -43,7 +43,7 @@ def run(quick: bool) -> dict[str, Any]:
         logging.disable(logging.NOTSET)
 
 
-class _Line:
+class _CountingProxy:
     """A proxy that forwards connections to another port, and counts the bytes."""
 
     def __init__(self, port: int) -> None:
@@ -55,43 +55,43 @@ class _Line:
 
         here: the connection that was accepted.
         """
-        async with await trio.open_tcp_stream("127.0.0.1", self._port) as there, trio.open_nursery() as nursery:
-            nursery.start_soon(self._carry, here, there)
-            await self._carry(there, here)
+        async with await trio.open_tcp_stream("127.0.0.1", self._port) as upstream, trio.open_nursery() as nursery:
+            nursery.start_soon(self._forward, here, upstream)
+            await self._forward(upstream, here)
             nursery.cancel_scope.cancel()
 
-    async def _carry(self, source: trio.SocketStream, target: trio.SocketStream) -> None:
-        async for piece in source:
-            self.carried += len(piece)
-            await target.send_all(piece)
+    async def _forward(self, source: trio.SocketStream, target: trio.SocketStream) -> None:
+        async for chunk in source:
+            self.carried += len(chunk)
+            await target.send_all(chunk)
 
 
 async def _measure(folder: Path, settle: float, seconds: float) -> dict[str, Any]:
     village = Village(MEMBERS)
     async with (
         node_at(folder / "hall", keys=keys_of(village, 0), pace=RetryIntervals()) as hall,
-        node_at(folder / "phone", keys=keys_of(village, 1), pace=RetryIntervals(), settings=_PHONE) as phone,
+        node_at(folder / "phone", keys=keys_of(village, 1), pace=RetryIntervals(), settings=_PHONE_SETTINGS) as phone,
         trio.open_nursery() as nursery,
     ):
         for node in (hall, phone):
             await node.service.submit(village.founding())
-        line = _Line(int(address(hall).split("/")[4]))
-        (listener,) = await nursery.start(partial(trio.serve_tcp, line.serve, 0, host="127.0.0.1"))
+        proxy = _CountingProxy(int(address(hall).split("/")[4]))
+        (listener,) = await nursery.start(partial(trio.serve_tcp, proxy.serve, 0, host="127.0.0.1"))
         port = listener.socket.getsockname()[1]
         await phone.peer_connections.add_peer(
             parse_address(f"/ip4/127.0.0.1/tcp/{port}/p2p/{format_node_key(hall.host.peer)}")
         )
         await connected(phone, hall.host.peer)
         await trio.sleep(settle)
-        carried, cpu = line.carried, process_time()
+        carried, cpu = proxy.carried, process_time()
         await trio.sleep(seconds)
-        carried, cpu = line.carried - carried, process_time() - cpu
+        carried, cpu = proxy.carried - carried, process_time() - cpu
         nursery.cancel_scope.cancel()
     return {
         "members": MEMBERS,
         "seconds": seconds,
         "bytes_per_s": carried / seconds,
-        "bytes_per_month": round(carried / seconds * _MONTH),
+        "bytes_per_month": round(carried / seconds * _MONTH_SECONDS),
         "cpu": cpu / seconds,
     }
 

@@ -1,4 +1,4 @@
-"""Measure the accounts of a commune of 40 after one year and after ten: the first look after a start, and the exports.
+"""Measure the accounts of a commune of 40 after one year and after ten: the first page view, and the exports.
 
 A year has 3,000 entries: half are hours, a third are shares of a bill that one person paid for five, and the others are
 money from the common fund. Entries that need another member's confirmation have it. `pages` are requested from the
@@ -34,13 +34,13 @@ from tests.page_client import Opened, opened
 
 __all__ = ["run", "table"]
 
-_YEAR: Final = 3_000
+_ENTRIES_PER_YEAR: Final = 3_000
 _PEOPLE: Final = 40
 _PAGES: Final = ("hours", "money", "till", "year")
 _FILES: Final = tuple(
     f"{sort}{form}" for sort in ("hours", "money") for form in (".xlsx", ".csv", ".journal", ".beancount")
 )
-_START: Final = 10_000
+_START_OPERATIONS: Final = 10_000
 _CLOCK: Final = 1_790_000_000_000
 
 
@@ -52,105 +52,113 @@ def run(quick: bool) -> dict[str, Any]:
     `ratio`: the time of hledger over that of writing the journals, or 0 without hledger. For `start`: the time for
     comments over that for entries.
     """
-    years = {str(number): _measure(number * (_YEAR // 30 if quick else _YEAR)) for number in (1, 10)}
-    return {**years, "start": _starts(_START // 20 if quick else _START)}
+    years = {
+        str(number): _measure(number * (_ENTRIES_PER_YEAR // 30 if quick else _ENTRIES_PER_YEAR)) for number in (1, 10)
+    }
+    return {**years, "start": _starts(_START_OPERATIONS // 20 if quick else _START_OPERATIONS)}
 
 
 def _measure(entries: int) -> dict[str, Any]:
     village = Village(_PEOPLE)
-    _fill(village, entries)
+    _add_entries(village, entries)
     with TemporaryDirectory() as folder:
-        pages = trio.run(_pages, village, Path(folder))
-        return {"entries": entries, "pages": pages, **_saved(Path(folder))}
+        pages = trio.run(_time_pages, village, Path(folder))
+        return {"entries": entries, "pages": pages, **_time_exports(Path(folder))}
 
 
-async def _pages(village: Village, home: Path) -> dict[str, Any]:
+async def _time_pages(village: Village, home: Path) -> dict[str, Any]:
     world: Any = SimpleNamespace(clock=_CLOCK, council=village.council, said=village.envelopes)
-    who: Any = SimpleNamespace(device=partial(village.device, 0))  # the founder, who is responsible for the money
+    founder: Any = SimpleNamespace(device=partial(village.device, 0))  # the founder, who is responsible for the money
     async with opened(home, world):
         pass
     async with opened(home, world):
         pass  # the first start fills the cache for the next ones
 
-    async def asked(hall: Opened, name: str) -> float:
-        begun = process_time()
-        await hall.render_page(who, f"/{name}")
-        return process_time() - begun
+    async def time_page(hall: Opened, name: str) -> float:
+        start = process_time()
+        await hall.render_page(founder, f"/{name}")
+        return process_time() - start
 
-    found = {}
+    timings = {}
     for name in _PAGES:
         async with opened(home, world) as hall:
             gc.freeze()  # like a node after its start
-            await hall.render_page(who, "/new")  # the first request loads the hall, which is not measured
-            first = await asked(hall, name)
-            found[name] = {"first_seconds": first, "seconds": min([await asked(hall, name) for _ in range(3)])}
-    return found
+            await hall.render_page(founder, "/new")  # the first request loads the hall, which is not measured
+            first = await time_page(hall, name)
+            timings[name] = {"first_seconds": first, "seconds": min([await time_page(hall, name) for _ in range(3)])}
+    return timings
 
 
-def _saved(home: Path) -> dict[str, Any]:
+def _time_exports(home: Path) -> dict[str, Any]:
     store = Store(home / "folkmoot.db")
     service = CouncilService(store, lambda: _CLOCK, bytes(32))
     service.load()
     (council,) = service.councils.values()
     council.book.balances()
-    files, journals, peer = {}, 0.0, 0.0
+    files, journals, hledger_seconds = {}, 0.0, 0.0
     for name in _FILES:
-        begun = process_time()
+        start = process_time()
         data, _ = trio.run(export_accounts, service, council, PeopleNames(service, council), name)
-        files[name] = process_time() - begun
+        files[name] = process_time() - start
         if name.endswith(".journal") and which("hledger") is not None:
             journal = home / name
             journal.write_bytes(data)
-            peer += _others("hledger", "-f", journal, "balance")
+            hledger_seconds += _others("hledger", "-f", journal, "balance")
             journals += files[name]
     store.close()
-    return {"files": files, "hledger_seconds": peer, "ratio": peer / journals if journals else 0.0}
+    return {
+        "files": files,
+        "hledger_seconds": hledger_seconds,
+        "ratio": hledger_seconds / journals if journals else 0.0,
+    }
 
 
 def _others(*command: str | Path) -> float:
     """Run another program, such as hledger, with these arguments, and return the CPU seconds that it used."""
-    begun = sum(times()[2:4])
+    start = sum(times()[2:4])
     started(command, capture_output=True, check=True)
-    return sum(times()[2:4]) - begun
+    return sum(times()[2:4]) - start
 
 
 def _starts(count: int) -> dict[str, Any]:
     """Measure how long a node takes to start with this many comments, and with this many accounting entries."""
-    found = {}
+    timings = {}
     for name in ("comments", "entries"):
         village = Village(_PEOPLE)
         founding = village.founding()
-        said: Iterator[bytes] | list[bytes] = village.talk(count, texts=True)
+        encoded: Iterator[bytes] | list[bytes] = village.talk(count, texts=True)
         if name == "entries":
-            _fill(village, count, alone=True)
-            said = village.founding()[len(founding) :]
+            _add_entries(village, count, alone=True)
+            encoded = village.founding()[len(founding) :]
         with TemporaryDirectory() as folder:
             store = Store(Path(folder) / "bench.db")
-            trio.run(partial(CouncilService(store, lambda: _CLOCK, bytes(32)).submit, [*founding, *said]))
+            trio.run(partial(CouncilService(store, lambda: _CLOCK, bytes(32)).submit, [*founding, *encoded]))
             store.close()
-            found[name] = [_start(Path(folder) / "bench.db") for _ in range(14)]
-    best = {name: min(some[1:]) for name, some in found.items()}  # the first start reads all operations
+            timings[name] = [_time_start(Path(folder) / "bench.db") for _ in range(14)]
+    best = {name: min(seconds[1:]) for name, seconds in timings.items()}  # the first start reads all operations
     return {"operations": count, "seconds": best, "ratio": best["comments"] / best["entries"]}
 
 
-def _start(path: Path) -> float:
-    begun = process_time()
+def _time_start(path: Path) -> float:
+    start = process_time()
     store = Store(path)
     CouncilService(store, lambda: _CLOCK, bytes(32)).load()
-    taken = process_time() - begun
+    elapsed = process_time() - start
     store.close()
-    return taken
+    return elapsed
 
 
-def _fill(village: Village, entries: int, *, alone: bool = False) -> None:
+def _add_entries(village: Village, entries: int, *, alone: bool = False) -> None:
     """Add accounting entries to a council.
 
     alone: whether to add only hours, each recorded by the member who was helped.
     village: the council.
     entries: how many to add.
     """
-    of = {device: one for one, member in village.council.head.members.items() for device in member.devices}
-    members = [of[village.device(number)] for number in range(_PEOPLE)]
+    membership_of = {
+        device: membership for membership, member in village.council.head.members.items() for device in member.devices
+    }
+    members = [membership_of[village.device(number)] for number in range(_PEOPLE)]
     devices = [seed("device", number) for number in range(_PEOPLE)]
     payer, bill, bought = 0, b"", b""
 
@@ -166,48 +174,48 @@ def _fill(village: Village, entries: int, *, alone: bool = False) -> None:
         village.say(devices[by], "book.sign", {"entries": [entry]}, (entry,))
 
     for number in range(entries):
-        who, whom = number % _PEOPLE, (number * 7 + 1 + number // _PEOPLE) % _PEOPLE
-        whom = whom if whom != who else (who + 1) % _PEOPLE
-        gave, had = (MEMBER_ACCOUNT, members[who]), (MEMBER_ACCOUNT, members[whom])
-        amount, turn = 15 * (1 + number % 12), number % 12
-        day = f"{2017 + number // _YEAR}-{1 + number % _YEAR * 12 // _YEAR:02}-{1 + number % 28:02}"
-        if turn < 6 or alone:
-            entry = write(who if turn % 2 and not alone else whom, gave, had, amount, MINUTES)
-            if turn % 2 and not alone:
-                sign(whom, entry)
-        elif turn < 10:
-            if turn == 6:
-                payer = who
+        giver, receiver = number % _PEOPLE, (number * 7 + 1 + number // _PEOPLE) % _PEOPLE
+        receiver = receiver if receiver != giver else (giver + 1) % _PEOPLE
+        source, target = (MEMBER_ACCOUNT, members[giver]), (MEMBER_ACCOUNT, members[receiver])
+        amount, phase = 15 * (1 + number % 12), number % 12
+        day = f"{2017 + number // _ENTRIES_PER_YEAR}-{1 + number % _ENTRIES_PER_YEAR * 12 // _ENTRIES_PER_YEAR:02}-{1 + number % 28:02}"
+        if phase < 6 or alone:
+            entry = write(giver if phase % 2 and not alone else receiver, source, target, amount, MINUTES)
+            if phase % 2 and not alone:
+                sign(receiver, entry)
+        elif phase < 10:
+            if phase == 6:
+                payer = giver
                 body = {"day": day, "unit": "EUR", "paid": 5 * amount, "by": members[payer], "text": 0}
                 bill = village.say(devices[payer], "book.bill", body, text=f"supper {number}")
-            other = (payer + turn - 5) % _PEOPLE
+            other = (payer + phase - 5) % _PEOPLE
             sign(
                 other,
                 write(payer, (MEMBER_ACCOUNT, members[payer]), (MEMBER_ACCOUNT, members[other]), amount, "EUR", bill),
             )
-        elif turn == 10:
-            payer, bought = who, write(who, gave, (COMMON_ACCOUNT, b"kitchen"), amount, "EUR")
-            sign((who + 1) % _PEOPLE if who == 0 else 0, bought)
+        elif phase == 10:
+            payer, bought = giver, write(giver, source, (COMMON_ACCOUNT, b"kitchen"), amount, "EUR")
+            sign((giver + 1) % _PEOPLE if giver == 0 else 0, bought)
         else:
-            back = write(0, (PLACE_ACCOUNT, TILL), (MEMBER_ACCOUNT, members[payer]), amount - 15, "EUR", bought)
-            sign(payer, back)
+            refund = write(0, (PLACE_ACCOUNT, TILL), (MEMBER_ACCOUNT, members[payer]), amount - 15, "EUR", bought)
+            sign(payer, refund)
 
 
 def table(result: dict[str, Any]) -> str:
     """Return the measurements from `run` as a readable text."""
-    out = []
-    for one in (result["1"], result["10"]):
-        out.append(f"{one['entries']} entries: the first look after a start, and the next ones")
-        out += [
+    lines = []
+    for year in (result["1"], result["10"]):
+        lines.append(f"{year['entries']} entries: the first look after a start, and the next ones")
+        lines += [
             f"  {name:8s}{page['first_seconds'] * 1000:6.0f} ms {page['seconds'] * 1000:6.0f} ms"
-            for name, page in one["pages"].items()
+            for name, page in year["pages"].items()
         ]
-        out.append("  " + ", ".join(f"{name} {seconds:.2f} s" for name, seconds in one["files"].items()))
-        if one["hledger_seconds"]:
-            out.append(
-                f"  hledger's balances of both journals {one['hledger_seconds']:.2f} s, ratio {one['ratio']:.2f}"
+        lines.append("  " + ", ".join(f"{name} {seconds:.2f} s" for name, seconds in year["files"].items()))
+        if year["hledger_seconds"]:
+            lines.append(
+                f"  hledger's balances of both journals {year['hledger_seconds']:.2f} s, ratio {year['ratio']:.2f}"
             )
     start = result["start"]
     seconds = ", ".join(f"{taken * 1000:.0f} ms with as many {name}" for name, taken in start["seconds"].items())
-    out.append(f"a start with {start['operations']} operations: {seconds}, ratio {start['ratio']:.2f}")
-    return "\n".join(out)
+    lines.append(f"a start with {start['operations']} operations: {seconds}, ratio {start['ratio']:.2f}")
+    return "\n".join(lines)

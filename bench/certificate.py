@@ -36,9 +36,12 @@ def run(quick: bool) -> dict[str, Any]:
     """Return `verify`: the times to verify a certificate, in ms; `certify`: the ms from a ballot's deadline to its
     certificate at the first and last node.
 
-    quick: measure less.
+    quick: use fewer votes and repetitions.
     """
-    return {"verify": _verify(10 if quick else 50, 3 if quick else 20), "certify": _certify(1 if quick else 3)}
+    return {
+        "verify": _time_verification(10 if quick else 50, 3 if quick else 20),
+        "certify": _time_certification(1 if quick else 3),
+    }
 
 
 def table(result: dict[str, Any]) -> str:
@@ -56,25 +59,25 @@ def table(result: dict[str, Any]) -> str:
 # --- verifying --------------------------------------------------------------------------------
 
 
-def _verify(casts: int, times: int) -> dict[str, Any]:
+def _time_verification(casts: int, times: int) -> dict[str, Any]:
     village = Village(casts, TELLERS)
     full, bare = _certificates(village)
-    data, less = full.encode(), bare.encode()
+    data, bare_data = full.encode(), bare.encode()
     known = frozenset(full.tellers)
     assert verify_certificate(read_certificate(data), known).refusal is None
-    whole = _best(lambda: verify_certificate(read_certificate(data), known), times)
-    short = _best(lambda: verify_certificate(read_certificate(less), known), times)
+    full_seconds = _time_best(lambda: verify_certificate(read_certificate(data), known), times)
+    bare_seconds = _time_best(lambda: verify_certificate(read_certificate(bare_data), known), times)
     signed = _signed(full)
-    raw = _best(lambda: [crypto_sign_open(message, key) for message, key in signed], times)
+    raw = _time_best(lambda: [crypto_sign_open(message, key) for message, key in signed], times)
     return {
         "casts": casts,
         "signatures": len(signed),
         "bytes": len(data),
-        "bare_bytes": len(less),
-        "ms": whole * 1e3,
-        "bare_ms": short * 1e3,
+        "bare_bytes": len(bare_data),
+        "ms": full_seconds * 1e3,
+        "bare_ms": bare_seconds * 1e3,
         "raw_ms": raw * 1e3,
-        "ratio": raw / whole,
+        "ratio": raw / full_seconds,
     }
 
 
@@ -87,39 +90,39 @@ def _certificates(village: Village) -> tuple[Certificate, Certificate]:
     for member in range(village.members):
         body = {"ballot": ballot, "revision": 0, "choice": "yes" if member % 3 else "no"}
         count.say(seed("device", member), TellerAction("ballot.cast", body, (ballot,)))
-    held = village.council.box.ballots[ballot]
+    state = village.council.box.ballots[ballot]
     count.now = deadline
-    count.wait(lambda: held.certified)
-    proof = held.certified[0]
+    count.wait(lambda: state.certified)
+    proof = state.certified[0]
     return (
-        build_certificate(held, proof, lambda id: count.said[id], casts=True),
-        build_certificate(held, proof, lambda id: count.said[id], casts=False),
+        build_certificate(state, proof, lambda id: count.said[id], casts=True),
+        build_certificate(state, proof, lambda id: count.said[id], casts=False),
     )
 
 
 def _signed(certificate: Certificate) -> list[tuple[bytes, bytes]]:
     """Return the signatures that have to be checked to verify a certificate: (signature and message, key)."""
-    out = []
+    signed = []
     for data in [certificate.opening, *(certificate.closes or []), *(certificate.casts or [])]:
         operation = decode_envelope(data).operation
-        out.append((operation.signature + OPERATION_DOMAIN + operation.header, operation.author))
+        signed.append((operation.signature + OPERATION_DOMAIN + operation.header, operation.author))
     message = DECISION_DOMAIN + decision_message(certificate.record, certificate.round)
-    return [*out, *((signature + message, key) for key, signature in certificate.signatures)]
+    return [*signed, *((signature + message, key) for key, signature in certificate.signatures)]
 
 
-def _best(work: Any, times: int) -> float:
+def _time_best(work: Any, times: int) -> float:
     best = float("inf")
     for _ in range(times):
-        begun = perf_counter()
+        start = perf_counter()
         work()
-        best = min(best, perf_counter() - begun)
+        best = min(best, perf_counter() - start)
     return best
 
 
 # --- from deadline to certificate -------------------------------------------------------------
 
 
-def _certify(times: int) -> dict[str, Any]:
+def _time_certification(times: int) -> dict[str, Any]:
     with TemporaryDirectory() as folder:
         waits = trio.run(_hold_ballots, Path(folder), times)
     first, last = min(waits)
@@ -141,11 +144,11 @@ async def _hold_ballots(folder: Path, times: int) -> list[tuple[int, int]]:
                     await node.peer_connections.add_peer(parse_address(address(other)))
         council = village.id
         for node in nodes:
-            await _in_contact(node, council)
+            await _wait_for_contact(node, council)
         return [await _hold_ballot(village, nodes) for _ in range(times)]
 
 
-async def _in_contact(node: Node, council: bytes) -> None:
+async def _wait_for_contact(node: Node, council: bytes) -> None:
     """Wait until a node has synced this council with all other tellers."""
     while node.teller.count_contacts(node.service.get_council(council)) < TELLERS - 1:  # noqa: ASYNC110  # has no event
         await trio.sleep(0.05)
@@ -156,12 +159,12 @@ async def _hold_ballot(village: Village, nodes: list[Node]) -> tuple[int, int]:
     council, first = village.id, nodes[0]
     deadline = read_clock() + OPEN_FOR
     opening = TellerAction("ballot.open", question(first.service.get_council(council), deadline))
-    ballot = await _say(first, village, 0, opening)
+    ballot = await _submit_action(first, village, 0, opening)
     for node in nodes:
-        await settled(node, lambda node=node: _accepted(node, council, ballot))  # type: ignore[misc]  # called at once
+        await settled(node, lambda node=node: _is_accepted(node, council, ballot))  # type: ignore[misc]  # called at once
     for member in range(village.members):
         body = {"ballot": ballot, "revision": 0, "choice": "yes"}
-        await _say(nodes[member % TELLERS], village, member, TellerAction("ballot.cast", body, (ballot,)))
+        await _submit_action(nodes[member % TELLERS], village, member, TellerAction("ballot.cast", body, (ballot,)))
     ends: list[int] = []
 
     async def wait(node: Node) -> None:
@@ -176,12 +179,12 @@ async def _hold_ballot(village: Village, nodes: list[Node]) -> tuple[int, int]:
     return min(ends) - deadline, max(ends) - deadline
 
 
-def _accepted(node: Node, council: bytes, ballot: bytes) -> bool:
-    held = node.service.get_council(council).box.ballots.get(ballot)
-    return held is not None and held.accepted()
+def _is_accepted(node: Node, council: bytes, ballot: bytes) -> bool:
+    state = node.service.get_council(council).box.ballots.get(ballot)
+    return state is not None and state.accepted()
 
 
-async def _say(node: Node, village: Village, member: int, deed: TellerAction) -> bytes:
-    envelope = operation(node.service.get_council(village.id), seed("device", member), deed, read_clock())
+async def _submit_action(node: Node, village: Village, member: int, action: TellerAction) -> bytes:
+    envelope = operation(node.service.get_council(village.id), seed("device", member), action, read_clock())
     await node.service.submit([envelope.encode()])
     return envelope.operation.id

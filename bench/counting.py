@@ -27,27 +27,29 @@ def run(quick: bool) -> dict[str, Any]:
     quick: use a tenth of the ballots.
     """
     size, times = (10, 1) if quick else (1, 9)
-    ward = _ward(5_000 // size)
-    options = _options(1_000 // size, 20)
-    budget = _budget(3_000 // size, 50)
+    ward = _make_ward(5_000 // size)
+    options = _make_option_ranking(1_000 // size, 20)
+    budget = _make_budget(3_000 // size, 50)
     bought = equal_shares_cost(budget).elected
     return {
         "stv": {
             "ballots": len(ward.ballots),
             "candidates": len(ward.candidates),
             "seats": ward.seats,
-            **_ratio(lambda: stv_scottish(ward), lambda: _read_preferences(ward), times),
+            **_compare_times(lambda: stv_scottish(ward), lambda: _read_preferences(ward), times),
         },
         "schulze": {
             "ballots": len(options.ballots),
             "candidates": len(options.candidates),
-            **_ratio(lambda: schulze_winning(options), lambda: _read_pairs(options), times),
+            **_compare_times(lambda: schulze_winning(options), lambda: _read_pairs(options), times),
         },
         "equal_shares": {
             "ballots": len(budget.voters),
             "projects": len(budget.projects),
             "bought": len(bought),
-            **_ratio(lambda: equal_shares_cost(budget), lambda: _read_supporters(budget, bought), min(times, 3)),
+            **_compare_times(
+                lambda: equal_shares_cost(budget), lambda: _read_supporters(budget, bought), min(times, 3)
+            ),
         },
     }
 
@@ -55,17 +57,17 @@ def run(quick: bool) -> dict[str, Any]:
 def table(result: dict[str, Any]) -> str:
     """Return the measurements from `run` as a readable text, with one line for each rule."""
     lines = [f"{'':<14}{'ballots':>8}{'count ms':>10}{'raw ms':>9}{'ratio':>7}"]
-    for name, of in result.items():
-        lines.append(f"{name:<14}{of['ballots']:>8}{of['ms']:>10.1f}{of['raw_ms']:>9.1f}{of['ratio']:>7.2f}")
+    for name, row in result.items():
+        lines.append(f"{name:<14}{row['ballots']:>8}{row['ms']:>10.1f}{row['raw_ms']:>9.1f}{row['ratio']:>7.2f}")
     return "\n".join(lines)
 
 
-def _ratio(count: Callable[[], object], raw: Callable[[], object], times: int) -> dict[str, float]:
-    counted, plain = _best(count, times), _best(raw, times)
+def _compare_times(count: Callable[[], object], raw: Callable[[], object], times: int) -> dict[str, float]:
+    counted, plain = _time_best(count, times), _time_best(raw, times)
     return {"ms": round(counted * 1e3, 3), "raw_ms": round(plain * 1e3, 3), "ratio": round(plain / counted, 4)}
 
 
-def _best(work: Callable[[], object], times: int) -> float:
+def _time_best(work: Callable[[], object], times: int) -> float:
     best = float("inf")
     for _ in range(times):
         start = perf_counter()
@@ -74,38 +76,40 @@ def _best(work: Callable[[], object], times: int) -> float:
     return best
 
 
-def _ward(ballots: int) -> RankedElection:
+def _make_ward(ballots: int) -> RankedElection:
     """Return an election with eight candidates of four parties for four seats.
 
     Most voters rank a few, their own party first.
     """
-    chance = Random("ward")
+    rng = Random("ward")
     cast: list[tuple[int, Ranking]] = []
     for _ in range(ballots):
-        party = chance.choices(range(4), (40, 30, 20, 10))[0]
+        party = rng.choices(range(4), (40, 30, 20, 10))[0]
         own = [2 * party, 2 * party + 1]
         others = [c for c in range(8) if c not in own]
-        chance.shuffle(own)
-        chance.shuffle(others)
-        named = (own + others)[: chance.choices(range(1, 9), (15, 25, 25, 15, 8, 4, 3, 5))[0]]
-        cast.append((1, tuple((c,) for c in named)))
+        rng.shuffle(own)
+        rng.shuffle(others)
+        ranked = (own + others)[: rng.choices(range(1, 9), (15, 25, 25, 15, 8, 4, 3, 5))[0]]
+        cast.append((1, tuple((c,) for c in ranked)))
     return RankedElection(tuple(f"candidate {number}" for number in range(8)), tuple(cast), 4)
 
 
-def _options(ballots: int, options: int) -> RankedElection:
+def _make_option_ranking(ballots: int, options: int) -> RankedElection:
     """Return an election in which every ballot ranks every option, each in a different order."""
-    chance = Random("options")
-    orders = (chance.sample(range(options), options) for _ in range(ballots))
+    rng = Random("options")
+    orders = (rng.sample(range(options), options) for _ in range(ballots))
     cast = tuple((1, tuple((c,) for c in order)) for order in orders)
     return RankedElection(tuple(f"option {number}" for number in range(options)), cast)
 
 
-def _budget(voters: int, projects: int) -> BudgetElection:
+def _make_budget(voters: int, projects: int) -> BudgetElection:
     """Return an election with money for about a quarter of the projects. Everyone supports about ten of them."""
-    chance = Random("budget")
-    listed = tuple(Project(f"project {number}", chance.randint(1_000, 80_000)) for number in range(projects))
-    liked = [chance.random() for _ in range(projects)]
-    cast = tuple((1, tuple((p, 1) for p in range(projects) if chance.random() < 0.4 * liked[p])) for _ in range(voters))
+    rng = Random("budget")
+    listed = tuple(Project(f"project {number}", rng.randint(1_000, 80_000)) for number in range(projects))
+    popularity = [rng.random() for _ in range(projects)]
+    cast = tuple(
+        (1, tuple((p, 1) for p in range(projects) if rng.random() < 0.4 * popularity[p])) for _ in range(voters)
+    )
     return BudgetElection(listed, sum(project.cost for project in listed) // 4, cast)
 
 

@@ -40,13 +40,13 @@ def run(quick: bool) -> dict[str, Any]:
     for voters, projects in sizes:
         budget = _budget(voters, projects)
         counted, result = _best(partial(equal_shares_cost, budget), times)
-        plain, plainly = _best(partial(_plainly, budget), 1)
-        assert set(result.elected) == plainly, "two counts of one budget differ"
+        plain, expected = _best(partial(_count_naively, budget), 1)
+        assert set(result.elected) == expected, "two counts of one budget differ"
         growth.append(
             {
                 "voters": voters,
                 "projects": projects,
-                "bought": len(plainly),
+                "bought": len(expected),
                 "ms": _ms(counted),
                 "raw_ms": _ms(plain),
                 "ratio": round(plain / counted, 1),
@@ -56,17 +56,17 @@ def run(quick: bool) -> dict[str, Any]:
     budget = _budget(voters, projects)
     rules = {}
     for rule in _RULES:
-        taken, result = _best(partial(rule, budget), times)
-        rules[result.rule] = _ms(taken)
+        seconds, result = _best(partial(rule, budget), times)
+        rules[result.rule] = _ms(seconds)
     return {"growth": growth, "rules": {"voters": voters, "projects": projects, "ms": rules}}
 
 
 def table(result: dict[str, Any]) -> str:
     """Return the measurements from `run` as a readable text, with one line for each size, then one for each rule."""
     lines = [f"{'voters':>8}{'projects':>10}{'bought':>8}{'count ms':>10}{'plain ms':>10}{'ratio':>8}"]
-    for of in result["growth"]:
+    for row in result["growth"]:
         lines.append(
-            f"{of['voters']:>8}{of['projects']:>10}{of['bought']:>8}{of['ms']:>10.1f}{of['raw_ms']:>10.1f}{of['ratio']:>8.1f}"
+            f"{row['voters']:>8}{row['projects']:>10}{row['bought']:>8}{row['ms']:>10.1f}{row['raw_ms']:>10.1f}{row['ratio']:>8.1f}"
         )
     rules = result["rules"]
     lines += ["", f"{rules['voters']} voters, {rules['projects']} projects"]
@@ -79,12 +79,12 @@ def _ms(seconds: float) -> float:
 
 
 def _best(work: Callable[[], Any], times: int) -> tuple[float, Any]:
-    best, found = float("inf"), None
+    best, result = float("inf"), None
     for _ in range(times):
         start = perf_counter()
-        found = work()
+        result = work()
         best = min(best, perf_counter() - start)
-    return best, found
+    return best, result
 
 
 def _budget(voters: int, projects: int) -> BudgetElection:
@@ -92,16 +92,16 @@ def _budget(voters: int, projects: int) -> BudgetElection:
 
     Everyone gives points to about eight of them.
     """
-    chance = Random(f"{voters} voters")
-    listed = tuple(Project(f"project {number}", chance.randint(1_000, 80_000)) for number in range(projects))
+    rng = Random(f"{voters} voters")
+    listed = tuple(Project(f"project {number}", rng.randint(1_000, 80_000)) for number in range(projects))
     cast = []
     for _ in range(voters):
-        named = sorted(chance.sample(range(projects), chance.randint(1, min(projects, 15))))
-        cast.append((1, tuple((project, chance.randint(1, 9)) for project in named)))
+        supported = sorted(rng.sample(range(projects), rng.randint(1, min(projects, 15))))
+        cast.append((1, tuple((project, rng.randint(1, 9)) for project in supported)))
     return BudgetElection(listed, sum(project.cost for project in listed) // 4, tuple(cast))
 
 
-def _plainly(election: BudgetElection) -> set[int]:
+def _count_naively(election: BudgetElection) -> set[int]:
     """Return the projects that `equal-shares-cost` buys, computed by a plain implementation. Ties go to the first
     project, as in the count.
     """

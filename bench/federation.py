@@ -59,10 +59,10 @@ def sample() -> dict[str, Any]:
 
 def table(result: dict[str, Any]) -> str:
     """Return the measurements from `run` as a readable text."""
-    part = f"   A SAMPLE: {result['share']:.1%} of the whole" if result["sample"] else ""
+    sample_note = f"   A SAMPLE: {result['share']:.1%} of the whole" if result["sample"] else ""
     trace, last = result["trace"], result["carried"][-1]
     lines = [
-        f"{result['casts']:,} casts in {result['councils']:,} councils of {result['tiers']} tiers{part}",
+        f"{result['casts']:,} casts in {result['councils']:,} councils of {result['tiers']} tiers{sample_note}",
         f"checked in {result['checking']:.0f} s on {result['cores']} cores, made in {result['making']:.0f} s",
         f"ratio to raw verification {result['ratio']:.3f} a core, of CPU time {result['cpu_ratio']:.3f} of {result['limit']:.3f} at most"
         f"   ({result['signatures']:,} signatures, raw {result['verify_per_s']:,.0f}/s a core)",
@@ -71,25 +71,25 @@ def table(result: dict[str, Any]) -> str:
         f"trace from the top to one cast: {trace['bytes']:,} bytes, checked in {trace['ms']:.1f} ms",
         "one person's node carries, with so many tiers:",
     ]
-    for one in result["carried"]:
-        lines.append(f"  {one['tiers']}   {one['operations']:6,} operations   {one['bytes']:9,} bytes   {one['what']}")
+    for row in result["carried"]:
+        lines.append(f"  {row['tiers']}   {row['operations']:6,} operations   {row['bytes']:9,} bytes   {row['what']}")
     assert last["tiers"] == result["tiers"]
     return "\n".join(lines)
 
 
 def _measure(widths: Place) -> dict[str, Any]:
-    begun = perf_counter()
+    start = perf_counter()
     cores = len(os.sched_getaffinity(0))
-    told, work = _decide(widths, cores)
-    seconds = perf_counter() - begun
-    people, councils = _size(widths)
+    result, work = _decide(widths, cores)
+    seconds = perf_counter() - start
+    people, councils = _count_tree(widths)
     assert (work.casts, work.councils) == (people, councils)
     raw, cpu = work.raw_seconds / work.raw, work.raw_cpu / work.raw
     libraries = work.libraries / work.read * work.casts / work.signatures
     budget = {"verification": cpu, "libraries": libraries, "checks": work.cpu / work.signatures - cpu - libraries}
     return {
         "sample": widths != WHOLE,
-        "share": people / _size(WHOLE)[0],
+        "share": people / _count_tree(WHOLE)[0],
         "tiers": len(widths),
         "people": people,
         "casts": work.casts,
@@ -106,12 +106,12 @@ def _measure(widths: Place) -> dict[str, Any]:
         "verify_per_s": 1 / raw,
         "memory": 1024
         * max(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)),
-        "trace": _trace(told),
-        "carried": carried([len(Trace(1, TRACE_FORMAT, [leg], None).encode()) for leg in told.legs]),
+        "trace": _time_trace(result),
+        "carried": carried([len(Trace(1, TRACE_FORMAT, [leg], None).encode()) for leg in result.legs]),
     }
 
 
-def _size(widths: Place) -> tuple[int, int]:
+def _count_tree(widths: Place) -> tuple[int, int]:
     """Return the number of people and the number of councils in a tree of councils.
 
     widths: the number of seats in each tier, from the top down.
@@ -123,7 +123,7 @@ def _size(widths: Place) -> tuple[int, int]:
     return people, councils
 
 
-def _part(widths: Place, place: Place, above: Above) -> tuple[Told, Work]:
+def _decide_subtree(widths: Place, place: Place, above: Above) -> tuple[Told, Work]:
     """Hold the votes in one council of the third tier and everything below it. This is the work of one process.
 
     widths: the number of seats in each tier.
@@ -132,8 +132,8 @@ def _part(widths: Place, place: Place, above: Above) -> tuple[Told, Work]:
     """
     gc.disable()  # counted councils contain no reference cycles
     commonwealth = Commonwealth(widths)
-    told = commonwealth.decide(commonwealth.found(place, above.council), above)
-    return told, commonwealth.work
+    result = commonwealth.decide(commonwealth.found(place, above.council), above)
+    return result, commonwealth.work
 
 
 def _decide(widths: Place, cores: int) -> tuple[Told, Work]:
@@ -143,10 +143,10 @@ def _decide(widths: Place, cores: int) -> tuple[Told, Work]:
     widths: the number of seats in each tier.
     cores: the number of other processes.
     """
-    here = Commonwealth(widths)
-    top = here.found((), None)
-    seats = here.seats(top)
-    asked = here.ask(top, seats, None)
+    tree = Commonwealth(widths)
+    top = tree.found((), None)
+    seats = tree.seats(top)
+    asked = tree.ask(top, seats, None)
     above = Above(top.link.council, asked.ballot.id)
     with (
         ProcessPoolExecutor(cores, get_context("spawn")) as pool,
@@ -156,37 +156,37 @@ def _decide(widths: Place, cores: int) -> tuple[Told, Work]:
     ):
         parts = []
         for seat in seats:
-            below = here.seats(seat)
-            second = here.ask(seat, below, above)
-            place = Above(seat.link.council, second.ballot.id)
-            parts.append((second, [pool.submit(_part, widths, one.place, place) for one in below]))
+            below = tree.seats(seat)
+            second = tree.ask(seat, below, above)
+            parent = Above(seat.link.council, second.ballot.id)
+            parts.append((second, [pool.submit(_decide_subtree, widths, council.place, parent) for council in below]))
 
-        def finished(part: Future[tuple[Told, Work]]) -> Told:
-            told, work = part.result()
-            here.work.add(work)
+        def collect(part: Future[tuple[Told, Work]]) -> Told:
+            results, work = part.result()
+            tree.work.add(work)
             bar.update(1)
-            return told
+            return results
 
-        told = [here.gather(second, [finished(one) for one in several]) for second, several in parts]
-    return here.gather(asked, told), here.work
+        result = [tree.gather(second, [collect(future) for future in futures]) for second, futures in parts]
+    return tree.gather(asked, result), tree.work
 
 
-def _trace(told: Told) -> dict[str, Any]:
+def _time_trace(result: Told) -> dict[str, Any]:
     """Verify the trace (a file that proves how a decision follows from votes) from the top to the vote of the first
     person. Return its size in `bytes`, the `ms` that this took, and the number of `councils`.
 
-    told: the result of the highest council.
+    result: the result of the highest council.
     """
-    data = Trace(1, TRACE_FORMAT, list(told.legs), told.own).encode()
+    data = Trace(1, TRACE_FORMAT, list(result.legs), result.own).encode()
     times = []
     for _ in range(5):
-        begun = perf_counter()
+        start = perf_counter()
         verify_trace(read_trace(data))
-        times.append(perf_counter() - begun)
-    found = verify_trace(read_trace(data))
-    assert isinstance(found, VerifiedTrace), found
-    assert found.own is not None
-    top = told.legs[0].ballot
+        times.append(perf_counter() - start)
+    verified = verify_trace(read_trace(data))
+    assert isinstance(verified, VerifiedTrace), verified
+    assert verified.own is not None
+    top = result.legs[0].ballot
     assert top is not None
     assert read_decision(top.record)["result"]["elected"] == [0]
-    return {"bytes": len(data), "ms": min(times) * 1e3, "councils": len(found.steps)}
+    return {"bytes": len(data), "ms": min(times) * 1e3, "councils": len(verified.steps)}

@@ -29,9 +29,9 @@ from tests.tls_certificates import certified
 
 __all__ = ["run", "table"]
 
-_OWN: Final = "hall.test"
+_HALL_NAME: Final = "hall.test"
 _IDLE: Final = 1_000
-_LOADED: Final = re.compile(r'(?:src|href)="(/static/[^"]+\.(?:css|js|svg))"')
+_STATIC_LINK: Final = re.compile(r'(?:src|href)="(/static/[^"]+\.(?:css|js|svg))"')
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -41,26 +41,29 @@ def run(quick: bool) -> dict[str, Any]:
     quick: use fewer phones.
 
     `kept` and `new`: the median seconds for a page on a connection that is kept open and on a new one. `crowd`: the
-    seconds until all `phones` that connect at once have the page, some of which ask `again`. `kilobytes`: the size of a
+    seconds until all `phones` that connect at once have the page, with `again` retries. `kilobytes`: the size of a
     page. `memory`: that of the gate, in bytes. `silent` and `slow`: the memory that 1,000 connections add to it that
     send nothing, or all but the end of their first message, and the seconds for a `page` through the gate meanwhile.
     """
     times, phones = (5, 20) if quick else (50, 250)
-    with TemporaryDirectory() as folder, _town(Path(folder)) as (gate, ways):
+    with TemporaryDirectory() as folder, _run_gate_and_hall(Path(folder)) as (gate, ways):
         result: dict[str, Any] = {"phones": phones, "ways": {}}
-        pages = {name: _page(hall) for name, hall in ways.items()}
-        result["kilobytes"] = _size(ways["gate"]) / 1000
-        port, alone = int(ways["gate"].url.rpartition(":")[2]), gate.memory()
-        for name, said in (("silent", b""), ("slow", _first_words()[:-1])):
-            with _idle(port, said):
-                result[name] = {"page": median(pages["gate"]() for _ in range(times)), "memory": gate.memory() - alone}
+        pages = {name: _make_page_loader(hall) for name, hall in ways.items()}
+        result["kilobytes"] = _measure_page_size(ways["gate"]) / 1000
+        port, baseline = int(ways["gate"].url.rpartition(":")[2]), gate.memory()
+        for name, payload in (("silent", b""), ("slow", _make_client_hello()[:-1])):
+            with _hold_idle_connections(port, payload):
+                result[name] = {
+                    "page": median(pages["gate"]() for _ in range(times)),
+                    "memory": gate.memory() - baseline,
+                }
         for name, page in pages.items():
             page()
             with closing(line(ways[name])) as kept:
                 result["ways"][name] = {
                     "kept": median(page(kept) for _ in range(times)),
                     "new": median(page() for _ in range(times)),
-                    **_crowd(page, phones),
+                    **_time_crowd(page, phones),
                 }
         result["memory"] = gate.memory()
         return result
@@ -73,8 +76,8 @@ def table(result: dict[str, Any]) -> str:
     at_once = f"{result['phones']} at once s"
     lines = [f"{'':<14} {'kept ms':>8} {'new ms':>8} {at_once:>14} {'asked again':>12}"]
     lines += [
-        f"{name:<14} {one['kept'] * 1000:>8.1f} {one['new'] * 1000:>8.1f} {one['crowd']:>14.1f} {one['again']:>12.0f}"
-        for name, one in result["ways"].items()
+        f"{name:<14} {row['kept'] * 1000:>8.1f} {row['new'] * 1000:>8.1f} {row['crowd']:>14.1f} {row['again']:>12.0f}"
+        for name, row in result["ways"].items()
     ]
     lines += [
         f"{_IDLE} {name} connections cost the gate {result[name]['memory'] / 1e6:.1f} MB; a new page takes {result[name]['page'] * 1000:.1f} ms then"
@@ -86,7 +89,7 @@ def table(result: dict[str, Any]) -> str:
 
 
 @contextmanager
-def _town(folder: Path) -> Iterator[tuple[NodeProcess, dict[str, Street]]]:
+def _run_gate_and_hall(folder: Path) -> Iterator[tuple[NodeProcess, dict[str, Street]]]:
     """Run a gate (a public server that forwards connections), and a node whose web pages can be reached through it and
     directly. Yield the gate's process, and the node as it is reached in both ways: `gate` and `without`.
 
@@ -95,25 +98,28 @@ def _town(folder: Path) -> Iterator[tuple[NodeProcess, dict[str, Street]]]:
     phones, port = free_ports(2)
     home = folder / "hall"
 
-    def named() -> None:
-        certified(home / "hall", _OWN)
+    def install_certificates() -> None:
+        certified(home / "hall", _HALL_NAME)
         certified(home / "hall" / "gates" / NAME, NAME)
 
-    settings = SETTINGS.replace("hall_port = 0", f'hall_port = {port}\nhall = "{_OWN}:{port}"')
-    with gate_at(folder / "gate", phones) as gate, street(home, settings, named, program=PROGRAM) as hall:
+    settings = SETTINGS.replace("hall_port = 0", f'hall_port = {port}\nhall = "{_HALL_NAME}:{port}"')
+    with (
+        gate_at(folder / "gate", phones) as gate,
+        street(home, settings, install_certificates, program=PROGRAM) as hall,
+    ):
         moot(home, *invited(gate, "millstreet"), "--instead")
         yield gate, {"without": hall, "gate": Street(hall.world, hall.node, f"https://{NAME}:{phones}")}
 
 
-def _asked(phone: HTTPConnection, path: str, headers: dict[str, str]) -> bytes:
+def _fetch(phone: HTTPConnection, path: str, headers: dict[str, str]) -> bytes:
     phone.request("GET", path, headers=headers)
-    answer = phone.getresponse()
-    said = answer.read()
-    assert answer.status == 200, answer.status
-    return said
+    response = phone.getresponse()
+    body = response.read()
+    assert response.status == 200, response.status
+    return body
 
 
-def _page(hall: Street) -> Callable[..., float]:
+def _make_page_loader(hall: Street) -> Callable[..., float]:
     """Return a function that loads the council's first page, as the phone of the member Ben does, and returns the
     seconds that this took.
 
@@ -121,15 +127,15 @@ def _page(hall: Street) -> Callable[..., float]:
     """
     headers, parts = _known(hall)
 
-    def loaded(kept: HTTPConnection | None = None, source: str = "127.0.0.1") -> float:
-        begun = perf_counter()
+    def load(kept: HTTPConnection | None = None, source: str = "127.0.0.1") -> float:
+        start = perf_counter()
         with ExitStack() as stack:
             phone = kept or stack.enter_context(closing(line(hall, source)))
             for part in parts:
-                _asked(phone, part, headers)
-        return perf_counter() - begun
+                _fetch(phone, part, headers)
+        return perf_counter() - start
 
-    return loaded
+    return load
 
 
 def _known(hall: Street) -> tuple[dict[str, str], list[str]]:
@@ -140,60 +146,60 @@ def _known(hall: Street) -> tuple[dict[str, str], list[str]]:
     cookie, page = signed_in(hall, BEN)["cookie"], hall.path.removeprefix(hall.url)
     headers = {"host": hall.url.partition("://")[2], "cookie": cookie, "accept": "text/html", "accept-encoding": "gzip"}
     with closing(line(hall)) as phone:
-        said = _asked(phone, page, {**headers, "accept-encoding": "identity"}).decode()
-    return headers, [page, *dict.fromkeys(_LOADED.findall(said))]
+        html = _fetch(phone, page, {**headers, "accept-encoding": "identity"}).decode()
+    return headers, [page, *dict.fromkeys(_STATIC_LINK.findall(html))]
 
 
-def _size(hall: Street) -> int:
+def _measure_page_size(hall: Street) -> int:
     headers, parts = _known(hall)
     with closing(line(hall)) as phone:
-        return sum(len(_asked(phone, part, headers)) for part in parts)
+        return sum(len(_fetch(phone, part, headers)) for part in parts)
 
 
-def _crowd(page: Callable[..., float], phones: int) -> dict[str, float]:
+def _time_crowd(page: Callable[..., float], phones: int) -> dict[str, float]:
     """Load the page on many phones at the same moment, each from its own address.
 
-    page: the function from `_page`. Returns `crowd`: the seconds until all have it, and `again`: the number of repeated
+    page: the function from `_make_page_loader`. Returns `crowd`: the seconds until all have it, and `retries`: the number of repeated
     requests.
     """
-    again = 0.0
-    begun = perf_counter()
+    retries = 0.0
+    start = perf_counter()
 
-    def comes(number: int) -> None:
-        nonlocal again
+    def visit(number: int) -> None:
+        nonlocal retries
         while True:
             try:
                 page(source=f"127.0.1.{number + 1}")
             except OSError:  # a busy computer answers so late that one side disconnects
-                again += 1
+                retries += 1
             else:
                 return
 
     with ThreadPoolExecutor(phones) as pool:
-        list(pool.map(comes, range(phones)))
-    return {"crowd": perf_counter() - begun, "again": again}
+        list(pool.map(visit, range(phones)))
+    return {"crowd": perf_counter() - start, "again": retries}
 
 
-def _first_words() -> bytes:
+def _make_client_hello() -> bytes:
     """Return the first message that a phone sends in a TLS handshake."""
-    into, out = ssl.MemoryBIO(), ssl.MemoryBIO()
-    phone = ssl.create_default_context().wrap_bio(into, out, server_hostname=NAME)
+    incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+    phone = ssl.create_default_context().wrap_bio(incoming, outgoing, server_hostname=NAME)
     try:
         phone.do_handshake()
-    except ssl.SSLWantReadError:  # it waits for the answer
-        return out.read()
+    except ssl.SSLWantReadError:  # The handshake now waits for the server.
+        return outgoing.read()
     raise AssertionError("nobody has answered")
 
 
 @contextmanager
-def _idle(port: int, said: bytes) -> Iterator[None]:
-    """Open 1,000 connections to this port, from 250 addresses, that send the bytes `said` and nothing more. They stay
+def _hold_idle_connections(port: int, payload: bytes) -> Iterator[None]:
+    """Open 1,000 connections to this port, from 250 addresses, that send the bytes `payload` and nothing more. They stay
     open until the end of the block.
     """
     with ExitStack() as stack:
         for number in range(_IDLE):
-            one = stack.enter_context(socket.socket())
-            one.bind((f"127.0.2.{number % 250 + 1}", 0))
-            one.connect(("127.0.0.1", port))
-            one.sendall(said)
+            sock = stack.enter_context(socket.socket())
+            sock.bind((f"127.0.2.{number % 250 + 1}", 0))
+            sock.connect(("127.0.0.1", port))
+            sock.sendall(payload)
         yield

@@ -27,11 +27,11 @@ _TOPIC = "/folkmoot/bench/1"
 _RAW = "/bench/raw/1"
 _DONE = "/bench/done/1"
 _LOOPBACK = ("/ip4/127.0.0.1/tcp/0",)
-_HEAD = struct.Struct(">IQ")  # number of the message, monotonic nanoseconds when it was sent
+_HEADER = struct.Struct(">IQ")  # number of the message, monotonic nanoseconds when it was sent
 _RECEIPT = struct.Struct(">IQ")  # number of the message, nanoseconds that it took
-_UNDERWAY = 16  # messages that may be on their way while going as fast as possible
+_MAX_IN_FLIGHT = 16  # unconfirmed messages allowed when sending at full speed
 _PACE = 20  # messages a second while pacing
-_PATIENCE = 5.0  # seconds to wait for stragglers before a message counts as lost
+_LOSS_TIMEOUT = 5.0  # seconds to wait for stragglers before a message counts as lost
 
 
 @dataclass
@@ -60,7 +60,7 @@ Send = Callable[[bytes], Awaitable[None]]
 def run(quick: bool) -> dict[str, Any]:
     """Return the throughput and delays of gossip and of plain streams, with 4 receivers.
 
-    quick: send a tenth.
+    quick: send a tenth of the messages.
     """
     receivers, operations, size = 4, 500, 240
     fast, paced = (20, 20) if quick else (200, 200)
@@ -73,7 +73,7 @@ def run(quick: bool) -> dict[str, Any]:
         pipes.append(ours)
     try:
         addresses = [pipe.recv() for pipe in pipes]
-        body = os.urandom(operations * size - _HEAD.size)
+        body = os.urandom(operations * size - _HEADER.size)
         measured = trio.run(_publish, addresses, body, fast, paced)
         for pipe in pipes:
             pipe.send("that is all")
@@ -128,12 +128,12 @@ def table(result: dict[str, Any]) -> str:
 async def _publish(addresses: list[str], body: bytes, fast: int, paced: int) -> dict[str, dict[str, Any]]:
     tally = _Tally(len(addresses))
 
-    async def noted(stream: Stream) -> None:
+    async def read_receipts(stream: Stream) -> None:
         while (receipt := await stream.receive(_RECEIPT.size, timeout=600)) is not None:
             tally.note(receipt)
 
     async with open_host(HostSettings(os.urandom(32), _LOOPBACK, gossip=True)) as host:
-        host.handle(_DONE, noted)
+        host.handle(_DONE, read_receipts)
         await host.subscribe(_TOPIC, _accept)
         peers = [await host.dial(address) for address in addresses]
         for peer in peers:
@@ -150,15 +150,15 @@ async def _publish(addresses: list[str], body: bytes, fast: int, paced: int) -> 
 
         measured = {}
         for name, send in (("raw", over_streams), ("gossip", over_gossip)):
-            await _go(tally, send, body, range(5))  # warm up: windows and caches grow
-            seconds = await _go(tally, send, body, range(100, 100 + fast))
-            measured[name] = {"seconds": seconds, **await _pace(tally, send, body, range(10_000, 10_000 + paced))}
+            await _send_at_full_speed(tally, send, body, range(5))  # warm up: windows and caches grow
+            seconds = await _send_at_full_speed(tally, send, body, range(100, 100 + fast))
+            measured[name] = {"seconds": seconds, **await _send_paced(tally, send, body, range(10_000, 10_000 + paced))}
         for stream in streams:
             await stream.reset()
     return measured
 
 
-async def _go(tally: _Tally, send: Send, body: bytes, numbers: range) -> float:
+async def _send_at_full_speed(tally: _Tally, send: Send, body: bytes, numbers: range) -> float:
     """Send messages as fast as they are received, and return the seconds until every receiver has all of them.
 
     send: sends one message.
@@ -167,17 +167,17 @@ async def _go(tally: _Tally, send: Send, body: bytes, numbers: range) -> float:
     numbers: those of the messages.
     """
     tally.took.clear()
-    begun = time.perf_counter()
+    start = time.perf_counter()
     for number in numbers:
-        if number - _UNDERWAY in numbers:
-            await tally.has(number - _UNDERWAY)
-        await send(_HEAD.pack(number, time.monotonic_ns()) + body)
+        if number - _MAX_IN_FLIGHT in numbers:
+            await tally.has(number - _MAX_IN_FLIGHT)
+        await send(_HEADER.pack(number, time.monotonic_ns()) + body)
     for number in numbers:
         await tally.has(number)
-    return time.perf_counter() - begun
+    return time.perf_counter() - start
 
 
-async def _pace(tally: _Tally, send: Send, body: bytes, numbers: range) -> dict[str, Any]:
+async def _send_paced(tally: _Tally, send: Send, body: bytes, numbers: range) -> dict[str, Any]:
     """Send messages at a fixed rate, `_PACE` a second. Return the number of `lost` ones, and the median and 95th
     percentile of the ms that the others took.
 
@@ -187,17 +187,17 @@ async def _pace(tally: _Tally, send: Send, body: bytes, numbers: range) -> dict[
     numbers: those of the messages.
     """
     tally.took.clear()
-    begun = trio.current_time()
+    start = trio.current_time()
     for number in numbers:
-        await trio.sleep_until(begun + (number - numbers.start) / _PACE)
-        await send(_HEAD.pack(number, time.monotonic_ns()) + body)
-    with trio.move_on_after(_PATIENCE):
+        await trio.sleep_until(start + (number - numbers.start) / _PACE)
+        await send(_HEADER.pack(number, time.monotonic_ns()) + body)
+    with trio.move_on_after(_LOSS_TIMEOUT):
         for number in numbers:
             await tally.has(number)
-    took = [nanoseconds / 1e6 for each in tally.took.values() for nanoseconds in each]
-    cuts = quantiles(took, n=20)
+    delays_ms = [nanoseconds / 1e6 for delays in tally.took.values() for nanoseconds in delays]
+    cuts = quantiles(delays_ms, n=20)
     return {
-        "lost": len(numbers) * tally.receivers - len(took),
+        "lost": len(numbers) * tally.receivers - len(delays_ms),
         "p50_ms": round(cuts[9], 2),
         "p95_ms": round(cuts[18], 2),
     }
@@ -208,20 +208,20 @@ def _receive(pipe: Connection) -> None:
 
     pipe: the connection to the process that measures.
     """
-    trio.run(_receiver, pipe)
+    trio.run(_run_receiver, pipe)
     usage = os.times()
     pipe.send(usage.user + usage.system)
 
 
-async def _receiver(pipe: Connection) -> None:
+async def _run_receiver(pipe: Connection) -> None:
     async with open_host(HostSettings(os.urandom(32), _LOOPBACK, gossip=True)) as host:
 
-        async def take(stream: Stream) -> None:
+        async def confirm(stream: Stream) -> None:
             async with await host.open(stream.peer, _DONE) as done:
                 while (message := await stream.receive(1 << 20, timeout=600)) is not None:
-                    await done.send(_receipt(message))
+                    await done.send(_make_receipt(message))
 
-        host.handle(_RAW, take)
+        host.handle(_RAW, confirm)
         gossip = await host.subscribe(_TOPIC, _accept)
         pipe.send(host.addresses[0])
         async with trio.open_nursery() as nursery:
@@ -235,11 +235,11 @@ async def _gossip(host: Host, messages: AsyncIterator[tuple[PeerKey, bytes]]) ->
     async for publisher, message in messages:
         if publisher not in streams:
             streams[publisher] = await host.open(publisher, _DONE)
-        await streams[publisher].send(_receipt(message))
+        await streams[publisher].send(_make_receipt(message))
 
 
-def _receipt(message: bytes) -> bytes:
-    number, sent = _HEAD.unpack_from(message)
+def _make_receipt(message: bytes) -> bytes:
+    number, sent = _HEADER.unpack_from(message)
     return _RECEIPT.pack(number, time.monotonic_ns() - sent)
 
 

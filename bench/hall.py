@@ -24,10 +24,10 @@ from protocol.keys import SESSION_DOMAIN, derive_public_key, sign
 
 __all__ = ["run", "table"]
 
-_BUSY: Final = 0.2
+_BUSY_SHARE: Final = 0.2
 """The share of all comments that are on the same proposal."""
 _BATCH: Final = 400
-_WORDS: Final = "Larch lasts as long as oak if we oil it once a year, and I can do that on a Saturday. "
+_COMMENT_TEXT: Final = "Larch lasts as long as oak if we oil it once a year, and I can do that on a Saturday. "
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -48,7 +48,7 @@ def run(quick: bool) -> dict[str, Any]:
             return {
                 "proposals": proposals,
                 "comments": comments,
-                "pages": _pages(street, url, busy, 5 if quick else 15),
+                "pages": _time_pages(street, url, busy, 5 if quick else 15),
             }
         finally:
             village.close()
@@ -58,57 +58,59 @@ def _talk(street: MillStreet, proposals: int, comments: int) -> bytes:
     """Add this many proposals and comments to the demonstration council (`street`), and return the id of the proposal
     with the most comments.
     """
-    there, people = OperationBatch(street.hall.client(), street.council), list(street.people.values())
-    there.load_draft()
+    batch, people = OperationBatch(street.hall.client(), street.council), list(street.people.values())
+    batch.load_draft()
     opened = []
     for number in range(proposals):
-        who = people[number % len(people)]
+        author = people[number % len(people)]
         opened.append(
-            there.sign_operation(
-                who, "proposal.open", {"title": 0, "text": 1}, f"Bench number {number}", _WORDS * 5, ago=100
+            batch.sign_operation(
+                author, "proposal.open", {"title": 0, "text": 1}, f"Bench number {number}", _COMMENT_TEXT * 5, ago=100
             )
         )
-    there.submit()
+    batch.submit()
     for number in range(comments):
-        on = opened[0 if number < comments * _BUSY else number % proposals]
-        who = people[number % len(people)]
-        there.sign_operation(who, "comment.write", {"on": on, "text": 0}, f"{number}: {_WORDS}", needs=[on], ago=50)
+        on = opened[0 if number < comments * _BUSY_SHARE else number % proposals]
+        author = people[number % len(people)]
+        batch.sign_operation(
+            author, "comment.write", {"on": on, "text": 0}, f"{number}: {_COMMENT_TEXT}", needs=[on], ago=50
+        )
         if number % _BATCH == _BATCH - 1:
-            there.submit()
-    there.sign_operation(people[0], "comment.write", {"on": opened[0], "text": 0}, "That is all.", needs=[opened[0]])
-    there.submit()
+            batch.submit()
+    batch.sign_operation(people[0], "comment.write", {"on": opened[0], "text": 0}, "That is all.", needs=[opened[0]])
+    batch.submit()
     return opened[0]
 
 
-def _pages(street: MillStreet, url: str, busy: bytes, times: int) -> list[dict[str, Any]]:
+def _time_pages(street: MillStreet, url: str, busy: bytes, times: int) -> list[dict[str, Any]]:
     host = url.removeprefix("http://")
-    with closing(http.client.HTTPConnection("127.0.0.1", int(host.rpartition(":")[2]), timeout=60)) as line:
+    with closing(http.client.HTTPConnection("127.0.0.1", int(host.rpartition(":")[2]), timeout=60)) as connection:
 
-        def ask(
+        def request(
             method: str, path: str, body: object = None, cookie: str = ""
         ) -> tuple[http.client.HTTPResponse, bytes]:
             headers = {"host": host, "origin": url, "content-type": "application/json", "cookie": cookie}
-            line.request(method, path, None if body is None else json.dumps(body), headers)
-            answer = line.getresponse()
-            return answer, answer.read()
+            connection.request(method, path, None if body is None else json.dumps(body), headers)
+            response = connection.getresponse()
+            return response, response.read()
 
         phone = street.people["Nina"].phone
-        challenge = json.loads(ask("POST", "/challenge", {})[1])["challenge"]
+        challenge = json.loads(request("POST", "/challenge", {})[1])["challenge"]
         signature = sign(phone, SESSION_DOMAIN, encode([url, bytes.fromhex(challenge)])).hex()
         signed = {"key": format_did_key(derive_public_key(phone)), "challenge": challenge, "signature": signature}
-        cookie = str(ask("POST", "/session", signed)[0].getheader("set-cookie")).partition(";")[0]
+        cookie = str(request("POST", "/session", signed)[0].getheader("set-cookie")).partition(";")[0]
 
-        def fetched(path: str) -> tuple[float, float, int]:
-            taken = []
+        def time_page(path: str) -> tuple[float, float, int]:
+            seconds = []
             size = 0
-            worked = _worked(street)
+            cpu_before = _read_cpu_seconds(street)
             for _ in range(times):
-                begun = perf_counter()
-                answer, body = ask("GET", path, cookie=cookie)
-                taken.append(perf_counter() - begun)
+                start = perf_counter()
+                response, body = request("GET", path, cookie=cookie)
+                seconds.append(perf_counter() - start)
                 size = len(body)
-                assert answer.status == 200, (path, answer.status)  # a refusal is quick, and would distort the result
-            return median(taken), (_worked(street) - worked) / times, size
+                assert response.status == 200, (path, response.status)  # A quick refusal would distort the result.
+            return median(seconds), (_read_cpu_seconds(street) - cpu_before) / times, size
 
         home = f"/c/{format_operation_id(street.council)}"
         pages = {
@@ -122,15 +124,15 @@ def _pages(street: MillStreet, url: str, busy: bytes, times: int) -> list[dict[s
             "us": "/us",
             "me": "/me",
         }
-        raw, *_ = fetched("/open")
-        measured = {name: fetched(home + path) for name, path in pages.items()}
+        raw, *_ = time_page("/open")
+        measured = {name: time_page(home + path) for name, path in pages.items()}
     return [
         {"page": name, "seconds": seconds, "cpu_seconds": cpu, "bytes": size, "ratio": raw / seconds}
         for name, (seconds, cpu, size) in measured.items()
     ]
 
 
-def _worked(street: MillStreet) -> float:
+def _read_cpu_seconds(street: MillStreet) -> float:
     """Return the CPU seconds that the node that serves the pages has used so far.
 
     street: the demonstration council on it.
@@ -147,7 +149,7 @@ def table(result: dict[str, Any]) -> str:
         f"{'page':<22} {'ms':>7} {'CPU ms':>7} {'kB':>6} {'door/page':>10}",
     ]
     lines += [
-        f"{one['page']:<22} {one['seconds'] * 1000:>7.1f} {one['cpu_seconds'] * 1000:>7.1f} {one['bytes'] / 1000:>6.1f} {one['ratio']:>10.2f}"
-        for one in result["pages"]
+        f"{row['page']:<22} {row['seconds'] * 1000:>7.1f} {row['cpu_seconds'] * 1000:>7.1f} {row['bytes'] / 1000:>6.1f} {row['ratio']:>10.2f}"
+        for row in result["pages"]
     ]
     return "\n".join(lines)

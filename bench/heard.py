@@ -1,8 +1,8 @@
 """Measure how soon a comment from one node appears on the pages of another: two real nodes on loopback, no browsers.
 
-The time begins when the first node is given a comment and ends when the page that the other node, which belongs to the
-member Ada, serves shows it: signing, saving, gossip, the event that pages listen to, and the page itself. The raw
-reference is that page alone, fetched in the same run.
+The time runs from submitting a comment to the first node until a page of the second node shows it. It covers signing,
+saving, gossip, the event that pages listen to, and the page itself. The raw reference is that page alone, fetched in
+the same run.
 """
 
 from contextlib import ExitStack, closing
@@ -23,42 +23,42 @@ def run(quick: bool) -> dict[str, Any]:
     """Return the `median` and `worst` time until a comment appears on another node's page, and that for loading the
     `page` alone, all in seconds. `comments` is the number of attempts.
 
-    quick: make fewer.
+    quick: make fewer attempts.
     """
     with TemporaryDirectory() as folder, street(Path(folder) / "hall") as hall, ExitStack() as stack:
         own = stack.enter_context(at_adas(Path(folder) / "ada", hall))
         (proposal,) = hall.world.council.talk.proposals
         headers = signed_in(own, ADA)
-        place = own.path.removeprefix(own.url)
+        path = own.path.removeprefix(own.url)
         events = stack.enter_context(closing(line(own)))
-        events.request("GET", f"{place}/events", headers={"host": own.url.partition("://")[2], **headers})
-        told = events.getresponse()
+        events.request("GET", f"{path}/events", headers={"host": own.url.partition("://")[2], **headers})
+        stream = events.getresponse()
 
-        def shown(words: str) -> bool:
-            return words.encode() in ask(own, "GET", f"{place}/p/{format_operation_id(proposal)}", **headers).said
+        def is_shown(text: str) -> bool:
+            return text.encode() in ask(own, "GET", f"{path}/p/{format_operation_id(proposal)}", **headers).said
 
-        def heard(words: str) -> None:
-            while not shown(words):
-                while b"changed" not in told.readline():
+        def wait_until_shown(text: str) -> None:
+            while not is_shown(text):
+                while b"changed" not in stream.readline():
                     pass
 
-        def say(words: str) -> None:
+        def write_comment(text: str) -> None:
             body = {"on": proposal, "text": 0}
-            hall.node.say(BEN, hall.world.council.id, "comment.write", body, [words], [format_operation_id(proposal)])
+            hall.node.say(BEN, hall.world.council.id, "comment.write", body, [text], [format_operation_id(proposal)])
 
-        def said(words: str) -> float:
-            begun = perf_counter()
-            say(words)
-            heard(words)
-            return perf_counter() - begun
+        def time_comment(text: str) -> float:
+            start = perf_counter()
+            write_comment(text)
+            wait_until_shown(text)
+            return perf_counter() - start
 
-        said("The first of all.")  # the first request loads everything that the pages need
-        taken = [said(f"This is number {number}.") for number in range(5 if quick else 50)]
-        begun = perf_counter()
-        for _ in taken:
-            shown("")
-        page = (perf_counter() - begun) / len(taken)
-    return {"comments": len(taken), "median": median(taken), "worst": max(taken), "page": page}
+        time_comment("The first of all.")  # the first request loads everything that the pages need
+        seconds = [time_comment(f"This is number {number}.") for number in range(5 if quick else 50)]
+        start = perf_counter()
+        for _ in seconds:
+            is_shown("")
+        page = (perf_counter() - start) / len(seconds)
+    return {"comments": len(seconds), "median": median(seconds), "worst": max(seconds), "page": page}
 
 
 def table(result: dict[str, Any]) -> str:

@@ -34,35 +34,35 @@ def run(quick: bool) -> dict[str, Any]:
         return trio.run(_measure, Path(folder), *((8, 9) if quick else (_PEOPLE, _IDEAS)))
 
 
-async def _measure(home: Path, number: int, ideas: int) -> dict[str, Any]:
+async def _measure(home: Path, size: int, ideas: int) -> dict[str, Any]:
     """Return the CPU seconds of each page as `[first, next]`: after a change, the median, and after that, the fastest."""
-    world, people = found_village(number)
-    ask = hold_discussion(world, people, [f"Idea {place} against the noise in our lane" for place in range(ideas)])
-    page, (_, member, *_, newcomer) = f"/ideas/{format_operation_id(ask)}", people
-    looks = {
+    world, people = found_village(size)
+    question = hold_discussion(world, people, [f"Idea {index} against the noise in our lane" for index in range(ideas)])
+    page, (_, member, *_, newcomer) = f"/ideas/{format_operation_id(question)}", people
+    views = {
         "the question, with everyone's answers": (member, page),
         "the question, before an own answer": (newcomer, page),
         "Now, where it waits": (newcomer, ""),
         "Us": (member, "/us"),
     }
-    taken = dict[str, list[list[float]]]()
+    timings = dict[str, list[list[float]]]()
     async with opened(home, world) as hall:
         for _ in range(_CHANGES + 1):
-            mark_ideas(world, member, ask, {ask: "no"})
+            mark_ideas(world, member, question, {question: "no"})
             await hall.hears()
-            for name, (who, path) in looks.items():
-                taken.setdefault(name, []).append([await _view(hall, who, path) for _ in range(1 + _VIEWS)])
+            for name, (who, path) in views.items():
+                timings.setdefault(name, []).append([await _time_page(hall, who, path) for _ in range(1 + _VIEWS)])
     pages = {}
-    for name, (_, *changes) in taken.items():  # the first time, the program still loads code
+    for name, (_, *changes) in timings.items():  # The first round is skipped, since it loads code.
         firsts = sorted(first for first, *_ in changes)
         pages[name] = [firsts[len(firsts) // 2], min(min(later) for _, *later in changes)]
-    return {"people": number, "ideas": ideas, "pages": pages}
+    return {"people": size, "ideas": ideas, "pages": pages}
 
 
-async def _view(hall: Opened, who: Person, path: str) -> float:
-    begun = process_time()
+async def _time_page(hall: Opened, who: Person, path: str) -> float:
+    start = process_time()
     await hall.page(who, path)
-    return process_time() - begun
+    return process_time() - start
 
 
 def table(result: dict[str, Any]) -> str:

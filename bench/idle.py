@@ -46,10 +46,10 @@ def run(quick: bool) -> dict[str, Any]:
         client = Client(load_config(ana.home))
         assert client.get("/v1/node", NodeAnswer).connected == 1
         assert client.get("/v1/joining", list[JoinAnswer]) == []
-        time.sleep(5 if quick else 15)  # until the work after the last command is done
-        before, begun = ana.cpu(), time.monotonic()
+        time.sleep(5 if quick else 15)  # Let the node finish the work from the last command.
+        before, start = ana.cpu(), time.monotonic()
         time.sleep(10 if quick else 60)
-        seconds = time.monotonic() - begun
+        seconds = time.monotonic() - start
         return {
             "councils": COUNCILS,
             "seconds": round(seconds, 1),
@@ -66,12 +66,12 @@ def table(result: dict[str, Any]) -> str:
     )
 
 
-class _Home:
+class _RunningNode:
     def __init__(self, home: Path, node: "subprocess.Popen[str]") -> None:
         self.home = home
         self._node = node
 
-    def moot(self, *words: str, signs: bool = True) -> str:
+    def moot(self, *args: str, signs: bool = True) -> str:
         """Run the command `moot` with these arguments for this node's data folder, and return what it printed.
 
         signs: whether the command signs something, and therefore needs the passphrase.
@@ -79,11 +79,11 @@ class _Home:
         reader, writer = os.pipe()
         os.write(writer, f"{_PASSPHRASE}\n".encode())
         os.close(writer)
-        given = ("--passphrase-fd", str(reader)) if signs else ()
+        options = ("--passphrase-fd", str(reader)) if signs else ()
         try:
             done = subprocess.run(
-                [*_MOOT, *words, *given],
-                env=_environment(self.home),
+                [*_MOOT, *args, *options],
+                env=_build_environment(self.home),
                 pass_fds=[reader],
                 capture_output=True,
                 text=True,
@@ -93,42 +93,42 @@ class _Home:
             os.close(reader)
         return done.stdout
 
-    def _processes(self) -> Iterator[Path]:
+    def _list_proc_folders(self) -> Iterator[Path]:
         todo = [self._node.pid]
         while todo:
-            place = Path("/proc", str(todo.pop()))
-            yield place
-            todo += [int(child) for task in place.glob("task/*/children") for child in task.read_text().split()]
+            folder = Path("/proc", str(todo.pop()))
+            yield folder
+            todo += [int(child) for task in folder.glob("task/*/children") for child in task.read_text().split()]
 
     def cpu(self) -> float:
         """Return the seconds that the node has used so far, in user and system mode, with its children."""
         ticks = 0
-        for place in self._processes():
-            fields = (place / "stat").read_text().rsplit(")", 1)[1].split()
+        for folder in self._list_proc_folders():
+            fields = (folder / "stat").read_text().rsplit(")", 1)[1].split()
             ticks += int(fields[11]) + int(fields[12])
         return ticks / os.sysconf("SC_CLK_TCK")
 
     def memory(self) -> int:
         """Return the memory that the node uses, with that of its child processes, in bytes."""
-        pages = sum(int((place / "statm").read_text().split()[1]) for place in self._processes())
+        pages = sum(int((folder / "statm").read_text().split()[1]) for folder in self._list_proc_folders())
         return pages * os.sysconf("SC_PAGE_SIZE")
 
 
-def _environment(home: Path) -> dict[str, str]:
+def _build_environment(home: Path) -> dict[str, str]:
     return {**os.environ, "MOOT_HOME": str(home), "PYTHONPATH": str(_ROOT)}
 
 
 @contextmanager
-def _node(home: Path) -> Iterator[_Home]:
+def _node(home: Path) -> Iterator[_RunningNode]:
     """Create a data folder with one person, who has the folder's name, and run its node until the end of the block."""
     home.mkdir(mode=0o700)
     (home / "settings.toml").write_text(_SETTINGS)
     Keystore(home / "people", cost=HashingCost(1, 8192)).create(home.name, _PASSPHRASE.encode())
-    node = subprocess.Popen([*_MOOT, "node", "run"], env=_environment(home), stdout=subprocess.PIPE, text=True)
+    node = subprocess.Popen([*_MOOT, "node", "run"], env=_build_environment(home), stdout=subprocess.PIPE, text=True)
     assert node.stdout is not None
     try:
         assert node.stdout.readline().startswith("Node started")
-        yield _Home(home, node)
+        yield _RunningNode(home, node)
     finally:
         node.terminate()
         node.communicate()

@@ -69,13 +69,13 @@ def run(quick: bool) -> dict[str, Any]:
     }
 
 
-def _measure(village: Village, said: list[bytes], cores: int) -> dict[str, Any]:
+def _measure(village: Village, encoded: list[bytes], cores: int) -> dict[str, Any]:
     helper = ProcessPoolExecutor(1) if cores > 1 else nullcontext()
-    with TemporaryDirectory() as folder, _on_cores(cores), helper as beside:
-        if beside is not None:
-            beside.submit(int).result()  # wait until it has started
-        times = trio.run(_ingest, Path(folder), village.founding(), said, beside)
-    counted, ratio = len(said) - BATCH, times["verifying"] / times["seconds"]
+    with TemporaryDirectory() as folder, _limit_cores(cores), helper as pool:
+        if pool is not None:
+            pool.submit(int).result()  # wait until it has started
+        times = trio.run(_ingest, Path(folder), village.founding(), encoded, pool)
+    counted, ratio = len(encoded) - BATCH, times["verifying"] / times["seconds"]
     both = 2 * times["verifying"] / times["verifying_both"] if cores > 1 else 1.0
     cpu = {"node": times["node"], "examiner": times["examiner"], "verification": times["verifying_cpu"]}
     return {
@@ -85,14 +85,14 @@ def _measure(village: Village, said: list[bytes], cores: int) -> dict[str, Any]:
         "ingest_per_s": counted / times["seconds"],
         "verify_per_s": counted / times["verifying"],
         "operations": counted,
-        "bytes": sum(map(len, said)) / len(said),
+        "bytes": sum(map(len, encoded)) / len(encoded),
         "cores": cores,
         "cpu": cpu,
-        **({"both": both, "of_both": ratio / both} if cores > 1 else {"budget": _budget(times, counted)}),
+        **({"both": both, "of_both": ratio / both} if cores > 1 else {"budget": _split_cpu_time(times, counted)}),
     }
 
 
-def _budget(times: dict[str, float], counted: int) -> dict[str, float]:
+def _split_cpu_time(times: dict[str, float], counted: int) -> dict[str, float]:
     """Return the microseconds of CPU time for one operation, by the kind of work.
 
     times: the CPU seconds for all of them, by the kind of work.
@@ -105,7 +105,7 @@ def _budget(times: dict[str, float], counted: int) -> dict[str, float]:
 
 
 @contextmanager
-def _on_cores(cores: int) -> Iterator[None]:
+def _limit_cores(cores: int) -> Iterator[None]:
     """Limit this process, and those that it starts, to this many cores, if there are enough."""
     before = os.sched_getaffinity(0)
     os.sched_setaffinity(0, sorted(before)[-cores:])
@@ -123,13 +123,15 @@ def _alone(said: list[bytes], rows: Store, laps: Laps) -> None:
     said: the operations in encoded form.
     rows: a database to which the libraries' results are saved.
     """
-    for begin in range(0, len(said), MAX_BATCH):
+    for start in range(0, len(said), MAX_BATCH):
         laps.begin()
-        read = [one for job in jobs(said[begin : begin + MAX_BATCH]) for one in read_alone(job, laps)]
-        batch, places = StoreBatch(), rows.reserve_rows(len(read))
-        for place, (id, header, signature, contents) in zip(places, read, strict=True):
-            batch.operations.append((place, 1, id, header + signature))
-            batch.contents += [(AttachmentPlace(place, at), Content(*content)) for at, content in enumerate(contents)]
+        read = [item for job in jobs(said[start : start + MAX_BATCH]) for item in read_alone(job, laps)]
+        batch, row_numbers = StoreBatch(), rows.reserve_rows(len(read))
+        for row, (id, header, signature, contents) in zip(row_numbers, read, strict=True):
+            batch.operations.append((row, 1, id, header + signature))
+            batch.contents += [
+                (AttachmentPlace(row, index), Content(*content)) for index, content in enumerate(contents)
+            ]
         laps.begin()
         rows.save(batch)
         laps.end("rows")
@@ -139,56 +141,56 @@ def _alone(said: list[bytes], rows: Store, laps: Laps) -> None:
         laps.end("reading")
 
 
-def _verify(said: list[bytes]) -> float:
-    return verify_seconds([decode_envelope(data) for data in said])
+def _verify(encoded: list[bytes]) -> float:
+    return verify_seconds([decode_envelope(data) for data in encoded])
 
 
 async def _ingest(
-    folder: Path, founding: list[bytes], said: list[bytes], beside: ProcessPoolExecutor | None
+    folder: Path, founding: list[bytes], encoded: list[bytes], pool: ProcessPoolExecutor | None
 ) -> dict[str, float]:
     """Return the seconds for taking everything in, and for verifying the same signatures.
 
     The two alternate, so that a busy machine slows both. The first batch, during which the examiner (the process that
-    verifies signatures) starts, is not counted. With `beside`, a process for the second core, there is one examiner,
+    verifies signatures) starts, is not counted. With `pool`, a process for the second core, there is one examiner,
     and the signatures are also verified on both cores.
 
     folder: where the database is created.
     founding: the operations that founded the council.
-    said: those to take in.
+    encoded: the operations to ingest.
     """
-    cores = 1 if beside is None else 2
+    cores = 1 if pool is None else 2
     store = Store(folder / "bench.db")
     examining = SignaturePool(cores - 1, idle=600.0)
     service = CouncilService(store, lambda: 0, bytes(32), examining=examining)
     times = dict.fromkeys(("seconds", "node", "verifying", "verifying_cpu", "verifying_both"), 0.0)
     rows, laps = Store(folder / "rows.db"), Laps()
 
-    def verify(opened: list[Envelope]) -> None:
-        begun, cpu = perf_counter(), process_time()
-        verify_seconds(opened)
-        times["verifying"] += perf_counter() - begun
+    def verify(envelopes: list[Envelope]) -> None:
+        start, cpu = perf_counter(), process_time()
+        verify_seconds(envelopes)
+        times["verifying"] += perf_counter() - start
         times["verifying_cpu"] += process_time() - cpu
 
     async with trio.open_nursery() as nursery:
         await nursery.start(examining.run)
         await service.submit(founding)
-        await service.submit(said[:BATCH])
+        await service.submit(encoded[:BATCH])
         gc.freeze()  # like a node after its start
         before = sum(map(cpu_seconds, examining.worker_pids))
-        for begin in range(BATCH, len(said), BATCH):
-            batch = said[begin : begin + BATCH]
-            opened = [decode_envelope(data) for data in batch]
+        for begin in range(BATCH, len(encoded), BATCH):
+            batch = encoded[begin : begin + BATCH]
+            envelopes = [decode_envelope(data) for data in batch]
             _alone(batch, rows, laps)
-            verify(opened[: BATCH // 2])
-            if beside is not None:
-                other = beside.submit(_verify, batch)
+            verify(envelopes[: BATCH // 2])
+            if pool is not None:
+                other = pool.submit(_verify, batch)
                 times["verifying_both"] += max(_verify(batch), other.result())
-            begun, cpu = perf_counter(), process_time()
+            start, cpu = perf_counter(), process_time()
             with patch.object(signature_pool, "verify_signatures", laps.timed("signatures", verify_signatures)):
                 outcomes = await service.submit(batch)
-            times["seconds"] += perf_counter() - begun
+            times["seconds"] += perf_counter() - start
             times["node"] += process_time() - cpu
-            verify(opened[BATCH // 2 :])  # half before and half after: a change of load affects both alike
+            verify(envelopes[BATCH // 2 :])  # Half before and half after, to even out changes in load.
             assert all(type(outcome) is Accepted for outcome in outcomes)
         assert len(examining.worker_pids) == cores - 1
         times["examiner"] = sum(map(cpu_seconds, examining.worker_pids)) - before

@@ -31,7 +31,7 @@ class Follower(threading.Thread):
 
     def __init__(self, hall: Street, cookie: str, page: str, events: str) -> None:
         super().__init__(daemon=True)
-        self._hall, self._page, self._events = hall, page, events
+        self._hall, self._time_comments, self._events = hall, page, events
         self._headers = {"host": hall.url.partition("://")[2], "cookie": cookie}
         self.ready, self.over = threading.Event(), threading.Event()
         self.looks: list[float] = []
@@ -41,27 +41,27 @@ class Follower(threading.Thread):
     def run(self) -> None:
         """Fetch the page that the phone shows after each change of the council, until `over` is set."""
         try:
-            with closing(line(self._hall)) as told:
-                told.request("GET", self._events, headers=self._headers)
-                with closing(told.getresponse()) as stream:
+            with closing(line(self._hall)) as connection:
+                connection.request("GET", self._events, headers=self._headers)
+                with closing(connection.getresponse()) as stream:
                     while not self.over.is_set():
-                        said = stream.readline()
-                        if said.startswith(b"event: ready"):
+                        event = stream.readline()
+                        if event.startswith(b"event: ready"):
                             self.ready.set()
-                        if said.startswith(b"event: changed"):
-                            self._look()
+                        if event.startswith(b"event: changed"):
+                            self._fetch_page()
         except (OSError, http.client.HTTPException, AssertionError) as fault:
             self.fault = fault
             self.ready.set()
 
-    def _look(self) -> None:
-        begun = time.perf_counter()
-        with closing(line(self._hall)) as fresh:
-            fresh.request("GET", self._page, headers=self._headers)
-            answer = fresh.getresponse()
-            answer.read()
-            assert answer.status == 200, answer.status
-        self.looks.append(time.perf_counter() - begun)
+    def _fetch_page(self) -> None:
+        start = time.perf_counter()
+        with closing(line(self._hall)) as connection:
+            connection.request("GET", self._time_comments, headers=self._headers)
+            response = connection.getresponse()
+            response.read()
+            assert response.status == 200, response.status
+        self.looks.append(time.perf_counter() - start)
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -83,43 +83,43 @@ def run(quick: bool) -> dict[str, Any]:
         wall, rows = phones.of(CLEO), []
         proposal = hall.proposes(ADA, "A bench", "Of larch.")
         for number in PHONES[:2] if quick else PHONES:
-            met = _meeting(hall, wall, number, presses)
-            rows.append({"phones": number, **met, "page": _page(hall, wall, proposal, number, presses)})
+            timings = _time_raised_hands(hall, wall, number, presses)
+            rows.append({"phones": number, **timings, "page": _time_comments(hall, wall, proposal, number, presses)})
         return {"presses": presses, "rows": rows}
 
 
-def _following(hall: Street, stack: ExitStack, number: int, page: str, events: str) -> list[Follower]:
+def _start_followers(hall: Street, stack: ExitStack, number: int, page: str, events: str) -> list[Follower]:
     cookies = [signed_in(hall, who)["cookie"] for who in (ADA, BEN, CLEO)]
-    found = [Follower(hall, cookies[place % 3], page, events) for place in range(number)]
-    for one in found:
-        one.start()
-        stack.callback(one.over.set)
-    for one in found:
-        assert one.ready.wait(60)
-    return found
+    followers = [Follower(hall, cookies[index % 3], page, events) for index in range(number)]
+    for follower in followers:
+        follower.start()
+        stack.callback(follower.over.set)
+    for follower in followers:
+        assert follower.ready.wait(60)
+    return followers
 
 
-def _meeting(hall: Street, wall: Page, number: int, presses: int) -> dict[str, Any]:
+def _time_raised_hands(hall: Street, wall: Page, number: int, presses: int) -> dict[str, Any]:
     council, now = hall.world.council.id, time.time_ns() // 1_000_000
     meeting = format_operation_id(hall.node.say(ADA, council, "meet.call", {"at": now}))
     hall.node.say(ADA, council, "meet.hold", {"on": parse_operation_id(meeting), "begun": now}, needs=[meeting])
-    place, ben = f"{hall.path.removeprefix(hall.url)}/meet/{meeting}", signed_in(hall, BEN)
-    wall.goto(f"{hall.url}{place}/wall")
-    hands, taken = wall.locator("#speakers li"), []
+    path, ben = f"{hall.path.removeprefix(hall.url)}/meet/{meeting}", signed_in(hall, BEN)
+    wall.goto(f"{hall.url}{path}/wall")
+    hands, seconds = wall.locator("#speakers li"), []
     with ExitStack() as stack:
-        followers = _following(hall, stack, number, place, f"{place}/events")
+        followers = _start_followers(hall, stack, number, path, f"{path}/events")
         for press in range(presses * 2):
-            begun = time.perf_counter()
-            assert posted(hall, f"{place}/live", {"does": "down" if press % 2 else "hand"}, **ben).status == 200
+            start = time.perf_counter()
+            assert posted(hall, f"{path}/live", {"does": "down" if press % 2 else "hand"}, **ben).status == 200
             expect(hands).to_have_count(0 if press % 2 else 1, timeout=PATIENCE)
-            taken.append(time.perf_counter() - begun)
+            seconds.append(time.perf_counter() - start)
             wall.wait_for_timeout(300)  # people do not press as fast as a program
-        looks = [look for one in followers for look in one.looks]
-        lost = sum(one.fault is not None for one in followers)
-    return {"median": median(taken), "slowest": max(taken), "looks": median(looks) if looks else None, "lost": lost}
+        looks = [look for follower in followers for look in follower.looks]
+        lost = sum(follower.fault is not None for follower in followers)
+    return {"median": median(seconds), "slowest": max(seconds), "looks": median(looks) if looks else None, "lost": lost}
 
 
-def _page(hall: Street, wall: Page, proposal: str, number: int, presses: int) -> float:
+def _time_comments(hall: Street, wall: Page, proposal: str, number: int, presses: int) -> float:
     """Return the median seconds until a comment appears on the page of a proposal, which `number` phones have open,
     too.
 
@@ -130,19 +130,19 @@ def _page(hall: Street, wall: Page, proposal: str, number: int, presses: int) ->
     """
     id = proposal.rpartition("/")[2]
     wall.goto(proposal)
-    taken = []
+    seconds = []
     with ExitStack() as stack:
-        place = hall.path.removeprefix(hall.url)
-        _following(hall, stack, number, proposal.removeprefix(hall.url), f"{place}/events")
+        path = hall.path.removeprefix(hall.url)
+        _start_followers(hall, stack, number, proposal.removeprefix(hall.url), f"{path}/events")
         for press in range(presses):
-            words = f"Word {number} {press} of the bench"
-            begun = time.perf_counter()
+            text = f"Word {number} {press} of the bench"
+            start = time.perf_counter()
             hall.node.say(
-                BEN, hall.world.council.id, "comment.write", {"on": parse_operation_id(id), "text": 0}, [words], [id]
+                BEN, hall.world.council.id, "comment.write", {"on": parse_operation_id(id), "text": 0}, [text], [id]
             )
-            expect(wall.get_by_text(words, exact=True)).to_be_visible(timeout=PATIENCE)
-            taken.append(time.perf_counter() - begun)
-    return median(taken)
+            expect(wall.get_by_text(text, exact=True)).to_be_visible(timeout=PATIENCE)
+            seconds.append(time.perf_counter() - start)
+    return median(seconds)
 
 
 def table(result: dict[str, Any]) -> str:
@@ -150,9 +150,9 @@ def table(result: dict[str, Any]) -> str:
     lines = [
         f"{'phones':>6} {'hand on the wall':>17} {'slowest':>8} {'their pages':>12} {'cut off':>8} {'no meeting':>11}"
     ]
-    for one in result["rows"]:
-        looks = "" if one["looks"] is None else f"{one['looks']:.2f} s"
+    for row in result["rows"]:
+        looks = "" if row["looks"] is None else f"{row['looks']:.2f} s"
         lines.append(
-            f"{one['phones']:>6} {one['median']:>15.2f} s {one['slowest']:>6.2f} s {looks:>12} {one['lost']:>8} {one['page']:>9.2f} s"
+            f"{row['phones']:>6} {row['median']:>15.2f} s {row['slowest']:>6.2f} s {looks:>12} {row['lost']:>8} {row['page']:>9.2f} s"
         )
     return "\n".join(lines)

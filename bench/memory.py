@@ -43,22 +43,22 @@ def run(quick: bool) -> dict[str, Any]:
     }
 
 
-def _measure(what: str, path: Path) -> dict[str, float]:
-    done = run_process([sys.executable, "-m", "bench.memory", what, str(path)], capture_output=True, check=True)
-    found = json.loads(done.stdout)
-    assert isinstance(found, dict)
-    return found
+def _measure(mode: str, path: Path) -> dict[str, float]:
+    done = run_process([sys.executable, "-m", "bench.memory", mode, str(path)], capture_output=True, check=True)
+    result = json.loads(done.stdout)
+    assert isinstance(result, dict)
+    return result
 
 
-def _resident() -> int:
+def _read_resident_bytes() -> int:
     """Return the resident memory of this process, in bytes."""
     return int(Path("/proc/self/statm").read_text().split()[1]) * 4096
 
 
-def _grow(what: str, path: Path) -> dict[str, float]:
+def _measure_growth(mode: str, path: Path) -> dict[str, float]:
     store = Store(path)
-    before = _resident()
-    if what == "councils":
+    before = _read_resident_bytes()
+    if mode == "councils":
         service = CouncilService(store, lambda: 0, bytes(32))
         count = service.load()
         for council in service.councils.values():
@@ -66,7 +66,7 @@ def _grow(what: str, path: Path) -> dict[str, float]:
     else:
         rows = {saved.id: saved.row for chunk in store.load_operation_chunks() for saved in chunk}
         count = len(rows)
-    after = _resident()
+    after = _read_resident_bytes()
     return {"bytes": (after - before) / count, "operations": count, "resident": after}
 
 
@@ -79,4 +79,4 @@ def table(result: dict[str, Any]) -> str:
 
 
 if __name__ == "__main__":
-    print(json.dumps(_grow(sys.argv[1], Path(sys.argv[2]))))
+    print(json.dumps(_measure_growth(sys.argv[1], Path(sys.argv[2]))))

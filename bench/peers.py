@@ -48,22 +48,25 @@ def run(quick: bool) -> dict[str, Any]:
     """
     entries, times = (300, 5) if quick else (5_000, 100)
     _install()
-    taken = {
+    timings = {
         "folkmoot": _measure([sys.executable, "-m", "bench._folkmoot"], entries, times),
         "bare": _measure([sys.executable, "-m", "bench._bare", str(entries)], entries, times),
     }
     for name in OTHERS:
-        taken[name] = _measure(
+        timings[name] = _measure(
             [str(INSTALLED / "node_modules/.bin/node"), str(INSTALLED / f"{name}.mjs")], entries, times
         )
-    ours, bare = taken["folkmoot"], taken["bare"]
+    ours, bare = timings["folkmoot"], timings["bare"]
     return {
         "entries": entries,
         "times": times,
-        **taken,
+        **timings,
         **{
-            ratio: {name: {one: taken[name][one][unit] / to[one][unit] for one in MEASURES} for name in OTHERS}
-            for ratio, unit, to in (("ratio", "seconds", ours), ("cpu_ratio", "cpu", ours), ("limit", "cpu", bare))
+            ratio: {
+                name: {measure: timings[name][measure][unit] / base[measure][unit] for measure in MEASURES}
+                for name in OTHERS
+            }
+            for ratio, unit, base in (("ratio", "seconds", ours), ("cpu_ratio", "cpu", ours), ("limit", "cpu", bare))
         },
     }
 
@@ -83,11 +86,11 @@ class _Program:
     def __init__(self, process: Popen[str]) -> None:
         self._process = process
 
-    def __call__(self, command: str, *given: object) -> Any:
+    def __call__(self, command: str, *args: object) -> Any:
         """Send a command with its arguments to the process, and return the answer."""
         assert self._process.stdin is not None
         assert self._process.stdout is not None
-        self._process.stdin.write(json.dumps([command, *given]) + "\n")
+        self._process.stdin.write(json.dumps([command, *args]) + "\n")
         self._process.stdin.flush()
         if not select([self._process.stdout], [], [], PATIENCE)[0]:
             raise TimeoutError(f"{self._process.args!r}: no answer to {command!r} in {PATIENCE:.0f} s.")
@@ -101,28 +104,28 @@ class _Program:
 
 
 @contextmanager
-def _program(words: Sequence[str]) -> Iterator[_Program]:
-    with Popen(words, stdin=PIPE, stdout=PIPE, text=True) as process:
+def _run_program(args: Sequence[str]) -> Iterator[_Program]:
+    with Popen(args, stdin=PIPE, stdout=PIPE, text=True) as process:
         try:
             yield _Program(process)
         finally:
             process.kill()
 
 
-def _measure(words: Sequence[str], entries: int, times: int) -> dict[str, dict[str, float]]:
-    taken = {name: {"seconds": 0.0, "cpu": 0.0} for name in MEASURES}
-    with TemporaryDirectory() as folder, _program(words) as holder, _program(words) as replica:
+def _measure(args: Sequence[str], entries: int, times: int) -> dict[str, dict[str, float]]:
+    timings = {name: {"seconds": 0.0, "cpu": 0.0} for name in MEASURES}
+    with TemporaryDirectory() as folder, _run_program(args) as holder, _run_program(args) as replica:
 
         @contextmanager
         def timed(name: str) -> Iterator[None]:
-            begun, cpu = perf_counter(), holder.cpu() + replica.cpu()
+            start, cpu = perf_counter(), holder.cpu() + replica.cpu()
             yield
-            taken[name]["seconds"] += perf_counter() - begun
-            taken[name]["cpu"] += holder.cpu() + replica.cpu() - cpu
+            timings[name]["seconds"] += perf_counter() - start
+            timings[name]["cpu"] += holder.cpu() + replica.cpu() - cpu
 
-        place, home = holder("serve", f"{folder}/holder", entries), f"{folder}/replica"
+        address, home = holder("serve", f"{folder}/holder", entries), f"{folder}/replica"
         with timed("fresh"):
-            replica("open", home, place)
+            replica("open", home, address)
             replica("until", entries)
         with timed("live"):
             holder("more")
@@ -132,12 +135,12 @@ def _measure(words: Sequence[str], entries: int, times: int) -> dict[str, dict[s
         for number in range(entries + 2, entries + 2 + times):
             holder("more")
             with timed("back"):
-                replica("open", home, place)
+                replica("open", home, address)
                 replica("until", number)
             if number == entries + 1 + times:
                 assert replica("held") == number
             replica("close")
-    return taken
+    return timings
 
 
 def table(result: dict[str, Any]) -> str:
@@ -146,13 +149,13 @@ def table(result: dict[str, Any]) -> str:
         f"{result['entries']:,} entries; back {result['times']} times. 'at most': how many times Folkmoot's CPU time it would be",
         "if Folkmoot did nothing but connect, send and verify, as 'bare' does.",
     ]
-    for one, what in MEASURES.items():
-        lines.append(f"{what:22s} seconds      CPU   times Folkmoot's    CPU   at most")
+    for measure, label in MEASURES.items():
+        lines.append(f"{label:22s} seconds      CPU   times Folkmoot's    CPU   at most")
         for name in ("folkmoot", "bare", *OTHERS):
-            taken = result[name][one]
-            line = f"  {name:20s} {taken['seconds']:7.2f}  {taken['cpu']:7.2f}"
+            timing = result[name][measure]
+            line = f"  {name:20s} {timing['seconds']:7.2f}  {timing['cpu']:7.2f}"
             if name in OTHERS:
-                ratio, cpu, limit = (result[kind][name][one] for kind in ("ratio", "cpu_ratio", "limit"))
+                ratio, cpu, limit = (result[kind][name][measure] for kind in ("ratio", "cpu_ratio", "limit"))
                 line += f"   {ratio:16.2f} {cpu:6.2f}   {limit:7.2f}"
             lines.append(line)
     return "\n".join(lines)

@@ -28,8 +28,8 @@ def run(quick: bool) -> dict[str, Any]:
     seconds = 10 if quick else 60
     with TemporaryDirectory() as folder, street(Path(folder) / "home") as hall, ExitStack() as open_pages:
         signed_in(hall, ADA)  # the first request loads the pages
-        time.sleep(5)  # until the work after the start is done
-        alone = _cpu(hall, seconds)
+        time.sleep(5)  # Let the node finish its startup work.
+        alone = _measure_cpu_share(hall, seconds)
         for number in range(PHONES):
             who = (ADA, BEN, CLEO)[number % 3]
             phone = open_pages.enter_context(closing(line(hall)))
@@ -42,7 +42,7 @@ def run(quick: bool) -> dict[str, Any]:
             assert answer.status == 200
             assert b"ready" in answer.readline()
         time.sleep(2)
-        return {"phones": PHONES, "seconds": seconds, "alone": alone, "cpu": _cpu(hall, seconds)}
+        return {"phones": PHONES, "seconds": seconds, "alone": alone, "cpu": _measure_cpu_share(hall, seconds)}
 
 
 def table(result: dict[str, Any]) -> str:
@@ -53,16 +53,16 @@ def table(result: dict[str, Any]) -> str:
     )
 
 
-def _cpu(hall: Street, seconds: int) -> float:
+def _measure_cpu_share(hall: Street, seconds: int) -> float:
     """Return the share of one core that the node uses in the next seconds.
 
     hall: the node and its pages.
     """
-    before, begun = _used(hall.node.pid), time.monotonic()
+    before, start = _read_cpu_seconds(hall.node.pid), time.monotonic()
     time.sleep(seconds)
-    return round((_used(hall.node.pid) - before) / (time.monotonic() - begun), 5)
+    return round((_read_cpu_seconds(hall.node.pid) - before) / (time.monotonic() - start), 5)
 
 
-def _used(process: int) -> float:
+def _read_cpu_seconds(process: int) -> float:
     fields = Path(f"/proc/{process}/stat").read_text().rsplit(")", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")

@@ -34,7 +34,7 @@ PACE = 20  # bursts a second at a human pace
 def run(quick: bool) -> dict[str, Any]:
     """Return how many operations a second reach the other nodes, and how old they are then.
 
-    quick: send fewer.
+    quick: send fewer operations.
 
     `latency` has these ages in ms, at the slowest node.
     """
@@ -46,26 +46,26 @@ async def _publish(folder: Path, stack: ExitStack, count: int) -> dict[str, Any]
     village = Village()
     async with node_at(folder / "publisher", keys=keys_of(village, 0), pace=SELDOM) as node:
         await node.service.submit(village.founding())
-        words = ("listen", str(folder), address(node), str(count))
+        args = ("listen", str(folder), address(node), str(count))
         listeners = [
-            stack.enter_context(peer("listen", f"{folder}/{member}", str(member), words[2], words[3]))
+            stack.enter_context(peer("listen", f"{folder}/{member}", str(member), args[2], args[3]))
             for member in range(1, LISTENERS + 1)
         ]
         for listener in listeners:
-            await _line(listener)
-        said = list(village.talk(count))
-        sample = [decode_envelope(data) for data in said[:1_000]]
+            await _read_report(listener)
+        encoded = list(village.talk(count))
+        sample = [decode_envelope(data) for data in encoded[:1_000]]
         verifying = verify_seconds(sample)
-        begun = time_ns()
+        start_ns = time_ns()
         for begin in range(0, count, 500):
-            await node.service.submit(said[begin : begin + 500])
-        fast = [await _line(listener) for listener in listeners]
+            await node.service.submit(encoded[begin : begin + 500])
+        fast = [await _read_report(listener) for listener in listeners]
         verifying += verify_seconds(sample)
         for listener in listeners:
-            await _line(listener)
-        await _say_slowly(node, village, count)
-        slow = [await _line(listener) for listener in listeners]
-    per_s = count / ((max(each["last"] for each in fast) - begun) / 1e9)
+            await _read_report(listener)
+        await _submit_paced(node, village, count)
+        slow = [await _read_report(listener) for listener in listeners]
+    per_s = count / ((max(report["last"] for report in fast) - start_ns) / 1e9)
     verify_per_s = 2 * len(sample) / verifying
     return {
         "ratio": per_s / verify_per_s,
@@ -74,19 +74,19 @@ async def _publish(folder: Path, stack: ExitStack, count: int) -> dict[str, Any]
         "operations": count,
         "listeners": LISTENERS,
         "cores": os.cpu_count(),
-        "latency": {"p50_ms": max(each["p50"] for each in slow), "p95_ms": max(each["p95"] for each in slow)},
+        "latency": {"p50_ms": max(report["p50"] for report in slow), "p95_ms": max(report["p95"] for report in slow)},
     }
 
 
-async def _line(process: "Popen[str]") -> dict[str, Any]:
+async def _read_report(process: "Popen[str]") -> dict[str, Any]:
     assert process.stdout is not None
     line = await trio.to_thread.run_sync(process.stdout.readline)
-    found = json.loads(line)
-    assert isinstance(found, dict)
-    return found
+    report = json.loads(line)
+    assert isinstance(report, dict)
+    return report
 
 
-async def _say_slowly(node: Node, village: Village, count: int) -> None:
+async def _submit_paced(node: Node, village: Village, count: int) -> None:
     """Submit this many of the council's operations to a node, five at a time, each signed just before."""
     author = seed("device", 0)
     for burst in range(count // 5):

@@ -37,10 +37,10 @@ def _measure(count: int, *, texts: bool) -> dict[str, Any]:
     with TemporaryDirectory() as folder:
         path = Path(folder) / "bench.db"
         trio.run(partial(_fill, path, Village(), count, texts=texts))
-        raw, _ = _read(path), _read(path)
-        first, _, _ = _start(path)
-        seconds, cpu, operations = _start(path)
-        raw = min(raw, _read(path))
+        raw, _ = _time_raw_read(path), _time_raw_read(path)
+        first, _, _ = _time_start(path)
+        seconds, cpu, operations = _time_start(path)
+        raw = min(raw, _time_raw_read(path))
     return {
         "ratio": raw / seconds,
         "seconds": seconds,
@@ -52,16 +52,16 @@ def _measure(count: int, *, texts: bool) -> dict[str, Any]:
     }
 
 
-def _start(path: Path) -> tuple[float, float, int]:
+def _time_start(path: Path) -> tuple[float, float, int]:
     """Read all councils from the database at `path`, as a starting node does. Return the seconds, the CPU seconds, and
     the number of operations.
     """
-    begun, cpu = perf_counter(), process_time()
+    start, cpu = perf_counter(), process_time()
     store = Store(path)
     operations = CouncilService(store, lambda: 0, bytes(32)).load()
-    taken = perf_counter() - begun, process_time() - cpu, operations
+    result = perf_counter() - start, process_time() - cpu, operations
     store.close()
-    return taken
+    return result
 
 
 async def _fill(path: Path, village: Village, count: int, *, texts: bool = False) -> None:
@@ -71,14 +71,14 @@ async def _fill(path: Path, village: Village, count: int, *, texts: bool = False
     store.close()
 
 
-def _read(path: Path) -> float:
-    begun = perf_counter()
+def _time_raw_read(path: Path) -> float:
+    start = perf_counter()
     store = Store(path)
     for chunk in store.load_operation_chunks():
         for saved in chunk:
             sha256(saved.raw).digest()
     store.close()
-    return perf_counter() - begun
+    return perf_counter() - start
 
 
 def table(result: dict[str, Any]) -> str:

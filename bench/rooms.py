@@ -69,9 +69,9 @@ def _measure_sleep(folder: Path, councils: int, seconds: int) -> dict[str, Any]:
         cpu = (sum(map(_read_cpu, processes)) - before) / seconds
         asleep, times = sum(map(_read_memory, processes)), []
         for label in labels[:20]:
-            begun = time.perf_counter()
+            start = time.perf_counter()
             host.phone(label).ask("/")
-            times.append(time.perf_counter() - begun)
+            times.append(time.perf_counter() - start)
         awake = median(map(_read_memory, _list_rooms(process)))
     return {
         "councils": councils,
@@ -101,8 +101,8 @@ def _measure_votes(folder: Path, votes: int, ahead: int) -> dict[str, Any]:
     labels = _copy_room(host, votes)
     with host.running() as process:
         time.sleep(max(0.0, ends - ahead - time.time()))
-        for one in [process, *_list_children(process), *_list_rooms(process)]:
-            os.kill(one, signal.SIGKILL)
+        for pid in [process, *_list_children(process), *_list_rooms(process)]:
+            os.kill(pid, signal.SIGKILL)
     with host.running() as process:
         time.sleep(max(0.0, ends + 1 - time.time()))
         while _list_rooms(process):
@@ -111,8 +111,8 @@ def _measure_votes(folder: Path, votes: int, ahead: int) -> dict[str, Any]:
     ballots = [load_ballot(host.path / "rooms" / label, world, ballot) for label in labels]
     return {
         "votes": votes,
-        "results": sum(one.current.agreement.decided is not None for one in ballots),
-        "extended": sum(len(one.instances) > 1 for one in ballots),
+        "results": sum(state.current.agreement.decided is not None for state in ballots),
+        "extended": sum(len(state.instances) > 1 for state in ballots),
         "late": late,
     }
 
@@ -136,7 +136,7 @@ def _list_children(process: int) -> list[int]:
 def _list_rooms(process: int) -> list[int]:
     """Return the ids of the processes of the hosted councils that are awake.
 
-    process: the host's. Its only child starts them.
+    process: the id of the host's process, whose only child starts them.
     """
     return [room for launcher in _list_children(process) for room in _list_children(launcher)]
 
@@ -147,6 +147,6 @@ def _read_memory(process: int) -> int:
 
 
 def _read_cpu(process: int) -> float:
-    """Return the seconds for which a process has computed."""
+    """Return the CPU seconds that a process has used."""
     fields = Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")

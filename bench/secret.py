@@ -42,38 +42,38 @@ def run(quick: bool) -> dict[str, Any]:
 
     quick: use fewer voters.
     """
-    return {str(voters): _measured(voters) for voters in ((10,) if quick else (30, 100, 500))}
+    return {str(voters): _measure(voters) for voters in ((10,) if quick else (30, 100, 500))}
 
 
 def table(result: dict[str, Any]) -> str:
     """Return the measurements from `run` as a readable text."""
     rows = ["voters  to seal a vote  tellers' work  a node checks  its longest silence  log     open: a node, log"]
-    for voters, found in result.items():
+    for voters, row in result.items():
         rows.append(
-            f"{voters:>6}  {found['seal_ms']:8.1f} ms  {found['tellers_s']:10.2f} s  {found['node_s']:10.2f} s  "
-            f"{found['silence_s']:17.2f} s  {found['log_mb']:.2f} MB  {found['open_node_s']:.2f} s, {found['open_log_mb']:.2f} MB"
+            f"{voters:>6}  {row['seal_ms']:8.1f} ms  {row['tellers_s']:10.2f} s  {row['node_s']:10.2f} s  "
+            f"{row['silence_s']:17.2f} s  {row['log_mb']:.2f} MB  {row['open_node_s']:.2f} s, {row['open_log_mb']:.2f} MB"
         )
     return "\n".join(rows)
 
 
-class _Street:
-    """A council of this many members, and a clock that is advanced and never runs by itself."""
+class _SimulatedCouncil:
+    """A council with the given number of members, and a simulated clock."""
 
     def __init__(self, voters: int) -> None:
         self.now = BEGIN
         self.said: list[Envelope] = []
         nonce, size = seed("nonce"), {"min": 1, "max": 500, "reason": "a benchmark"}
-        terms = {"notice": 0, "discussion": 0, "grace": 1}
-        rules, few = [FIRST_RULES, SECRET_RULES], {"admission": ["at_least", 1, 500]}
+        durations = {"notice": 0, "discussion": 0, "grace": 1}
+        rules, thresholds = [FIRST_RULES, SECRET_RULES], {"admission": ["at_least", 1, 500]}
         charter = create_charter(
             "working-group",
             "Street",
             "to measure",
             size=size,
-            durations=terms,
+            durations=durations,
             rules=rules,
             tellers="3-absence",
-            thresholds=few,
+            thresholds=thresholds,
         )
         body = {"nonce": nonce, "charter": charter.data(), "tellers": [self._teller(nonce, n) for n in range(TELLERS)]}
         body |= {"person": derive_public_key(seed("person", 0)), "grant": self._enrolment(nonce, 0)["grant"]}
@@ -116,9 +116,9 @@ class _Street:
                 draft = Draft(
                     self.council.id, derive_public_key(secret), depth, (invite,), self.now, "council.request", body
                 )
-                asked = self._insert(draft.signed(secret))
-                effect = {"kind": "admit", "request": asked}
-                self.say(seed("device", 0), TellerAction("motion.move", {"effect": effect}, (asked,)))
+                request = self._insert(draft.signed(secret))
+                effect = {"kind": "admit", "request": request}
+                self.say(seed("device", 0), TellerAction("motion.move", {"effect": effect}, (request,)))
             while (record := self.council.compose()) is not None:
                 signed = sorted(
                     (derive_public_key(seed("teller", n)), sign_epoch(seed("teller", n), record.digest))
@@ -166,23 +166,23 @@ class _Street:
 
     def settle(self) -> None:
         """Let the tellers write operations for the ballot until none of them has anything to do at this time."""
-        while deeds := [(one, deed) for one in self.tellers if (deed := one.poll(self.now)) is not None]:
-            for one, deed in deeds[:1]:
-                self.say(one.seed, deed)
+        while actions := [(teller, action) for teller in self.tellers if (action := teller.poll(self.now)) is not None]:
+            for teller, action in actions[:1]:
+                self.say(teller.seed, action)
 
 
-def _measured(voters: int) -> dict[str, Any]:
-    street = _Street(voters)
-    begun = len(street.said)
-    secret = _ballot(street, voters, secret=True)
-    secret["silence_s"] = _silence(
-        format_operation_id(street.council.id), [said.encode() for said in street.said], begun
+def _measure(voters: int) -> dict[str, Any]:
+    street = _SimulatedCouncil(voters)
+    offset = len(street.said)
+    secret = _time_ballot(street, voters, secret=True)
+    secret["silence_s"] = _time_slowest_response(
+        format_operation_id(street.council.id), [envelope.encode() for envelope in street.said], offset
     )
-    plain = _ballot(street, voters, secret=False)
+    plain = _time_ballot(street, voters, secret=False)
     return {**secret, **{f"open_{name}": value for name, value in plain.items() if name in ("node_s", "log_mb")}}
 
 
-def _ballot(street: _Street, voters: int, *, secret: bool) -> dict[str, Any]:
+def _time_ballot(street: _SimulatedCouncil, voters: int, *, secret: bool) -> dict[str, Any]:
     """Hold one ballot in which everyone votes, from its opening to the certificate. Return the measured CPU times and
     numbers of bytes, by name.
 
@@ -190,7 +190,7 @@ def _ballot(street: _Street, voters: int, *, secret: bool) -> dict[str, Any]:
     voters: how many members vote.
     secret: whether the votes are secret.
     """
-    council, begun = street.council, len(street.said)
+    council, offset = street.council, len(street.said)
     deadline = street.now + 60_000
     body: dict[str, Any] = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}}
     keys = council.box.keys.to_name([teller.key for teller in street.tellers]) if secret else []
@@ -198,14 +198,14 @@ def _ballot(street: _Street, voters: int, *, secret: bool) -> dict[str, Any]:
     id = street.say(seed("device", 0), TellerAction("ballot.open", body, tuple(keys)))
     street.settle()
     ballot = council.box.ballots[id]
-    who, sealing = council.head.persons(), 0.0
+    memberships, sealing = council.head.persons(), 0.0
     for number in range(voters):
         choice = "no" if number % 3 else "yes"
         cast: dict[str, Any] = {"ballot": id, "revision": 0, "choice": choice}
         parts: tuple[bytes, ...] = ()
         if ballot.votes is not None:
             start = process_time()
-            voter = who[derive_public_key(seed("person", number))]
+            voter = memberships[derive_public_key(seed("person", number))]
             vote = encode_secret_choice(*get_choice_format(ballot.body.question), choice)
             parts = (seal_vote(vote, ballot.votes.sums, id + voter, randbelow),)
             sealing += process_time() - start
@@ -216,53 +216,53 @@ def _ballot(street: _Street, voters: int, *, secret: bool) -> dict[str, Any]:
     while not ballot.certified:
         street.settle()
         street.now += 250
-    worked = process_time() - start
+    teller_seconds = process_time() - start
     return {
         "seal_ms": 1000 * sealing / voters,
-        "tellers_s": worked,
-        "node_s": _heard(street, begun),
-        "log_mb": sum(len(said.encode()) for said in street.said[begun:]) / 1e6,
+        "tellers_s": teller_seconds,
+        "node_s": _time_replay(street, offset),
+        "log_mb": sum(len(envelope.encode()) for envelope in street.said[offset:]) / 1e6,
     }
 
 
-def _heard(street: _Street, begun: int) -> float:
-    """Return the CPU seconds that a node needs to read the operations from `begun` on, which it receives after the
+def _time_replay(street: _SimulatedCouncil, offset: int) -> float:
+    """Return the CPU seconds that a node needs to read the operations from `offset` on, which it receives after the
     ballot.
 
     street: the council.
     """
     node = Council.found(street.said[0])
     assert isinstance(node, Council)
-    for said in street.said[1:begun]:
-        node.insert(said, verified=True)
+    for envelope in street.said[1:offset]:
+        node.insert(envelope, verified=True)
     start = process_time()
-    for said in street.said[begun:]:
-        node.insert(said, verified=True)
+    for envelope in street.said[offset:]:
+        node.insert(envelope, verified=True)
     return process_time() - start
 
 
-def _silence(council: str, said: list[bytes], begun: int) -> float:
+def _time_slowest_response(council: str, encoded: list[bytes], offset: int) -> float:
     """Return the longest time, in seconds, that a node takes to answer a request while it receives the operations from
-    `begun` on.
+    `offset` on.
 
     council: its id.
-    said: all operations in encoded form.
+    encoded: all operations in encoded form.
     """
-    with TemporaryDirectory() as folder, ThreadPoolExecutor(1) as neighbour:
+    with TemporaryDirectory() as folder, ThreadPoolExecutor(1) as pool:
         node = NodeProcess(Path(folder) / "home", NodeKeys(seed("node", "member"), seed("no teller")))
         node.settle("/ip4/127.0.0.1/tcp/0")
-        node.hold(said[:begun])
+        node.hold(encoded[:offset])
         node.begin()
         try:
             node.ready()
             path = f"/v1/councils/{council}/operations"
-            brought = neighbour.submit(node.ask, "POST", path, encode(said[begun:]), "application/cbor")
+            upload = pool.submit(node.ask, "POST", path, encode(encoded[offset:]), "application/cbor")
             longest = 0.0
-            while not brought.done():
-                asked = perf_counter()
+            while not upload.done():
+                start = perf_counter()
                 node.ask("GET", "/v1/node")
-                longest = max(longest, perf_counter() - asked)
-            assert brought.result()["accepted"] == len(said) - begun
+                longest = max(longest, perf_counter() - start)
+            assert upload.result()["accepted"] == len(encoded) - offset
         finally:
             node.end(signal.SIGTERM)
     return longest

@@ -29,8 +29,8 @@ from tests.small_councils import World, small_charter
 __all__ = ["run", "table"]
 
 ADA, *FALSE = people(6)
-_LIMIT = 1 << 20
-_START = 5  # seconds for a process to begin
+_MAX_FRAME_BYTES = 1 << 20
+_STARTUP_SECONDS = 5  # seconds for a process to begin
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -67,14 +67,14 @@ def _besiege(world: World, name: str, seconds: float) -> dict[str, float]:
 async def _measure(node: NodeProcess, council: bytes, address: str, name: str, seconds: float) -> dict[str, float]:
     async with open_host(HostSettings(ADA.node_seed)) as honest:
         await honest.dial(f"{address}/p2p/{format_node_key(HALL.node)}")
-        await _wave(name, address, council, 1)  # create everything that the process creates only once
-        quiet = await _asked(honest, council, seconds / 3)
+        await _run_attacker(name, address, council, 1)  # Warm up, so that one-time allocations are not counted.
+        quiet = await _time_requests(honest, council, seconds / 3)
         before = node.memory()
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(_wave, name, address, council, seconds)
-            await trio.sleep(min(3, seconds / 3))  # until the attack has begun
-            busy = await _asked(honest, council, seconds)
-        await trio.sleep(seconds)  # until its remains are released
+            nursery.start_soon(_run_attacker, name, address, council, seconds)
+            await trio.sleep(min(3, seconds / 3))  # Wait for the attack to begin.
+            busy = await _time_requests(honest, council, seconds)
+        await trio.sleep(seconds)  # Let the node release what the attack left behind.
         after = node.memory()
     return {
         "quiet_ms": median(quiet),
@@ -86,41 +86,43 @@ async def _measure(node: NodeProcess, council: bytes, address: str, name: str, s
     }
 
 
-async def _wave(name: str, address: str, council: bytes, seconds: float) -> None:
-    words = [sys.executable, "-m", "bench.siege", name, address, council.hex(), str(seconds)]
-    with trio.move_on_after(seconds + _START):  # it does not have to end by itself
-        await trio.run_process(words, stdout=DEVNULL)
+async def _run_attacker(name: str, address: str, council: bytes, seconds: float) -> None:
+    args = [sys.executable, "-m", "bench.siege", name, address, council.hex(), str(seconds)]
+    with trio.move_on_after(seconds + _STARTUP_SECONDS):  # The process may not exit by itself.
+        await trio.run_process(args, stdout=DEVNULL)
 
 
-async def _asked(honest: Host, council: bytes, seconds: float) -> list[float]:
+async def _time_requests(honest: Host, council: bytes, seconds: float) -> list[float]:
     """Repeatedly ask the node under attack for the whole council for this many seconds, and return the ms that each
     answer took.
 
     honest: the member's connection.
     council: its id.
     """
-    took: list[float] = []
-    ends = time.monotonic() + seconds
-    while time.monotonic() < ends or len(took) < 2:
-        begun = time.perf_counter()
+    times_ms: list[float] = []
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline or len(times_ms) < 2:
+        start = time.perf_counter()
         async with await honest.open(HALL.node, SYNC_PROTOCOL) as stream:
             await stream.send(encode_frame(Hello(council, 1, 0, (council,))))
-            await stream.receive(_LIMIT)
+            await stream.receive(_MAX_FRAME_BYTES)
             await stream.send(encode_frame(OperationRangeRequest(0, b"")))
-            while (data := await stream.receive(_LIMIT)) is not None and decode_frame(data) != EndOfOperations():
+            while (data := await stream.receive(_MAX_FRAME_BYTES)) is not None and decode_frame(
+                data
+            ) != EndOfOperations():
                 pass
-        took.append(1000 * (time.perf_counter() - begun))
+        times_ms.append(1000 * (time.perf_counter() - start))
         await trio.sleep(0.05)
-    return took
+    return times_ms
 
 
 def table(result: dict[str, Any]) -> str:
     """Return the measurements from `run` as a readable text."""
     lines = [f"{'':24}{'alone':>8}{'besieged':>10}{'p95':>8}   memory after / before"]
-    for name, seen in result["peers"].items():
+    for name, row in result["peers"].items():
         lines.append(
-            f"{name:24}{seen['quiet_ms']:5.0f} ms{seen['ms']:7.0f} ms{seen['p95_ms']:5.0f} ms"
-            f"   {seen['after'] / seen['before']:.2f}   ({seen['before'] / 1e6:.0f} MB)"
+            f"{name:24}{row['quiet_ms']:5.0f} ms{row['ms']:7.0f} ms{row['p95_ms']:5.0f} ms"
+            f"   {row['after'] / row['before']:.2f}   ({row['before'] / 1e6:.0f} MB)"
         )
     return "\n".join(lines)
 

@@ -54,61 +54,61 @@ def run(quick: bool) -> dict[str, Any]:
     }
 
 
-def _measure(count: int, sort: str, cores: int) -> dict[str, Any]:
-    with TemporaryDirectory() as folder, peer("serve", f"{folder}/server", str(count), sort) as server:
+def _measure(count: int, kind: str, cores: int) -> dict[str, Any]:
+    with TemporaryDirectory() as folder, peer("serve", f"{folder}/server", str(count), kind) as server:
         assert server.stdout is not None
-        said = json.loads(server.stdout.readline())
-        return trio.run(_fetch, Path(folder), said, cores, server.pid)
+        offer = json.loads(server.stdout.readline())
+        return trio.run(_fetch, Path(folder), offer, cores, server.pid)
 
 
-async def _fetch(folder: Path, said: dict[str, Any], cores: int, server: int) -> dict[str, Any]:
+async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -> dict[str, Any]:
     village = Village()
     examining = SignaturePool(cores - 1, idle=600.0)
-    sample = [decode_envelope(data) for data in village.talk(said["operations"])]
+    sample = [decode_envelope(data) for data in village.talk(offer["operations"])]
     half = len(sample) // 2
     times = dict.fromkeys(("seconds", "verifying", "node", "server", "verification"), 0.0)
     traffic = 0
 
     def verify(part: list[Envelope]) -> None:
-        begun = process_time()
+        start = process_time()
         times["verifying"] += verify_seconds(part)
-        times["verification"] += process_time() - begun
+        times["verification"] += process_time() - start
 
     async with open_host(HostSettings(village.node_seed(1))) as host, trio.open_nursery() as nursery:
         await nursery.start(examining.run)
-        peer_key = await host.dial(said["address"])
+        peer_key = await host.dial(offer["address"])
         gc.freeze()  # like a node after its start
         for lap in range(LAPS):
             store = Store(folder / f"fresh{lap}.db")
             service = CouncilService(store, lambda: 0, village.node(1), examining=examining)
             await service.fetch_council(village.id, [(village.node(0), ())])
             verify(sample[:half])
-            giving, getting, begun = cpu_seconds(server), process_time(), perf_counter()
+            server_cpu, own_cpu, start = cpu_seconds(server), process_time(), perf_counter()
             async with await host.open(peer_key, SYNC_PROTOCOL) as stream:
                 report = await SyncInitiator(service, stream).run(village.id)
                 await stream.finish()
-            times["seconds"] += perf_counter() - begun
-            times["node"] += process_time() - getting
-            times["server"] += cpu_seconds(server) - giving
+            times["seconds"] += perf_counter() - start
+            times["node"] += process_time() - own_cpu
+            times["server"] += cpu_seconds(server) - server_cpu
             verify(sample[half:])  # half before and half after, so that changes in the machine's load affect both alike
             assert report.complete
-            assert len(service.councils[village.id]) == said["operations"]
+            assert len(service.councils[village.id]) == offer["operations"]
             traffic += report.bytes_in + report.bytes_out
             store.close()
             del service, store
             gc.collect()  # not during the next measurement
         examiner = sum(map(cpu_seconds, examining.worker_pids))
         nursery.cancel_scope.cancel()
-    operations = LAPS * said["operations"]
+    operations = LAPS * offer["operations"]
     return {
         "ratio": times["verifying"] / times["seconds"],
         "cpu_ratio": times["verification"] / (times["node"] + examiner),
         "sync_per_s": operations / times["seconds"],
         "verify_per_s": operations / times["verifying"],
-        "traffic": traffic / (LAPS * said["bytes"]),
+        "traffic": traffic / (LAPS * offer["bytes"]),
         "operations": operations,
         "cores": cores,
-        "bytes": said["bytes"] / said["operations"],
+        "bytes": offer["bytes"] / offer["operations"],
         "cpu": {
             "node": times["node"],
             "examiner": examiner,

@@ -68,15 +68,15 @@ _PAGES: Final = {
     "a calendar": "/calendar/{secret}",
 }
 """The pages that are always printed by name. Others are only printed if they are slow."""
-_MOST, _TIMES, _LITTLE = 0.1, 2, 0.01
+_SLOW_SECONDS, _SLOW_FACTOR, _NOISE_SECONDS = 0.1, 2, 0.01
 """The limits above which pages are printed that `_PAGES` does not list: CPU seconds, and a factor over the time after
 one year.
 
 The factor is only applied above the last value, in seconds, since shorter times vary too much between measurements.
 """
-_SHOWN: Final = (200, 302, 303)
-_LOOKS: Final = 3
-_LONGEST: Final = 5
+_OK_STATUSES: Final = (200, 302, 303)
+_REPEATS: Final = 3
+_SLOWEST_SHOWN: Final = 5
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -86,10 +86,12 @@ def run(quick: bool) -> dict[str, Any]:
     """
     part = 0.01 if quick else 1.0
     with TemporaryDirectory() as folder:
-        return {name: _made(Path(folder) / name, years, part) for name, years in (("one", 1), ("ten", 10))}
+        return {
+            name: _create_and_measure(Path(folder) / name, years, part) for name, years in (("one", 1), ("ten", 10))
+        }
 
 
-def _made(home: Path, years: int, part: float) -> dict[str, Any]:
+def _create_and_measure(home: Path, years: int, part: float) -> dict[str, Any]:
     hold(home, Commune(years, part))
     gc.collect()
     return trio.run(_measure, home)
@@ -102,44 +104,48 @@ async def _measure(home: Path) -> dict[str, Any]:
 
     `first_start`, `start`: the time to read all operations, at the first start and at later ones; `raw`: that for only
     reading and hashing the same rows. `megabytes`: the memory for them. `pages`: `[first, next]` for each page and each
-    answer of the API; `whole`: those that return all data there is. `mail`: the daily mail to everyone. `vote`: one
+    answer of the API; `whole`: those that return all of their data. `mail`: the daily mail to everyone. `vote`: one
     vote, and the first page of everyone after it.
     """
-    raw = _raw(home)
-    anew, _, _ = _start(home)
-    start, megabytes, operations = _start(home)
+    raw = _time_raw_read(home)
+    first_start, _, _ = _time_start(home)
+    start, megabytes, operations = _time_start(home)
     world = SimpleNamespace(said=(), council=SimpleNamespace(id=bytes(32)), clock=time.time_ns() // 1_000_000 + DAY)
     async with opened(home, cast(Any, world)) as hall:
         gc.freeze()
         hall.hall.sign_in_links.outside = hall.hall.address.origin  # the address at which programs find the pages
         service = hall.node.service
         council = world.council = next(iter(service.councils.values()))
-        devices = {key: member for member, one in council.head.members.items() for key in one.devices}
+        devices = {key: member for member, request in council.head.members.items() for key in request.devices}
         people = [n for n in range(1000) if derive_public_key(device(n)) in devices]
-        look = partial(_look, hall)
-        say = partial(_say, service, council)
-        await look(people[0], "/rules")
-        now = await look(people[0], "")
-        ahead = list(_ahead(service, council, hall.hall.search_index))
+        time_page = partial(_time_page, hall)
+        submit = partial(_say, service, council)
+        await time_page(people[0], "/rules")
+        now = await time_page(people[0], "")
+        warmup_steps = list(_time_warmup(service, council, hall.hall.search_index))
         me, pages, whole = devices[derive_public_key(device(people[0]))], dict[str, list[float]](), list[str]()
-        for one in every(hall, council, me):
-            seen = partial(_answer, hall, one) if one.api else partial(look, people[0], f"/{one.path}")
-            pages[one.name] = await _looks(seen)
-            if one.whole:
-                whole.append(one.name)
-            if one.name in _PAGES.values():
-                await _pay(say, devices, people)
-                pages[one.name].append(await seen())
-        mail = _mail(hall, council, [devices[derive_public_key(device(n))] for n in people])
-        vote = await _vote(service, council, people, look, say)
+        for record in every(hall, council, me):
+            measure = (
+                partial(_time_api_request, hall, record)
+                if record.api
+                else partial(time_page, people[0], f"/{record.path}")
+            )
+            pages[record.name] = await _time_first_and_next(measure)
+            if record.whole:
+                whole.append(record.name)
+            if record.name in _PAGES.values():
+                await _pay(submit, devices, people)
+                pages[record.name].append(await measure())
+        mail = _time_daily_mail(hall, council, [devices[derive_public_key(device(n))] for n in people])
+        vote = await _vote(service, council, people, time_page, submit)
     return {
         "operations": operations,
-        "first_start": anew,
+        "first_start": first_start,
         "start": start,
         "raw": raw,
         "megabytes": megabytes,
         "now": now,
-        "ahead": [sum(ahead), max(ahead)],
+        "ahead": [sum(warmup_steps), max(warmup_steps)],
         "pages": pages,
         "whole": whole,
         "mail": mail,
@@ -148,67 +154,67 @@ async def _measure(home: Path) -> dict[str, Any]:
     }
 
 
-def _raw(home: Path) -> float:
-    begun, store = process_time(), Store(home / "folkmoot.db")
+def _time_raw_read(home: Path) -> float:
+    start, store = process_time(), Store(home / "folkmoot.db")
     for chunk in store.load_operation_chunks():
         for saved in chunk:
             sha256(saved.raw).digest()
     store.close()
-    return process_time() - begun
+    return process_time() - start
 
 
-def _start(home: Path) -> tuple[float, float, int]:
+def _time_start(home: Path) -> tuple[float, float, int]:
     """Read all operations from the data folder, as a starting node does. Return the CPU seconds, the additional memory
     in megabytes, and the number of operations.
     """
-    before, begun, store = _memory(), process_time(), Store(home / "folkmoot.db")
+    before, start, store = _read_megabytes(), process_time(), Store(home / "folkmoot.db")
     service = CouncilService(store, lambda: 0, derive_public_key(HALL.host_seed), derive_public_key(HALL.teller_seed))
     operations = service.load()
-    taken = process_time() - begun
+    elapsed = process_time() - start
     store.close()
-    return taken, _memory() - before, operations
+    return elapsed, _read_megabytes() - before, operations
 
 
-def _memory() -> float:
+def _read_megabytes() -> float:
     return int(Path("/proc/self/statm").read_text().split()[1]) * 4096 / 1e6
 
 
-async def _look(hall: Opened, person: int, path: str) -> float:
-    begun = process_time()
+async def _time_page(hall: Opened, person: int, path: str) -> float:
+    start = process_time()
     status, _ = await hall.asks(cast(Any, SimpleNamespace(device=lambda *_: derive_public_key(device(person)))), path)
-    assert status in _SHOWN, (status, path)
-    return process_time() - begun
+    assert status in _OK_STATUSES, (status, path)
+    return process_time() - start
 
 
-async def _answer(hall: Opened, one: Asked) -> float:
-    begun = process_time()
-    status, _ = await answer(hall.hall.local, one.path)
-    assert status in _SHOWN, (status, one)
-    return process_time() - begun
+async def _time_api_request(hall: Opened, request: Asked) -> float:
+    start = process_time()
+    status, _ = await answer(hall.hall.local, request.path)
+    assert status in _OK_STATUSES, (status, request)
+    return process_time() - start
 
 
-def _mail(hall: Opened, council: Council, people: list[bytes]) -> float:
-    begun = process_time()
-    for who in people:
-        build_digest(hall.hall, "hall@example.org", who, Mailbox(council.id, "somebody@example.org", "en"))
-    return process_time() - begun
+def _time_daily_mail(hall: Opened, council: Council, people: list[bytes]) -> float:
+    start = process_time()
+    for member in people:
+        build_digest(hall.hall, "hall@example.org", member, Mailbox(council.id, "somebody@example.org", "en"))
+    return process_time() - start
 
 
-async def _looks(look: Callable[[], Awaitable[float]]) -> list[float]:
-    begun, *others = [await look() for _ in range(1 + _LOOKS)]
-    return [begun, min(others)]
+async def _time_first_and_next(measure: Callable[[], Awaitable[float]]) -> list[float]:
+    first, *others = [await measure() for _ in range(1 + _REPEATS)]
+    return [first, min(others)]
 
 
-def _ahead(service: CouncilService, council: Council, index: SearchIndex) -> Iterator[float]:
+def _time_warmup(service: CouncilService, council: Council, index: SearchIndex) -> Iterator[float]:
     """Prepare pages before the first request, as a node does after its start. Yield the CPU seconds of each step.
 
     index: the search index.
     """
-    steps, begun = chain(warm_first_page(service, council), refresh_caches(service, council, index)), process_time()
+    steps, start = chain(warm_first_page(service, council), refresh_caches(service, council, index)), process_time()
     for _ in steps:
-        yield process_time() - begun
-        begun = process_time()
-    yield process_time() - begun
+        yield process_time() - start
+        start = process_time()
+    yield process_time() - start
 
 
 async def _say(
@@ -232,48 +238,48 @@ async def _say(
     return signed.operation.id
 
 
-async def _pay(say: Callable[..., Awaitable[bytes]], devices: Mapping[bytes, bytes], people: list[int]) -> None:
+async def _pay(submit: Callable[..., Awaitable[bytes]], devices: Mapping[bytes, bytes], people: list[int]) -> None:
     """Record that one member paid for another, and let the other one confirm it.
 
-    say: signs and submits an operation.
+    submit: signs and submits an operation.
     devices: the key of a device -> its owner's membership.
     people: the numbers of the members.
     """
-    who, whom = ((MEMBER_ACCOUNT, devices[derive_public_key(device(n))]) for n in people[1:3])
+    payer, debtor = ((MEMBER_ACCOUNT, devices[derive_public_key(device(n))]) for n in people[1:3])
     body = {
         "day": time.strftime("%Y-%m-%d"),
         "unit": "EUR",
-        "lines": [list(x) for x in make_entry_lines(who, whom, 50)],
+        "lines": [list(x) for x in make_entry_lines(payer, debtor, 50)],
         "text": 0,
     }
-    entry = await say(people[1], "book.entry", body, (), "bread")
-    await say(people[2], "book.sign", {"entries": [entry]}, (entry,))
+    entry = await submit(people[1], "book.entry", body, (), "bread")
+    await submit(people[2], "book.sign", {"entries": [entry]}, (entry,))
 
 
 async def _vote(
     service: CouncilService,
     council: Council,
     people: list[int],
-    look: Callable[[int, str], Awaitable[float]],
-    say: Callable[..., Awaitable[bytes]],
+    time_page: Callable[[int, str], Awaitable[float]],
+    submit: Callable[..., Awaitable[bytes]],
 ) -> float:
     """Open a ballot and load everyone's first page. Then cast one vote, load these pages again, and return the CPU
     seconds for that.
 
     people: the numbers of the members.
-    look: loads a page for one of them.
-    say: signs and submits an operation.
+    time_page: loads a page for one of them.
+    submit: signs and submits an operation.
     """
     question = {"rule": "majority-simple/1"}
-    terms = {"epoch": council.head.digest, "question": question, "title": 0, "deadline": service.clock() + 3 * DAY}
-    ballot = await say(people[0], "ballot.open", terms, (), "Shall we?")
+    body = {"epoch": council.head.digest, "question": question, "title": 0, "deadline": service.clock() + 3 * DAY}
+    ballot = await submit(people[0], "ballot.open", body, (), "Shall we?")
     for n in people:
-        await look(n, "")
-    begun = process_time()
-    await say(people[1], "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,))
+        await time_page(n, "")
+    start = process_time()
+    await submit(people[1], "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,))
     for n in people:
-        await look(n, "")
-    return process_time() - begun
+        await time_page(n, "")
+    return process_time() - start
 
 
 def table(result: dict[str, Any]) -> str:
@@ -289,25 +295,25 @@ def _lines(one: dict[str, Any], ten: dict[str, Any]) -> Iterator[str]:
         yield f"{name:44s} {one[key]:14.2f} s {ten[key]:14.2f} s {ten[key] / one[key]:6.1f}"
     yield f"{'memory for it':44s} {one['megabytes']:13.0f} MB {ten['megabytes']:13.0f} MB"
     for name, key in (("the first page then", "now"), ("worked out while pages are answered", "ahead")):
-        one_s, ten_s = (of[key] if key == "now" else of[key][0] for of in (one, ten))
+        one_s, ten_s = (result[key] if key == "now" else result[key][0] for result in (one, ten))
         yield f"{name:44s} {one_s:14.2f} s {ten_s:14.2f} s"
     yield f"{'the longest step of that':44s} {1000 * one['ahead'][1]:13.0f} ms {1000 * ten['ahead'][1]:13.0f} ms"
     yield f"{'the daily mail of all of them':44s} {one['mail']:14.2f} s {ten['mail']:14.2f} s"
     looked_at = f"a vote, which all {one['people']} look at"
     yield f"{looked_at:44s} {one['vote']:14.2f} s {ten['vote']:14.2f} s"
     for name, page in _PAGES.items():
-        yield _row(f"{name}: first, next, after a payment, ms", one["pages"][page], ten["pages"][page])
+        yield _format_row(f"{name}: first, next, after a payment, ms", one["pages"][page], ten["pages"][page])
     others = ten["pages"].keys() - set(ten["whole"])
-    yield f"of {len(others)} pages and answers these take more than {1000 * _MOST:.0f} ms, or {_TIMES} times what they took after one year:"
+    yield f"of {len(others)} pages and answers these take more than {1000 * _SLOW_SECONDS:.0f} ms, or {_SLOW_FACTOR} times what they took after one year:"
     for page in sorted(others):
         before, now = one["pages"][page][1], ten["pages"][page][1]
-        if now > _MOST or now > max(_TIMES * before, _LITTLE):
-            yield _row(f"  {page}", one["pages"][page], ten["pages"][page])
+        if now > _SLOW_SECONDS or now > max(_SLOW_FACTOR * before, _NOISE_SECONDS):
+            yield _format_row(f"  {page}", one["pages"][page], ten["pages"][page])
     yield f"asked to show everything, which {len(ten['whole'])} are, these take longest:"
-    for page in sorted(ten["whole"], key=lambda page: -ten["pages"][page][1])[:_LONGEST]:
-        yield _row(f"  {page}", one["pages"][page], ten["pages"][page])
+    for page in sorted(ten["whole"], key=lambda page: -ten["pages"][page][1])[:_SLOWEST_SHOWN]:
+        yield _format_row(f"  {page}", one["pages"][page], ten["pages"][page])
 
 
-def _row(name: str, one: list[float], ten: list[float]) -> str:
-    after_one, after_ten = (" ".join(f"{1000 * took:4.0f}" for took in of) for of in (one, ten))
+def _format_row(name: str, one: list[float], ten: list[float]) -> str:
+    after_one, after_ten = (" ".join(f"{1000 * seconds:4.0f}" for seconds in times) for times in (one, ten))
     return f"{name:56s} {after_one:>16s} {after_ten:>16s} {ten[1] / one[1]:6.1f}"

@@ -63,13 +63,15 @@ def reference() -> str:
         "stderr), 2 wrong usage.\nWith `--json`, a command prints one JSON object on stdout. Its keys are at the end of the command's help, and "
         "[explained here](json.md).\n"
     ]
-    for path, context in _commands("moot", cli.moot, None):
+    for path, context in _walk_commands("moot", cli.moot, None):
         mark = "#" * min(1 + len(path.split()), 4)
         parts.append(f"{mark} {path}\n\n```text\n{context.get_help()}\n```\n")
     return "\n".join(parts)
 
 
-def _commands(path: str, command: click.Command, parent: click.Context | None) -> Iterator[tuple[str, click.Context]]:
+def _walk_commands(
+    path: str, command: click.Command, parent: click.Context | None
+) -> Iterator[tuple[str, click.Context]]:
     # The file must not depend on a terminal's width, and click only passes its groups' settings to contexts that parse.
     settings = {**command.context_settings, "terminal_width": _WIDTH, "max_content_width": _WIDTH}
     context = command.context_class(command, info_name=path.split()[-1], parent=parent, **settings)
@@ -78,12 +80,12 @@ def _commands(path: str, command: click.Command, parent: click.Context | None) -
         for name in command.list_commands(context):
             inner = command.get_command(context, name)
             if inner is not None and not inner.hidden:
-                yield from _commands(f"{path} {name}", inner, context)
+                yield from _walk_commands(f"{path} {name}", inner, context)
 
 
 def linked(path: Path) -> set[Path]:
     """Return the Markdown files to which a file links."""
-    targets = (urlsplit(target) for target in _links(path))
+    targets = (urlsplit(target) for target in _list_links(path))
     files = {(path.parent / unquote(url.path)).resolve() for url in targets if url.path and not url.netloc}
     return files & set(sources())
 
@@ -95,40 +97,40 @@ def broken_links(paths: Sequence[Path]) -> list[str]:
     """
     broken = []
     for path in paths:
-        for target in _links(path):
+        for target in _list_links(path):
             url = urlsplit(target)
             if url.scheme or url.netloc:
                 continue
             file = (path.parent / unquote(url.path)).resolve() if url.path else path
-            if not file.exists() or (url.fragment and url.fragment not in _read(file.read_text())[1]):
+            if not file.exists() or (url.fragment and url.fragment not in _parse_page(file.read_text())[1]):
                 broken.append(f"{path.relative_to(ROOT)}: {target}")
     return broken
 
 
-def _links(path: Path) -> tuple[str, ...]:
-    return _read(path.read_text())[0]
+def _list_links(path: Path) -> tuple[str, ...]:
+    return _parse_page(path.read_text())[0]
 
 
 @cache
-def _read(text: str) -> tuple[tuple[str, ...], frozenset[str]]:
+def _parse_page(text: str) -> tuple[tuple[str, ...], frozenset[str]]:
     """Return the targets of a page's links, and the anchors of its headings."""
     tokens = _MARKDOWN.parse(text)
     links = []
-    for token in _tokens(tokens):
+    for token in _walk_tokens(tokens):
         target = token.attrs.get("href" if token.type == "link_open" else "src")
         if token.type in {"link_open", "image"} and isinstance(target, str):
             links.append(target)
-    anchors = (_anchor(tokens[at + 1]) for at, token in enumerate(tokens) if token.type == "heading_open")
+    anchors = (_make_anchor(tokens[index + 1]) for index, token in enumerate(tokens) if token.type == "heading_open")
     return tuple(links), frozenset(anchors)
 
 
-def _tokens(tokens: Sequence[Token]) -> Iterator[Token]:
+def _walk_tokens(tokens: Sequence[Token]) -> Iterator[Token]:
     for token in tokens:
         yield token
-        yield from _tokens(token.children or [])
+        yield from _walk_tokens(token.children or [])
 
 
-def _anchor(heading: Token) -> str:
+def _make_anchor(heading: Token) -> str:
     """Return the anchor of a heading, as code forges create it."""
     text = "".join(token.content for token in heading.children or [])
     text = unicodedata.normalize("NFC", text).lower()
@@ -142,12 +144,12 @@ def build(folder: Path) -> None:
     for path in sources():
         tokens = _MARKDOWN.parse(path.read_text())
         title = path.stem
-        for at, token in enumerate(tokens):
+        for index, token in enumerate(tokens):
             if token.type == "heading_open":
-                token.attrSet("id", _anchor(tokens[at + 1]))
+                token.attrSet("id", _make_anchor(tokens[index + 1]))
                 if token.tag == "h1":
-                    title = tokens[at + 1].content.replace("`", "")
-        for token in _tokens(tokens):
+                    title = tokens[index + 1].content.replace("`", "")
+        for token in _walk_tokens(tokens):
             if token.type == "link_open":
                 _relink(token, path, pages, folder)
         page = (folder / path.relative_to(ROOT)).with_suffix(".html")

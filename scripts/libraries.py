@@ -35,7 +35,7 @@ _LEFT_OUT: Final = {
     "coincurve", "miniupnpc",  # `node.transport.libp2p_import` has stand-ins
     "grpcio", "lru-dict", "mypy-protobuf", "rpcudp",  # parts of libp2p that our nodes do not use
     "types-protobuf", "types-requests", "mypy-extensions", "packaging",  # for programmers
-    "litestar-htmx", "rich", "pygments", "polyfactory", "rich-click",  # parts of Litestar, likewise
+    "litestar-htmx", "rich", "pygments", "polyfactory", "rich-click",  # parts of Litestar that our nodes do not use
     "importlib-metadata", "httpcore", "pycparser", "six",
 }  # fmt: skip
 """Libraries that others require but that Folkmoot never uses.
@@ -44,10 +44,10 @@ _LEFT_OUT: Final = {
 """
 
 
-def asking(minor: int, computer: str) -> list[str]:
+def asking(minor: int, arch: str) -> list[str]:
     """Return the options with which pip chooses files for Python 3.`minor` on one type of computer.
 
-    computer: Debian's name of its architecture, such as `amd64`.
+    arch: Debian's name of its architecture, such as `amd64`.
     """
     names = [
         "manylinux1",
@@ -55,7 +55,7 @@ def asking(minor: int, computer: str) -> list[str]:
         "manylinux2014",
         *(f"manylinux_2_{libc}" for libc in range(5, NEWEST_LIBC + 1)),
     ]
-    platforms = [f"--platform={name}_{COMPUTERS[computer]}" for name in reversed(names)]
+    platforms = [f"--platform={name}_{COMPUTERS[arch]}" for name in reversed(names)]
     return ["--no-deps", "--only-binary=:all:", f"--python-version=3.{minor}", *platforms]
 
 
@@ -63,22 +63,24 @@ def main() -> None:
     """Write the list of pinned libraries, and print its length."""
     versions = chosen()
     hashes: dict[str, set[str]] = {name: set() for name in versions}
-    everywhere = set[str]()
-    for computer in COMPUTERS:
-        done = set(everywhere)
+    universal = set[str]()
+    for arch in COMPUTERS:
+        done = set(universal)
         for minor in PYTHONS:
-            asked = [f"{name}=={versions[name]}" for name in versions if name not in done and name not in SOURCES]
-            for name, file, digest in _files("--target=none", *asking(minor, computer), *asked):
+            requirements = [
+                f"{name}=={versions[name]}" for name in versions if name not in done and name not in SOURCES
+            ]
+            for name, file, digest in _resolve_files("--target=none", *asking(minor, arch), *requirements):
                 hashes[name].add(digest)
                 if file.endswith("-none-any.whl"):
-                    everywhere.add(name)
-                if name in everywhere or "-abi3-" in file:
+                    universal.add(name)
+                if name in universal or "-abi3-" in file:
                     done.add(name)  # the same file serves the Pythons that come after this one
     sources = [f"{name}=={versions[name]}" for name in SOURCES]
-    for name, _, digest in _files("--no-deps", f"--no-binary={','.join(SOURCES)}", *sources):
+    for name, _, digest in _resolve_files("--no-deps", f"--no-binary={','.join(SOURCES)}", *sources):
         hashes[name].add(digest)
     lines = (
-        " \\\n    ".join([f"{name}=={versions[name]}", *(f"--hash=sha256:{one}" for one in sorted(hashes[name]))])
+        " \\\n    ".join([f"{name}=={versions[name]}", *(f"--hash=sha256:{digest}" for digest in sorted(hashes[name]))])
         for name in sorted(versions)
     )
     head = "# The libraries of the package; `python -m scripts.libraries` writes this file.\n"
@@ -90,26 +92,28 @@ def chosen() -> dict[str, str]:
     """Return the libraries that `folkmoot` needs, directly or through others: name -> the version that is installed
     here.
     """
-    left, chosen = ["folkmoot"], dict[str, str]()
-    while left:
-        for text in distribution(left.pop()).requires or ():
-            needed = Requirement(text)
-            name = plain(needed.name)
-            if name not in chosen and name not in _LEFT_OUT and _applies(needed):
+    pending, chosen = ["folkmoot"], dict[str, str]()
+    while pending:
+        for text in distribution(pending.pop()).requires or ():
+            requirement = Requirement(text)
+            name = plain(requirement.name)
+            if name not in chosen and name not in _LEFT_OUT and _applies(requirement):
                 chosen[name] = distribution(name).version
-                left.append(name)
+                pending.append(name)
     return chosen
 
 
-def _applies(needed: Requirement) -> bool:
-    return needed.marker is None or any(
-        needed.marker.evaluate({"extra": "", "python_version": f"3.{minor}", "python_full_version": f"3.{minor}.0"})
+def _applies(requirement: Requirement) -> bool:
+    return requirement.marker is None or any(
+        requirement.marker.evaluate(
+            {"extra": "", "python_version": f"3.{minor}", "python_full_version": f"3.{minor}.0"}
+        )
         for minor in PYTHONS
     )
 
 
-def _files(*words: str) -> Iterator[tuple[str, str, str]]:
-    """Yield the files that `pip install` would use with these arguments (`words`): the library, the file's name, and
+def _resolve_files(*args: str) -> Iterator[tuple[str, str, str]]:
+    """Yield the files that `pip install` would use with these arguments (`args`): the library, the file's name, and
     its SHA-256.
     """
     command = [
@@ -121,12 +125,12 @@ def _files(*words: str) -> Iterator[tuple[str, str, str]]:
         "--dry-run",
         "--ignore-installed",
         "--report=-",
-        *words,
+        *args,
     ]
-    found: dict[str, Any] = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout)
-    for one in found["install"]:
-        file = one["download_info"]
-        yield plain(one["metadata"]["name"]), file["url"].rpartition("/")[2], file["archive_info"]["hashes"]["sha256"]
+    report: dict[str, Any] = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout)
+    for item in report["install"]:
+        file = item["download_info"]
+        yield plain(item["metadata"]["name"]), file["url"].rpartition("/")[2], file["archive_info"]["hashes"]["sha256"]
 
 
 def plain(name: str) -> str:

@@ -21,21 +21,21 @@ from protocol.log.operation import PART
 __all__ = ["assemble", "pack"]
 
 _ROOT: Final = Path(__file__).parent.parent
-_OWN: Final = Path(__file__).parent / "javascript"
-_PAGES: Final = Path(node.web.__file__).parent / "static"
-_USES: Final = re.compile(r'(?:from |import\()"\./([\w/-]+\.js)"')
-_WORDS: Final = ("english.txt", "languages.txt")
+_SOURCE: Final = Path(__file__).parent / "javascript"
+_STATIC: Final = Path(node.web.__file__).parent / "static"
+_IMPORT: Final = re.compile(r'(?:from |import\()"\./([\w/-]+\.js)"')
+_WORD_LISTS: Final = ("english.txt", "languages.txt")
 
 
 def assemble(folder: Path) -> None:
     """Copy the contents of the npm package to `folder`, which must not exist yet."""
-    shutil.copytree(_OWN, folder)
-    about = json.loads((folder / "package.json").read_text())
-    (folder / "package.json").write_text(json.dumps(about | {"version": version("folkmoot")}, indent=2) + "\n")
+    shutil.copytree(_SOURCE, folder)
+    manifest = json.loads((folder / "package.json").read_text())
+    (folder / "package.json").write_text(json.dumps(manifest | {"version": version("folkmoot")}, indent=2) + "\n")
     shutil.copy(_ROOT / "LICENSE", folder)
     (folder / "vendor").mkdir()
-    shutil.copy(_PAGES / "vendor" / "LICENSE", folder / "vendor")
-    for name in _WORDS:
+    shutil.copy(_STATIC / "vendor" / "LICENSE", folder / "vendor")
+    for name in _WORD_LISTS:
         words = find_static_file(name)
         assert words is not None
         text = json.dumps(gzip.decompress(words.gzipped).decode(), ensure_ascii=False)
@@ -46,9 +46,9 @@ def assemble(folder: Path) -> None:
     )
     todo = ["index.js", "program.js"]
     while todo:
-        for used in _USES.findall((folder / todo.pop()).read_text()):
+        for used in _IMPORT.findall((folder / todo.pop()).read_text()):
             if not (folder / used).exists():
-                shutil.copy(_PAGES / used, folder / used)
+                shutil.copy(_STATIC / used, folder / used)
                 todo.append(used)
 
 
@@ -56,12 +56,14 @@ def _list_special_fields() -> dict[str, dict[str, str]]:
     """Return which fields of each kind of operation hold ids, attachments or parts, which are attachments that cannot
     be erased: kind -> field -> `id`, `attachment` or `part`.
     """
-    found: dict[str, dict[str, str]] = {}
+    fields: dict[str, dict[str, str]] = {}
     for kind, body in OPERATION_KINDS.items():
-        contents = {name: "part" if sort == PART else "attachment" for name, sort in CONTENT_FIELDS[body].items()}
-        ids = {name: "id" for name, sort in get_type_hints(body).items() if sort in ID_TYPES}
-        found[kind] = ids | contents
-    return found
+        contents = {
+            name: "part" if field_type == PART else "attachment" for name, field_type in CONTENT_FIELDS[body].items()
+        }
+        ids = {name: "id" for name, hint in get_type_hints(body).items() if hint in ID_TYPES}
+        fields[kind] = ids | contents
+    return fields
 
 
 def pack(folder: Path) -> Path:

@@ -28,8 +28,11 @@ _COLOURS: Final = 64
 class _Picture:
     """One screenshot to take.
 
-    name: its file; address: that of the page, or the text of the link on the first page (*Now*) that opens it; words:
-        its caption; desk: whether to take it in a wide window; dark: whether to use dark colours.
+    name: the name of its file.
+    address: the path of the page, or the text of the link on the first page (*Now*) that opens it.
+    words: its caption.
+    desk: whether to take it in a wide window.
+    dark: whether to use dark colours.
     """
 
     name: str
@@ -73,14 +76,14 @@ def main() -> None:
         try:
             street = MillStreet(village, print)
             street.play()
-            _draw(street)
+            _take_screenshots(street)
         finally:
             village.close()
-    _beside(_README)
-    _write()
+    _join_side_by_side(_README)
+    _write_docs_page()
 
 
-def _draw(street: MillStreet) -> None:
+def _take_screenshots(street: MillStreet) -> None:
     with sync_playwright() as playwright:
         installed = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         browser = playwright.chromium.launch(executable_path=installed, args=["--no-sandbox"])
@@ -88,11 +91,11 @@ def _draw(street: MillStreet) -> None:
         door = street.doorway()
         address = door.address()
         page.goto(address)
-        opened = threading.Thread(target=lambda: [None for _ in iter(lambda: door.enrol_browser(address), True)])
-        opened.start()
+        enrolment = threading.Thread(target=lambda: [None for _ in iter(lambda: door.enrol_browser(address), True)])
+        enrolment.start()
         page.get_by_role("button", name="Yes, it’s me").click()
         page.get_by_role("navigation").wait_for(timeout=60_000)
-        opened.join()
+        enrolment.join()
         home = page.url
         for picture in _PICTURES:
             _take(page, home, picture)
@@ -114,34 +117,34 @@ def _take(page: Page, home: str, picture: _Picture) -> None:
     page.wait_for_load_state("networkidle" if not picture.address else "load")
     path = _FOLDER / f"{picture.name}.png"
     page.screenshot(path=path)
-    _shrink(Image.open(path), path)
+    _save_reduced(Image.open(path), path)
 
 
-def _shrink(image: Image.Image, path: Path) -> None:
+def _save_reduced(image: Image.Image, path: Path) -> None:
     """Save an image with a limited number of colours. The pages have few, so the file is a third as large."""
     image.convert("RGB").quantize(_COLOURS, dither=Image.Dither.NONE).save(path, optimize=True)
 
 
-def _beside(names: tuple[str, ...]) -> None:
+def _join_side_by_side(names: tuple[str, ...]) -> None:
     images = [Image.open(_FOLDER / f"{name}.png").convert("RGB") for name in names]
     width = sum(image.width for image in images) + _GAP * (len(images) - 1)
-    whole = Image.new("RGB", (width, images[0].height), "white")
-    for place, image in enumerate(images):
-        whole.paste(image, (place * (image.width + _GAP), 0))
-    _shrink(whole, _FOLDER / "hall.png")
+    combined = Image.new("RGB", (width, images[0].height), "white")
+    for index, image in enumerate(images):
+        combined.paste(image, (index * (image.width + _GAP), 0))
+    _save_reduced(combined, _FOLDER / "hall.png")
 
 
-def _write() -> None:
+def _write_docs_page() -> None:
     lines = [
         "# The pages of a council",
         "",
         "Mill Street has 24 members. Nina is one of them, and these are the pages that she sees in her browser.",
         "To try them yourself, run `make demo ARGS=--hall`. `make pictures` renews this page and its screenshots.",
     ]
-    for one in _PICTURES:
-        width = 720 if one.desk else 300
-        alt = one.words.replace("**", "")
-        lines += ["", one.words, "", f'<img src="pictures/{one.name}.png" width="{width}" alt="{alt}">']
+    for picture in _PICTURES:
+        width = 720 if picture.desk else 300
+        alt = picture.words.replace("**", "")
+        lines += ["", picture.words, "", f'<img src="pictures/{picture.name}.png" width="{width}" alt="{alt}">']
     (_DOCS / "pictures.md").write_text("\n".join(lines) + "\n")
 
 

@@ -10,7 +10,7 @@ if sys.version_info[:2] in KNOWN:
 
     cli.main()
 else:
-    # The system was upgraded. Without its compiled parts the program loads nothing, and its page says so.
+    # The package has no compiled libraries for this Python, so only a page that explains the problem can be shown.
     sys.path.append("/usr/lib/folkmoot/any")
     from node.web.startup_page import exit_unsupported_python
 
