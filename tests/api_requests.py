@@ -15,14 +15,14 @@ from protocol.codec import encode
 
 __all__ = ["Api", "Asked", "misfit"]
 
-_ODD: Final = (
+_ODD_STRINGS: Final = (
     "", " ", "0", "-1", "\x00", "../..", "%", "a" * 300, "é", "\u202e", "null", "[]", "bafyrei", "did:key:z6Mk", "12D3KooW", "2027-02-30",
     "2027-02", "9999-12-31", "1000-01-01", "2027-05-01", "EUR", "min", "QQQ", "en", "ar", "xx", "hours.csv", "money.xlsx", "money.journal", "x.x",
     "/ip4/127.0.0.1/tcp/1", "abcdefgh.ijklmnop", "comment.write", ",,", "=1+1",
 )  # fmt: skip
 _NUMBERS: Final = (0, 1, -1, 7, 10**3, 2**31, 2**53, 2**63 - 1, 2**63, 2**64, -(2**63), 10**30)
-_BANK: Final = b"Date,Text,Amount\n2027-05-02,Mill Bakery,-12.50\n2027-05-03,Flat 7,300.00\n"
-_PATIENCE: Final = 30.0
+_BANK_STATEMENT: Final = b"Date,Text,Amount\n2027-05-02,Mill Bakery,-12.50\n2027-05-03,Flat 7,300.00\n"
+_TIMEOUT: Final = 30.0
 """Seconds within which an answer of the API must begin."""
 
 
@@ -40,10 +40,10 @@ class Asked:
 
 @dataclass
 class Api:
-    """A node's API, to which random requests can be sent. schema: its OpenAPI description.
+    """A node's API, to which random requests can be sent.
 
-    known: for each council, ids and other values that exist there, by the names of the parameters and fields that take
-    them.
+    schema: its OpenAPI description.
+    known: for each council, ids and other values that exist there, by the name of the parameter or field.
     """
 
     port: int
@@ -57,8 +57,8 @@ class Api:
     def routes(self) -> Iterator[tuple[str, str, Mapping[str, Any]]]:
         """Yield the path, the method and the OpenAPI description of each operation of the API."""
         for path, methods in self.schema["paths"].items():
-            for method, described in methods.items():
-                yield path, method.upper(), described
+            for method, operation in methods.items():
+                yield path, method.upper(), operation
 
     def ask(self, path: str, method: str, described: Mapping[str, Any]) -> Asked:
         """Send one request with random values, and check the response.
@@ -68,11 +68,11 @@ class Api:
         query: list[tuple[str, str]] = []
         headers = dict(self.headers)
         council = self.chance.choice(sorted(self.known))
-        for one in described.get("parameters", ()):
-            name, where = one["name"], one["in"]
-            if not one.get("required") and self.chance.random() < 0.4:
+        for parameter in described.get("parameters", ()):
+            name, where = parameter["name"], parameter["in"]
+            if not parameter.get("required") and self.chance.random() < 0.4:
                 continue
-            value = self._value(one["schema"], name, council)
+            value = self._value(parameter["schema"], name, council)
             text = value if isinstance(value, str) else json.dumps(value)
             if where == "path":
                 path = path.replace(f"{{{name}}}", quote(text, safe="") or "-")
@@ -80,40 +80,48 @@ class Api:
                 query.append((name, text))
             else:
                 headers[name] = self.chance.choice(("handling=strict", "x", ","))
-        sort, body = self._body(described.get("requestBody", {}).get("content", {}), council)
-        if sort:
-            headers["content-type"] = sort
+        content_type, body = self._pick_body(described.get("requestBody", {}).get("content", {}), council)
+        if content_type:
+            headers["content-type"] = content_type
         target = f"{path}?{urlencode(query, errors='surrogatepass')}" if query else path
-        words = f"{method} {target} {body[:200]!r}"
+        request = f"{method} {target} {body[:200]!r}"
         try:
-            status, given, said = self._send(method, target, body, headers)
+            status, response_type, response = self._send(method, target, body, headers)
         except (TimeoutError, http.client.HTTPException, ConnectionError) as fault:
-            return Asked(words, 0, f"no answer: {fault!r}")
-        return Asked(words, status, self._judge(status, given, said, described))
+            return Asked(request, 0, f"no answer: {fault!r}")
+        return Asked(request, status, self._check_response(status, response_type, response, described))
 
     def _send(self, method: str, target: str, body: bytes, headers: Mapping[str, str]) -> tuple[int, str, bytes]:
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=_PATIENCE)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=_TIMEOUT)
         try:
             connection.request(method, target, body or None, dict(headers))
             response = connection.getresponse()
-            sort = response.headers.get_content_type()
+            content_type = response.headers.get_content_type()
             # A stream of events never ends, so its first event counts as the answer.
-            return response.status, sort, response.readline() if sort == "text/event-stream" else response.read()
+            return (
+                response.status,
+                content_type,
+                response.readline() if content_type == "text/event-stream" else response.read(),
+            )
         finally:
             connection.close()
 
-    def _judge(self, status: int, sort: str, said: bytes, described: Mapping[str, Any]) -> str:
+    def _check_response(self, status: int, content_type: str, body: bytes, operation: Mapping[str, Any]) -> str:
         if status >= 500:
-            return f"{status}: {said[:300]!r}"
+            return f"{status}: {body[:300]!r}"
         if status >= 400:
-            refusal = json.loads(said)
-            good = set(refusal) == {"rule", "message"} and refusal["rule"] and refusal["message"]
-            return "" if good else f"a refusal without rule or message: {said[:300]!r}"
-        contents = next(iter(described["responses"].values())).get("content", {})
-        contents = {described.partition(";")[0]: content for described, content in contents.items()}
-        if "*/*" not in contents and sort not in contents:
-            return f"{sort} was answered, and {', '.join(contents)} promised"
-        return misfit(json.loads(said), contents[sort]["schema"], self.schema) if sort == "application/json" else ""
+            refusal = json.loads(body)
+            is_valid = set(refusal) == {"rule", "message"} and refusal["rule"] and refusal["message"]
+            return "" if is_valid else f"a refusal without rule or message: {body[:300]!r}"
+        contents = next(iter(operation["responses"].values())).get("content", {})
+        contents = {media_type.partition(";")[0]: content for media_type, content in contents.items()}
+        if "*/*" not in contents and content_type not in contents:
+            return f"{content_type} was answered, and {', '.join(contents)} promised"
+        return (
+            misfit(json.loads(body), contents[content_type]["schema"], self.schema)
+            if content_type == "application/json"
+            else ""
+        )
 
     def _value(self, schema: Mapping[str, Any], name: str, council: str) -> Any:
         """Return a random value for a parameter or field of an API request.
@@ -121,10 +129,10 @@ class Api:
         Usually it is one that exists in this council under this name, otherwise it fits the schema; sometimes it has
         another type.
         """
-        known, luck = self.known[council], self.chance.random()
-        if name in known and luck < 0.8 and schema.get("type") != "array":
+        known, roll = self.known[council], self.chance.random()
+        if name in known and roll < 0.8 and schema.get("type") != "array":
             return self.chance.choice(known[name])
-        if luck > 0.96:
+        if roll > 0.96:
             return self.chance.choice((None, True, "", [], {}, *_NUMBERS))
         if "$ref" in schema:
             schema = self.schema["components"]["schemas"][schema["$ref"].rpartition("/")[2]]
@@ -135,8 +143,8 @@ class Api:
         match schema.get("type"):
             case "object":
                 fields = schema.get("properties", {})
-                asked = [one for one in fields if one in schema.get("required", ()) or self.chance.random() < 0.6]
-                return {one: self._value(fields[one], one, council) for one in asked}
+                chosen = [key for key in fields if key in schema.get("required", ()) or self.chance.random() < 0.6]
+                return {key: self._value(fields[key], key, council) for key in chosen}
             case "array":
                 return [
                     self._value(schema.get("items", {}), name, council)
@@ -148,22 +156,22 @@ class Api:
                 return self.chance.random() < 0.5
             case "null":
                 return None
-            case "string" if schema.get("format") == "date" and luck < 0.9:
+            case "string" if schema.get("format") == "date" and roll < 0.9:
                 return self.chance.choice(("2027-05-01", "2026-01-01", "9999-12-31"))
             case _:
                 others = known[self.chance.choice(sorted(known))]
-                return self.chance.choice(others if luck < 0.9 else _ODD)
+                return self.chance.choice(others if roll < 0.9 else _ODD_STRINGS)
 
-    def _body(self, contents: Mapping[str, Any], council: str) -> tuple[str, bytes]:
-        for sort, content in contents.items():
-            if sort == "application/json":
-                return sort, json.dumps(self._value(content["schema"], "body", council)).encode()
-            luck = self.chance.random()
-            if luck < 0.5 and self.binary:
+    def _pick_body(self, contents: Mapping[str, Any], council: str) -> tuple[str, bytes]:
+        for content_type, content in contents.items():
+            if content_type == "application/json":
+                return content_type, json.dumps(self._value(content["schema"], "body", council)).encode()
+            roll = self.chance.random()
+            if roll < 0.5 and self.binary:
                 body = bytearray(self.chance.choice(self.binary))
-                if luck < 0.25:
+                if roll < 0.25:
                     body[self.chance.randrange(len(body))] ^= 1 << self.chance.randrange(8)
-                return sort, bytes(body)
+                return content_type, bytes(body)
             odd: Any = self.chance.choice(
                 (
                     [],
@@ -173,61 +181,61 @@ class Api:
                     b"",
                     0,
                     [[]],
-                    [_BANK, None, ""],
-                    [_BANK, "EUR", "till"],
+                    [_BANK_STATEMENT, None, ""],
+                    [_BANK_STATEMENT, "EUR", "till"],
                     [[b"\x80"]],
                 )
             )
-            return sort, encode(odd)
+            return content_type, encode(odd)
         return "", b""
 
 
-def misfit(value: Any, schema: Mapping[str, Any], whole: Mapping[str, Any], place: str = "answer") -> str:
+def misfit(value: Any, schema: Mapping[str, Any], document: Mapping[str, Any], path: str = "answer") -> str:
     """Return a message that says where a value violates a JSON schema, or an empty string if the value is valid.
 
-    whole: the OpenAPI description that contains the schema. place: the name of the value in the message. Supports only
+    document: the OpenAPI description that contains the schema. place: the name of the value in the message. Supports only
     the keywords of JSON Schema that this API's description uses.
     """
     if "$ref" in schema:
-        return misfit(value, whole["components"]["schemas"][schema["$ref"].rpartition("/")[2]], whole, place)
+        return misfit(value, document["components"]["schemas"][schema["$ref"].rpartition("/")[2]], document, path)
     if "oneOf" in schema:
-        faults = [misfit(value, one, whole, place) for one in schema["oneOf"]]
+        faults = [misfit(value, option, document, path) for option in schema["oneOf"]]
         return "" if "" in faults else max(faults, key=len)
     if "enum" in schema and value not in schema["enum"]:
-        return f"{place}: {value!r} is none of {schema['enum']}"
-    sorts = schema.get("type", [])
-    if sorts and not any(_is(value, sort) for sort in ([sorts] if isinstance(sorts, str) else sorts)):
-        return f"{place}: {value!r:.80} is no {sorts}"
+        return f"{path}: {value!r} is none of {schema['enum']}"
+    types = schema.get("type", [])
+    if types and not any(_has_json_type(value, name) for name in ([types] if isinstance(types, str) else types)):
+        return f"{path}: {value!r:.80} is no {types}"
     if isinstance(value, list):
         inner = schema.get("prefixItems") or [schema.get("items", {})] * len(value)
         return next(
             filter(
                 None,
                 (
-                    misfit(one, its, whole, f"{place}[{n}]")
-                    for n, (one, its) in enumerate(zip(value, inner, strict=False))
+                    misfit(item, item_schema, document, f"{path}[{n}]")
+                    for n, (item, item_schema) in enumerate(zip(value, inner, strict=False))
                 ),
             ),
             "",
         )
     if isinstance(value, dict):
         fields, rest = schema.get("properties", {}), schema.get("additionalProperties", {})
-        lacks = [name for name in schema.get("required", ()) if name not in value]
-        if lacks:
-            return f"{place}: lacks {', '.join(lacks)}"
-        if fields and not rest and (more := value.keys() - fields.keys()):
-            return f"{place}: nothing is said of {', '.join(sorted(more))}"
+        missing = [name for name in schema.get("required", ()) if name not in value]
+        if missing:
+            return f"{path}: lacks {', '.join(missing)}"
+        if fields and not rest and (extra := value.keys() - fields.keys()):
+            return f"{path}: nothing is said of {', '.join(sorted(extra))}"
         return next(
             filter(
-                None, (misfit(one, fields.get(name, rest), whole, f"{place}.{name}") for name, one in value.items())
+                None, (misfit(item, fields.get(name, rest), document, f"{path}.{name}") for name, item in value.items())
             ),
             "",
         )
     return ""
 
 
-def _is(value: Any, sort: str) -> bool:
+def _has_json_type(value: Any, name: str) -> bool:
     kinds: dict[str, type | tuple[type, ...]] = {
         "object": dict, "array": list, "string": str, "boolean": bool, "null": type(None), "integer": int, "number": (int, float),
     }  # fmt: skip
-    return isinstance(value, kinds[sort]) and (sort == "boolean" or not isinstance(value, bool))
+    return isinstance(value, kinds[name]) and (name == "boolean" or not isinstance(value, bool))

@@ -17,22 +17,27 @@ __all__ = ["certify", "find", "forge", "sign_again"]
 
 
 def find(evening: Evening) -> Callable[[bytes], Envelope]:
-    """Return the function that loads operations."""
+    """Return a function that looks up an operation of the assembly by its id."""
     street = evening["street"]
     return {id: decode_envelope(data) for id, data in zip(street.times, street.log, strict=True)}.__getitem__
 
 
 def certify(evening: Evening, name: str, *, casts: bool = True) -> Certificate:
-    """Return the certificate of the last vote on an item. casts: with all votes."""
+    """Return the certificate of the last vote on the agenda item `name`.
+
+    casts: whether to include all votes.
+    """
     ballot = evening.get_ballot(name)
     assert ballot.final is not None
     return build_certificate(ballot, ballot.final, find(evening), casts=casts)
 
 
 def sign_again(data: bytes, seed: bytes, texts: tuple[str, ...] = (), **changed: Any) -> Envelope:
-    """Return an operation of a file with other fields, signed again.
+    """Return a copy of an encoded operation with changed fields and a new signature.
 
-    seed: of its author. texts: instead of its own. changed: its `time`, or fields of its body.
+    seed: the seed of its author's key.
+    texts: attachments that replace its own.
+    changed: its new `time`, or new fields of its body.
     """
     envelope = decode_envelope(data)
     old, time = envelope.operation, changed.pop("time", envelope.operation.time)
@@ -46,13 +51,16 @@ def forge(
 ) -> Certificate:
     """Return a certificate without votes that the chair and the tellers falsified, so that all signatures are valid.
 
-    chair: who opened the vote. title: what it says instead of the title on the agenda. late: by how many ms the tellers
-    had the invitation later than they did. changed: other fields of the opening's body.
+    good: the genuine certificate.
+    chair: the name of the member who opened the vote.
+    title: a title that replaces the one on the agenda.
+    late: the ms that are added to the times at which the tellers confirmed the invitation.
+    changed: other fields of the opening's body.
     """
-    seeds = {public_key(one.seed): one.seed for one in evening.all.values() if one.seed is not None}
+    seeds = {public_key(computer.seed): computer.seed for computer in evening.all.values() if computer.seed is not None}
     assert good.assembly is not None
     old = [(data, decode_envelope(data).operation) for data in good.assembly.noticed]
-    noticed = [sign_again(data, seeds[one.author], time=one.time + late) for data, one in old]
+    noticed = [sign_again(data, seeds[operation.author], time=operation.time + late) for data, operation in old]
     noticed.sort(key=lambda envelope: envelope.operation.id)
     ids = [envelope.operation.id for envelope in noticed]
     opened = find(evening)(good.fields()["ballot"]).encode()
@@ -61,6 +69,6 @@ def forge(
     signatures = [
         (key, sign(seeds[key], DECISION_DOMAIN, decision_message(record, good.round))) for key in good.tellers
     ]
-    shown = msgspec.structs.replace(good.assembly, noticed=[envelope.encode() for envelope in noticed])
-    fields = {"opening": opening.bare().encode(), "record": record, "signatures": signatures, "assembly": shown}
+    assembly = msgspec.structs.replace(good.assembly, noticed=[envelope.encode() for envelope in noticed])
+    fields = {"opening": opening.bare().encode(), "record": record, "signatures": signatures, "assembly": assembly}
     return msgspec.structs.replace(good, **fields)

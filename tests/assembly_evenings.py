@@ -31,7 +31,7 @@ Each event is a day (0 is the assembly, which begins at 20:00), an hour, who, an
 If there are several calls, each item belongs to the last one that names it, and everything else to the last call.
 
 At the end of an event, `~20:06` says when it reaches the tellers, on the same day, and `~-3/20:06` on another. If that is
-earlier, the clock of whoever did it is wrong. `~T1` says that only this teller receives it before the vote ends.
+earlier, the actor's clock is wrong. `~T1` says that only this teller receives it before the vote ends.
 """
 
 import random
@@ -86,7 +86,7 @@ SHARED_RULES: Final[dict[str, Any]] = {
         ["owners", {"base": "roll", "threshold": ["more_than", 1, 2], "of": "shares"}],
     ],
 }
-"""The same if members have different shares."""
+"""The charter's rules for assemblies if members have different shares."""
 REFUSALS: Final = {
     "item-notice": "not called in time",
     "item-agenda": "not on the list",
@@ -105,7 +105,7 @@ REFUSALS: Final = {
 
 @dataclass(order=True)
 class _Event:
-    """An event of a story. at: when it happens. clock: what the clock of whoever does it shows. All in ms."""
+    """An event of a story. It happens at the time `at`, when the actor's clock shows `clock`, both in ms."""
 
     at: int
     place: int
@@ -121,7 +121,7 @@ def _read_time(day: str, hour: str) -> int:
     return MIDNIGHT + int(day) * DAY + (int(hours) * 60 + int(minutes)) * MINUTE
 
 
-def _read_event(line: str, place: int) -> _Event:
+def _read_event(line: str, index: int) -> _Event:
     day, hour, who, *words = line.split()
     clock, only = _read_time(day, hour), ""
     arrives = clock
@@ -130,7 +130,7 @@ def _read_event(line: str, place: int) -> _Event:
         only = Evening.locate(late) if late.startswith("T") else ""
         if not only:
             arrives = _read_time(*late.split("/")) if "/" in late else _read_time(day, late)
-    return _Event(min(clock, arrives), place, clock, arrives, only, who, words)
+    return _Event(min(clock, arrives), index, clock, arrives, only, who, words)
 
 
 @dataclass
@@ -142,20 +142,22 @@ class _ReturnedPerson(Person):
 
 
 class Evening(Computers):
-    """An assembly with everything before and after it.
+    """A simulated general assembly, with the events before and after it.
 
-    events: see the module. profile: that of the tellers, who are T1, T2 and so on. seed: for keys, and for what a teller
-    that lies says. rules: changes of `RULES`.
+    events: the lines of the story; see the module's docstring.
+    profile: the profile of the tellers, who are called T1, T2 and so on.
+    seed: the seed for keys, and for the random claims of a lying teller.
     ends: whether to let three days pass after the assembly.
+    rules: changes to `RULES`.
     """
 
     def __init__(
         self, events: Iterable[str], profile: str = "1", seed: int = 0, *, ends: bool = True, **rules: Any
     ) -> None:
         self.random, self.lying = random.Random(seed), set[str]()
-        story = sorted(_read_event(line, place) for place, line in enumerate(events))
+        story = sorted(_read_event(line, index) for index, line in enumerate(events))
         secret = any("secret" in event.words for event in story)
-        self.names = {one for event in story for one in event.who.split(",")}
+        self.names = {name for event in story for name in event.who.split(",")}
         tellers = tuple(Teller(f"T{n + 1} of {seed}") for n in range(PROFILES[profile]))
         shares = rules.pop("shares", None)
         self.rules = RULES if shares is None else SHARED_RULES
@@ -173,21 +175,21 @@ class Evening(Computers):
             ballots={"openers": "Board"},
             shares=shares,
         )
-        early = MIDNIGHT - 900 * DAY
-        joined = [event for event in story if event.at <= early + DAY and event.words[0] == "joins"]
+        founded_at = MIDNIGHT - 900 * DAY
+        joined = [event for event in story if event.at <= founded_at + DAY and event.words[0] == "joins"]
         first = ",".join(event.who for event in joined) or PEOPLE
         self.people = {name: Person(name, seed) for name in first.split(",")}
         self.founder, *others = self.people.values()
-        world = Hall(founder=self.founder, charter=charter, tellers=tellers, clock=early)
-        for some in [others[place : place + 50] for place in range(0, len(others), 50)]:
-            invitation = world.invite(self.founder, uses=len(some))
-            for person in some:
+        world = Hall(founder=self.founder, charter=charter, tellers=tellers, clock=founded_at)
+        for batch in [others[index : index + 50] for index in range(0, len(others), 50)]:
+            invitation = world.invite(self.founder, uses=len(batch))
+            for person in batch:
                 request = world.request(invitation, person)
                 world.move(self.founder, {"kind": "admit", "request": request}, (request,))
             world.epoch()
         self.member = {name: world.council.head.persons()[person.key] for name, person in self.people.items()}
         self.devices: dict[str, int] = {}
-        for name in sorted(one for one in self.names if "@" in one):
+        for name in sorted(name for name in self.names if "@" in name):
             owner = name.partition("@")[0]
             self.devices[name] = 1 + sum(other.startswith(f"{owner}@") for other in self.devices)
             keys = self.people[owner].enrolment(self.member[owner], self.devices[name])
@@ -225,24 +227,24 @@ class Evening(Computers):
 
     @property
     def council(self) -> Council:
-        """The council as everyone but the tellers has it."""
+        """The copy of the council that the members see, as opposed to the tellers' copies."""
         found: Council = self["street"].council
         return found
 
     def add(self, name: str, teller: Teller | None = None, like: str = "", program: Program | None = None) -> Computer:
-        """Add a computer that does not have the words that people hide or erase."""
-        one = super().add(name, teller, like, program)
-        one.has_words = lambda id, index: id not in self.unread and index not in one.council.erased(id)  # type: ignore[method-assign]  # a test's
-        return one
+        """Add a computer that lacks the attachments that people hide or erase."""
+        computer = super().add(name, teller, like, program)
+        computer.has_words = lambda id, index: id not in self.unread and index not in computer.council.erased(id)  # type: ignore[method-assign]  # a stub
+        return computer
 
     def wait_until(self, time: int) -> None:
-        """Let time pass."""
+        """Run the simulation until `time`, in ms."""
         self.run(max(0, time - self.now) / 1000)
 
     # --- events -----------------------------------------------------------------------------------
 
     def play(self, event: _Event) -> None:
-        """Let an event happen."""
+        """Carry out one event of the story."""
         verb, *rest = event.words
         if event.who[1:2].isdecimal():
             for name in event.who.split(","):
@@ -254,8 +256,8 @@ class Evening(Computers):
                 getattr(self, f"_{verb}")(event, who, *rest)
 
     def happen(self, *lines: str) -> None:
-        """Let further events happen."""
-        for event in sorted(_read_event(line, place) for place, line in enumerate(lines)):
+        """Carry out further lines of the story, in order of time."""
+        for event in sorted(_read_event(line, index) for index, line in enumerate(lines)):
             self.wait_until(event.at)
             self.play(event)
 
@@ -288,20 +290,22 @@ class Evening(Computers):
         depth = 1 + max(council.dag.depth[council.dag.rows[dep]] for dep in deps)
         contents = (*map(attachment, texts), *(Content(b"", part) for part in parts))
         clock = event.clock + self.now % MINUTE
-        said = Draft(council.id, public_key(key), depth, deps, clock, kind, body, contents).signed(key)
+        envelope = Draft(council.id, public_key(key), depth, deps, clock, kind, body, contents).signed(key)
         if self.hiding:
-            self.unread.add(said.operation.id)
+            self.unread.add(envelope.operation.id)
         if event.arrives > event.at:
-            self._flying.append((event.arrives, "street", "street", (said.operation.id, said.encode())))
-            self._flying += [(event.arrives, "street", name, (said.operation.id, said.encode())) for name in self.all]
+            self._flying.append((event.arrives, "street", "street", (envelope.operation.id, envelope.encode())))
+            self._flying += [
+                (event.arrives, "street", name, (envelope.operation.id, envelope.encode())) for name in self.all
+            ]
         else:
-            self._hand_in(said, event.only)
-        return bytes(said.operation.id)
+            self._hand_in(envelope, event.only)
+        return bytes(envelope.operation.id)
 
-    def _hand_in(self, said: Envelope, only: str) -> None:
-        if isinstance(self.council.foresee(said), RefusedOperation):
-            return  # by someone who has left
-        data = (said.operation.id, said.encode())
+    def _hand_in(self, envelope: Envelope, only: str) -> None:
+        if isinstance(self.council.foresee(envelope), RefusedOperation):
+            return  # The author has left the council.
+        data = (envelope.operation.id, envelope.encode())
         if not only:
             self["street"].take([data], self.now)
         for name in self.all:
@@ -323,7 +327,7 @@ class Evening(Computers):
         person, members = self.people[who], self.present()
         invitation = self.sign(event, next(iter(self.member)), "council.invite", {"key": public_key(secret), "uses": 1})
         depth = self.council.dag.depth[self.council.dag.rows[invitation]] + 1
-        asks = Draft(
+        draft = Draft(
             self.council.id,
             public_key(secret),
             depth,
@@ -332,7 +336,7 @@ class Evening(Computers):
             "council.request",
             person.enrolment(invitation),
         )
-        request = self.enter("street", asks.signed(secret))
+        request = self.enter("street", draft.signed(secret))
         self.agree("street", members, {"kind": "admit", "request": request}, request)
         self.member[who] = self.council.membership_of(request)  # type: ignore[assignment]  # it is a request
         self.run(10)
@@ -402,8 +406,8 @@ class Evening(Computers):
     def _changes(self, event: _Event, who: str, text: str) -> None:
         first, last = self.texts[text][0], self.texts[text][-1]
         body = {"proposal": first, "replaces": last, "text": 0}
-        words = (f"The {text}, changed {len(self.texts[text])} times.",)
-        self.texts[text].append(self.sign(event, who, "proposal.amend", body, last, texts=words))
+        texts = (f"The {text}, changed {len(self.texts[text])} times.",)
+        self.texts[text].append(self.sign(event, who, "proposal.amend", body, last, texts=texts))
 
     def _comments(self, event: _Event, who: str, name: str) -> None:
         ballot = self.votes[name][-1]
@@ -427,15 +431,15 @@ class Evening(Computers):
         if items[-3:-1] == ("chaired", "by"):
             self.chairs, items = items[-1].split(","), items[:-3]
         self.agenda = [(name, how) for name, _, how in (item.partition("=") for item in items)]
-        named = []
+        entries = []
         for _, how in self.agenda:
             majority, _, text = how.partition(":")
             version = self.texts[text.rstrip("+")][-1] if text else None
             rule = "schulze-winning/1" if majority in ("choice", "election") else majority
-            named.append([rule, version, "Treasurer" if majority == "election" else None, text.endswith("+")])
+            entries.append([rule, version, "Treasurer" if majority == "election" else None, text.endswith("+")])
         chairs = [self.member[name] for name in self.chairs or [who]][:5]
-        body = {"epoch": self.get_epoch(who), "begins": BEGINS, "chairs": chairs, "items": named}
-        body |= {"titles": list(range(len(named)))}
+        body = {"epoch": self.get_epoch(who), "begins": BEGINS, "chairs": chairs, "items": entries}
+        body |= {"titles": list(range(len(entries)))}
         self.call = self.sign(event, who, "assembly.call", body, texts=tuple(name for name, _ in self.agenda))
         self.calls |= {name: (self.call, self.agenda) for name, _ in self.agenda}
 
@@ -453,14 +457,14 @@ class Evening(Computers):
         self.run(10)
 
     def _chooses(self, event: _Event, who: str, *names: str) -> None:
-        held = {"kind": "office", "office": "Board", "members": [self.member[name] for name in names]}
-        self.agree("street", self.present(), held)
+        effect = {"kind": "office", "office": "Board", "members": [self.member[name] for name in names]}
+        self.agree("street", self.present(), effect)
         self.run(10)
 
     def _adopts(self, event: _Event, who: str, text: str) -> None:
         first, last = self.texts[text][0], self.texts[text][-1]
-        held = self.council.adopted(first)
-        replaces = {} if held is None else {"replaces": held.version}
+        adopted = self.council.adopted(first)
+        replaces = {} if adopted is None else {"replaces": adopted.version}
         effect = {"kind": "adopt", "proposal": first, "version": last, **replaces}
         self.agree("street", self.present(), effect, last)
         self.run(10)
@@ -481,7 +485,7 @@ class Evening(Computers):
         self.votes.setdefault(name, []).append(ballot)
 
     def get_epoch(self, who: str) -> bytes:
-        """Return the latest epoch that someone knows, who may have left."""
+        """Return the digest of the latest epoch known to `who`, who may have left or be ignoring new operations."""
         rows, epochs = self.council.dag.rows, self.council.dag.epoch
         known = [epochs[rows[one]] for one in self.left.get(who) or self.ignoring.get(who) or self.council.heads()]
         return self.council.branch.links[max(known)].digest
@@ -491,8 +495,8 @@ class Evening(Computers):
     ) -> tuple[dict[str, Any], list[bytes]]:
         """Return the body of an `assembly.open`, and the operations that it names."""
         call, agenda = self.calls.get(name, (self.call, self.agenda))
-        place = next((place for place, (item, _) in enumerate(agenda) if item == name), len(agenda))
-        how = agenda[place][1] if place < len(agenda) else "ordinary"
+        index = next((index for index, (item, _) in enumerate(agenda) if item == name), len(agenda))
+        how = agenda[index][1] if index < len(agenda) else "ordinary"
         majority, _, text = how.partition(":")
         options = next((word.split("/") for word in more if "/" in word), None)
         question: dict[str, Any] = {"rule": "schulze-winning/1", "options": options}
@@ -507,15 +511,15 @@ class Evening(Computers):
         noticed = sorted(id for teller, id in latest.items() if teller in serving) or sorted(latest.values()) or [call]
         deadline = now + int(minutes) * MINUTE
         body = {"epoch": self.get_epoch(who), "question": question, "title": 0, "deadline": deadline}
-        body |= {"call": call, "item": place, "noticed": noticed}
+        body |= {"call": call, "item": index, "noticed": noticed}
         body |= {} if of == "heads" else {"of": of}
         needs = [call, *noticed]
         if text:
             versions = self.texts[text.rstrip("+")]
-            agreed = self.council.assemblies[call].agenda[place].version
+            agreed = self.council.assemblies[call].agenda[index].version
             version = versions[-1] if text.endswith("+") else agreed
-            held = self.council.adopted(versions[0])
-            replaces = {} if held is None else {"replaces": held.version}
+            adopted = self.council.adopted(versions[0])
+            replaces = {} if adopted is None else {"replaces": adopted.version}
             body["effect"] = {"kind": "adopt", "proposal": versions[0], "version": version, **replaces}
             needs.append(version)
         elif majority == "election" and options is not None:
@@ -531,12 +535,12 @@ class Evening(Computers):
 
     def get_ballot(self, name: str) -> ItemBallot:
         """Return the last vote on an item."""
-        found = self.council.box.ballots[self.votes[name][-1]]
-        assert isinstance(found, ItemBallot)
-        return found
+        ballot = self.council.box.ballots[self.votes[name][-1]]
+        assert isinstance(ballot, ItemBallot)
+        return ballot
 
     def _revise(self, *about: str) -> tuple[dict[str, Any], tuple[bytes, ...]]:
-        """Return the fields by which an operation replaces someone's last one about something, and its needs."""
+        """Return the fields and the dependencies with which an operation replaces the last vote or proxy for `about`."""
         last = self.said.get(about)
         if last is None or last not in self.council or last in self.council.without_effect:
             return {"revision": 0}, ()
@@ -559,45 +563,47 @@ class Evening(Computers):
             assert isinstance(ballot, ItemBallot)
             self._vote(event, who, ballot, choice, *owner)
 
-    def _vote(self, event: _Event, who: str, found: ItemBallot, choice: str, *owner: str) -> None:
-        ballot, name = found.id, who.partition("@")[0]
-        fields, needs = self._revise(*owner, name, ballot.hex())
-        said = _read_choice(found.body.question.options, choice)
-        body = {"ballot": ballot, **fields, "choice": said}
+    def _vote(self, event: _Event, who: str, ballot: ItemBallot, choice: str, *owner: str) -> None:
+        ballot_id, name = ballot.id, who.partition("@")[0]
+        fields, needs = self._revise(*owner, name, ballot_id.hex())
+        answer = _read_choice(ballot.body.question.options, choice)
+        body = {"ballot": ballot_id, **fields, "choice": answer}
         parts: tuple[bytes, ...] = ()
         kind = "ballot.cast"
         if owner:
             kind, body["for"] = "proxy.cast", self.member[owner[1]]
-            asked = [
+            grants = [
                 id
-                for id, give in found.proxies.kept.items()
-                if (found.place(give.voter), found.find_holder(give))
-                == (found.place(body["for"]), found.place(self.member[name]))
+                for id, give in ballot.proxies.kept.items()
+                if (ballot.place(give.voter), ballot.find_holder(give))
+                == (ballot.place(body["for"]), ballot.place(self.member[name]))
             ]
-            needs = (*needs, *asked[:1])
-        if found.votes is not None:
-            parts = (sealed(found, body.get("for", self.member[name]), said, self.random.randrange),)
+            needs = (*needs, *grants[:1])
+        if ballot.votes is not None:
+            parts = (sealed(ballot, body.get("for", self.member[name]), answer, self.random.randrange),)
             body |= {"choice": None, "sealed": 0}
-        self.said[(*owner, name, ballot.hex())] = self.sign(event, who, kind, body, ballot, *needs, parts=parts)
+        self.said[(*owner, name, ballot_id.hex())] = self.sign(event, who, kind, body, ballot_id, *needs, parts=parts)
 
     # --- tellers that lie ---------------------------------------------------------------------------
 
     def _poll(self, name: str) -> bool:
-        one = self[name]
-        if name in self.lying and one.duty is not None and not hasattr(one.duty, "lies"):
-            one.duty = _Liar(one.duty, self)
+        computer = self[name]
+        if name in self.lying and computer.duty is not None and not hasattr(computer.duty, "lies"):
+            computer.duty = _Liar(computer.duty, self)
         return super()._poll(name)
 
-    def falsify(self, council: Council, deed: TellerAction) -> TellerAction:
+    def falsify(self, council: Council, action: TellerAction) -> TellerAction:
         """Return a teller's close with a random part of all votes, in time or not."""
-        ballot = council.box.ballots[deed.body["ballot"]]
+        ballot = council.box.ballots[action.body["ballot"]]
         assert isinstance(ballot, ItemBallot)
-        _, people, _ = decode(deed.parts[0], 1 << 20)
+        _, people, _ = decode(action.parts[0], 1 << 20)
         votes, gives = (
-            sorted(id for id in some if self.random.random() < 0.5)
-            for some in (sorted(ballot.list_votes()), sorted(ballot.proxies.kept))
+            sorted(id for id in ids if self.random.random() < 0.5)
+            for ids in (sorted(ballot.list_votes()), sorted(ballot.proxies.kept))
         )
-        return TellerAction(deed.kind, {**deed.body, "attended": True}, deed.needs, (encode([votes, people, gives]),))
+        return TellerAction(
+            action.kind, {**action.body, "attended": True}, action.needs, (encode([votes, people, gives]),)
+        )
 
     # --- results ----------------------------------------------------------------------------------
 
@@ -615,9 +621,11 @@ class _Liar:
     lies: bool = True
 
     def poll(self, now: int) -> TellerAction | None:
-        deed: TellerAction | None = self.duty.poll(now)
+        action: TellerAction | None = self.duty.poll(now)
         return (
-            self.evening.falsify(self.duty.council, deed) if deed is not None and deed.kind == "teller.close" else deed
+            self.evening.falsify(self.duty.council, action)
+            if action is not None and action.kind == "teller.close"
+            else action
         )
 
     @property
@@ -631,9 +639,9 @@ def _read_choice(options: list[str], choice: str) -> Any:
         return choice
     if choice == "abstain":
         return []
-    ranked = [options.index(one) for one in choice.split(">")]
-    others = [place for place in range(len(options)) if place not in ranked]
-    return [*([place] for place in ranked), *([others] if others else [])]
+    ranked = [options.index(option) for option in choice.split(">")]
+    others = [index for index in range(len(options)) if index not in ranked]
+    return [*([index] for index in ranked), *([others] if others else [])]
 
 
 def describe(council: Council, ballot: bytes) -> str:
@@ -641,22 +649,22 @@ def describe(council: Council, ballot: bytes) -> str:
     refusal = council.without_effect.get(ballot)
     if refusal is not None:
         return REFUSALS.get(refusal.rule, refusal.rule)
-    found = council.box.ballots[ballot]
-    if found.final is None:
-        return "declined" if found.refused() else "open"
-    effect = council.settled.get(found.final.operation, (0, {}))[1]
-    record: Mapping[str, Any] = read_decision(found.final.record)
+    state = council.box.ballots[ballot]
+    if state.final is None:
+        return "declined" if state.refused() else "open"
+    effect = council.settled.get(state.final.operation, (0, {}))[1]
+    record: Mapping[str, Any] = read_decision(state.final.record)
     if effect.get("kind") == "lapse":
         return str(effect["why"])
     if record["outcome"] != "decided":
         return str(record["outcome"])
     result = record["result"]
-    if found.body.question.options:
-        return ", ".join(found.body.question.options[option] for option in result["elected"])
+    if state.body.question.options:
+        return ", ".join(state.body.question.options[option] for option in result["elected"])
     results = [record["equal"], result] if "equal" in record else [result]
     counts = [dict(one["rounds"][0]["answers"]) for one in results]
-    said = " ".join(f"{answers['yes']}:{answers['no']}" for answers in counts)
-    return f"{'adopted' if is_decision_adopted(dict(record)) else 'rejected'} {said}"
+    tallies = " ".join(f"{answers['yes']}:{answers['no']}" for answers in counts)
+    return f"{'adopted' if is_decision_adopted(dict(record)) else 'rejected'} {tallies}"
 
 
 def count_in_another_order(evening: Evening, seed: int) -> Council:

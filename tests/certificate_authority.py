@@ -1,4 +1,4 @@
-"""Run a certificate authority on this computer that works like a public one: Debian's pebble. Tests use it."""
+"""Run Debian's pebble, a local certificate authority that behaves like a public one, for tests."""
 
 import contextlib
 import json
@@ -19,19 +19,20 @@ __all__ = ["authority", "given"]
 
 
 @contextlib.contextmanager
-def _process(folder: Path, name: str, *words: str, **env: str) -> Iterator[None]:
+def _run_process(folder: Path, name: str, *args: str, **env: str) -> Iterator[None]:
     """Run a program in `folder` until the block ends.
 
-    name: that of its log file, without `.log`. words: the command and its arguments. env: additional environment
-    variables.
+    name: the name of its log file, without `.log`.
+    args: the command and its arguments.
+    env: additional environment variables.
     """
     with (folder / f"{name}.log").open("wb") as log:
-        one = subprocess.Popen(words, stdout=log, stderr=log, env={**os.environ, **env}, cwd=folder)
+        process = subprocess.Popen(args, stdout=log, stderr=log, env={**os.environ, **env}, cwd=folder)
     try:
         yield
     finally:
-        one.terminate()
-        one.wait()
+        process.terminate()
+        process.wait()
 
 
 @contextlib.contextmanager
@@ -63,23 +64,23 @@ def authority(folder: Path, phones: int = 1, seconds: int = 90 * 86_400) -> Iter
         "certificateValidityPeriod": seconds,
     }
     (folder / "pebble.json").write_text(json.dumps({"pebble": config}))
-    names = ["pebble-challtestsrv", "-defaultIPv4", "127.0.0.1", "-defaultIPv6", "", "-dns01", f"127.0.0.1:{dns}",
+    dns_server = ["pebble-challtestsrv", "-defaultIPv4", "127.0.0.1", "-defaultIPv6", "", "-dns01", f"127.0.0.1:{dns}",
              "-http01", "", "-https01", "", "-tlsalpn01", "", "-management", f"127.0.0.1:{control}"]  # fmt: skip
     pebble = ["pebble", "-config", str(folder / "pebble.json"), "-dnsserver", f"127.0.0.1:{dns}"]
     url, trust = f"https://127.0.0.1:{api}/dir", ssl.create_default_context(cafile=folder / "ca.pem")
     direct = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=trust))
     with (
-        _process(folder, "names", *names),
-        _process(folder, "pebble", *pebble, PEBBLE_VA_NOSLEEP="1", PEBBLE_VA_ALWAYS_VALID=str(int(phones == 1))),
+        _run_process(folder, "names", *dns_server),
+        _run_process(folder, "pebble", *pebble, PEBBLE_VA_NOSLEEP="1", PEBBLE_VA_ALWAYS_VALID=str(int(phones == 1))),
         pytest.MonkeyPatch.context() as patch,
     ):
-        until = time.monotonic() + 60
+        deadline = time.monotonic() + 60
         while True:
             try:
                 direct.open(url).close()
                 break
             except OSError:
-                assert time.monotonic() < until, (folder / "pebble.log").read_text()
+                assert time.monotonic() < deadline, (folder / "pebble.log").read_text()
         patch.setenv("SSL_CERT_FILE", str(folder / "ca.pem"))
         patch.setenv("NO_PROXY", "*")
         _prepare_lego(folder / "bin", dns, control, patch)
@@ -95,9 +96,9 @@ def _prepare_lego(folder: Path, dns: int, control: int, patch: pytest.MonkeyPatc
     lego = shutil.which("lego") or "/usr/bin/lego"
     record = f"""case $1 in present) path=set-txt; value=", \\"value\\": \\"$3\\"";; *) path=clear-txt;; esac
 curl -sSf --noproxy '*' -d "{{\\"host\\": \\"$2\\"$value}}" http://127.0.0.1:{control}/$path"""
-    ask = f"""[ "$*" = --help ] && exec {lego} --help
+    wrapper = f"""[ "$*" = --help ] && exec {lego} --help
 exec {lego} --dns.resolvers 127.0.0.1:{dns} --dns.disable-cp "$@\""""
-    for name, text in (("record", record), ("lego", ask)):
+    for name, text in (("record", record), ("lego", wrapper)):
         (folder / name).write_text(f"#!/bin/sh\n{text}\n")
         (folder / name).chmod(0o755)
     patch.setenv("EXEC_PATH", str(folder / "record"))

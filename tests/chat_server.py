@@ -41,16 +41,16 @@ class ChatServer:
         if headers["authorization"] != f"Bearer {TOKEN}":
             return 401, {"errcode": "M_UNKNOWN_TOKEN", "error": "Invalid access token"}
         if method == "POST" and path.startswith("join/"):
-            known = path.removeprefix("join/") in ("#mill:chat.test", ROOM)
-            return (200, {"room_id": ROOM}) if known else (404, {"errcode": "M_NOT_FOUND", "error": "No such room"})
-        sent = re.fullmatch(rf"rooms/{re.escape(ROOM)}/send/m\.room\.message/(\w+)", path)
-        if method != "PUT" or sent is None:
+            is_known = path.removeprefix("join/") in ("#mill:chat.test", ROOM)
+            return (200, {"room_id": ROOM}) if is_known else (404, {"errcode": "M_NOT_FOUND", "error": "No such room"})
+        match = re.fullmatch(rf"rooms/{re.escape(ROOM)}/send/m\.room\.message/(\w+)", path)
+        if method != "PUT" or match is None:
             return 404, {"errcode": "M_UNRECOGNIZED", "error": "Unrecognized request"}
-        if sent[1] in self.seen:
-            return 200, {"event_id": f"${sent[1]}"}
-        status, told = self._receive(body, {"event_id": f"${sent[1]}"})
-        self.seen |= {sent[1]} if status == 200 else set()
-        return status, told
+        if match[1] in self.seen:
+            return 200, {"event_id": f"${match[1]}"}
+        status, response = self._receive(body, {"event_id": f"${match[1]}"})
+        self.seen |= {match[1]} if status == 200 else set()
+        return status, response
 
     def _answer_telegram(self, path: str, body: Any) -> tuple[int, object]:
         if not path.startswith(f"/bot{TOKEN}/"):
@@ -66,11 +66,11 @@ class ChatServer:
             return 400, {"ok": False, "error_code": 400, "description": "Bad Request: chat not found"}
         return self._receive(body, {"ok": True, "result": {"message_id": len(self.posted)}})
 
-    def _receive(self, body: Any, usual: object) -> tuple[int, object]:
+    def _receive(self, body: Any, default: object) -> tuple[int, object]:
         if self.answers:
             return self.answers.pop(0)
         self.posted.append(body)
-        return 200, usual
+        return 200, default
 
 
 @contextmanager
@@ -80,8 +80,8 @@ def chat_server() -> Iterator[ChatServer]:
     class Handler(BaseHTTPRequestHandler):
         def reply(self) -> None:
             body = json.loads(self.rfile.read(int(self.headers["content-length"])))
-            status, told = made.answer(self.command, self.path, self.headers, body)
-            data = told.encode() if isinstance(told, str) else json.dumps(told).encode()
+            status, response = chat.answer(self.command, self.path, self.headers, body)
+            data = response.encode() if isinstance(response, str) else json.dumps(response).encode()
             self.send_response(status)
             self.send_header("content-length", str(len(data)))
             self.end_headers()
@@ -93,11 +93,11 @@ def chat_server() -> Iterator[ChatServer]:
             pass
 
     server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-    made = ChatServer(f"http://127.0.0.1:{server.server_port}")
+    chat = ChatServer(f"http://127.0.0.1:{server.server_port}")
     thread = Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
     thread.start()
     try:
-        yield made
+        yield chat
     finally:
         server.shutdown()
         thread.join()

@@ -10,13 +10,14 @@ __all__ = ["child"]
 
 
 @contextlib.contextmanager
-def child(words: Sequence[str | Path], **how: Any) -> Iterator[subprocess.Popen[str]]:
-    """Run a program with text pipes, and wait for its end after the block.
+def child(args: Sequence[str | Path], **options: Any) -> Iterator[subprocess.Popen[str]]:
+    """Run a program with text pipes, and wait for it to exit after the block.
 
-    If the block fails, the program is terminated, since `Popen` alone would wait for it forever. how: more arguments of
-    `Popen`.
+    If the block fails, the program is terminated, since `Popen` alone would wait for it forever.
+
+    options: further arguments for `Popen`.
     """
-    with subprocess.Popen(words, text=True, **how) as process:
+    with subprocess.Popen(args, text=True, **options) as process:
         try:
             yield process
         except BaseException:

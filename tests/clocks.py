@@ -19,7 +19,7 @@ __all__ = ["BLINK", "HASTE", "Clock", "moving"]
 BLINK = 0.02  # s
 HASTE = 80
 """How many times faster than real time the clock may run for a waiting test while every process is idle."""
-_MOMENT = 0.4  # s
+_STEP_SECONDS = 0.4  # s
 T = TypeVar("T")
 
 
@@ -32,9 +32,9 @@ class Clock(trio.abc.Clock):
 
     def __init__(self, file: Path | None = None) -> None:
         self._wall, self._since = time.time_ns, time.clock_gettime_ns
-        self._ahead = memoryview(bytearray(8) if file is None else _shared(file)).cast("q")  # one number, ns
-        self._longest = float("inf") if file is None else 0.1  # s
-        self.blink = _MOMENT / HASTE if file is None else BLINK
+        self._ahead = memoryview(bytearray(8) if file is None else _map_shared_file(file)).cast("q")  # one number, ns
+        self._max_sleep = float("inf") if file is None else 0.1  # s
+        self.blink = _STEP_SECONDS / HASTE if file is None else BLINK
         """Seconds between two calls of `hurry`; longer for processes that check only now and then for a jump."""
         self._nodes: list[trio.lowlevel.TrioToken] = []
 
@@ -48,7 +48,7 @@ class Clock(trio.abc.Clock):
 
     def deadline_to_sleep_time(self, deadline: float) -> float:
         """Return the seconds until the deadline, or until the next check for a jump by another process."""
-        return min(deadline - self.current_time(), self._longest)
+        return min(deadline - self.current_time(), self._max_sleep)
 
     def wall(self) -> int:
         """Return the time in nanoseconds since 1970."""
@@ -82,21 +82,21 @@ class Clock(trio.abc.Clock):
         A test that waits for something calls this once every `blink` seconds. The clock stands still during work, which
         would otherwise miss its deadlines on a slow computer.
         """
-        if _at_work():
+        if _is_any_thread_busy():
             return False
-        self.pass_by(moments * _MOMENT)
+        self.pass_by(moments * _STEP_SECONDS)
         return True
 
-    def wait_for(self, look: Callable[[], T | None]) -> T:
-        """Return what `look` finds, as soon as it finds something. Time passes quickly meanwhile.
+    def wait_for(self, poll: Callable[[], T | None]) -> T:
+        """Call `poll` until it returns something other than None, and return that. Time passes quickly meanwhile.
 
-        It is called again after each moment that has passed, so never while a process is still working on the answer.
+        It is called again after each jump of the clock, so never while a process is still working on the answer.
         """
         with self.hurrying() as passed:
             while True:
                 passed.clear()
-                if (found := look()) is not None:
-                    return found
+                if (result := poll()) is not None:
+                    return result
                 passed.wait()
 
     @contextlib.contextmanager
@@ -105,10 +105,10 @@ class Clock(trio.abc.Clock):
 
         Yield an event that is set after each moment.
         """
-        over, passed = threading.Event(), threading.Event()
+        stop, passed = threading.Event(), threading.Event()
 
         def work() -> None:
-            while not over.wait(self.blink):
+            while not stop.wait(self.blink):
                 if self.hurry():
                     passed.set()
 
@@ -117,26 +117,26 @@ class Clock(trio.abc.Clock):
         try:
             yield passed
         finally:
-            over.set()
+            stop.set()
             thread.join()
 
 
-def _at_work() -> bool:
+def _is_any_thread_busy() -> bool:
     """Whether another thread of this process or its children is computing, or waiting for a processor or the disk."""
     processes = [str(os.getpid())]
     for process in processes:
         with contextlib.suppress(OSError):  # the process may end meanwhile
             for thread in os.listdir(f"/proc/{process}/task"):
-                place = Path(f"/proc/{process}/task/{thread}")
+                folder = Path(f"/proc/{process}/task/{thread}")
                 with contextlib.suppress(OSError):
-                    state = (place / "stat").read_text().rpartition(") ")[2][0]
+                    state = (folder / "stat").read_text().rpartition(") ")[2][0]
                     if state in "RD" and int(thread) != threading.get_native_id():
                         return True
-                    processes += (place / "children").read_text().split()
+                    processes += (folder / "children").read_text().split()
     return False
 
 
-def _shared(file: Path) -> mmap.mmap:
+def _map_shared_file(file: Path) -> mmap.mmap:
     """Map the first bytes of a file, so that all processes that map it share them; create the file if it is missing."""
     with file.open("a+b") as opened:
         opened.truncate(8)
@@ -147,10 +147,10 @@ def _shared(file: Path) -> mmap.mmap:
 def moving(clock: Clock | None = None) -> Iterator[Clock]:
     """Make this process read the time from `clock`, or from a new `Clock`, until the block ends."""
     clock = clock or Clock()
-    told = {
+    patches = {
         "time_ns": clock.wall,
         "time": lambda: clock.wall() / 1e9,
-        "clock_gettime_ns": clock.since_start,  # a clock that jumps alone would look as if someone had set it
+        "clock_gettime_ns": clock.since_start,  # If only the wall clock jumped, it would seem to have been set.
     }
-    with mock.patch.multiple(time, **told):
+    with mock.patch.multiple(time, **patches):
         yield clock

@@ -24,7 +24,7 @@ __all__ = ["RIVALS"]
 PLAIN: Final = {"rule": "majority-simple/1"}
 
 
-def _effect(v: Village, number: int) -> dict[str, Any]:
+def _pick_effect(v: Village, number: int) -> dict[str, Any]:
     """Return one of a few changes that a decision of the council can make, chosen by `number`.
 
     Many decisions therefore concern the same thing, and some are equal.
@@ -51,7 +51,7 @@ def _effect(v: Village, number: int) -> dict[str, Any]:
 
 
 def _move(v: Village, at: int, who: int, what: int, how: int) -> None:
-    v.write(at, v.author(at, who), "motion.move", {"effect": _effect(v, what)}, old=how)
+    v.write(at, v.author(at, who), "motion.move", {"effect": _pick_effect(v, what)}, old=how)
 
 
 def _agree(v: Village, at: int, who: int, what: int, how: int) -> None:
@@ -71,8 +71,8 @@ def _regret(v: Village, at: int, who: int, what: int, how: int) -> None:
     at: the copy of the council in which she does so. who, what, how: random numbers that choose the member, the motion
     and the phone.
     """
-    given = [*v.named["assent"][-6:], *v.named["motion"][-2:]]
-    assent = pick(given, what) if given else seed("nothing")
+    candidates = [*v.named["assent"][-6:], *v.named["motion"][-2:]]
+    assent = pick(candidates, what) if candidates else seed("nothing")
     author = v.sites[at].membership_of(assent)
     member = v.sites[at].head.members.get(author) if author is not None else None
     if member is not None and member.devices:
@@ -145,29 +145,29 @@ def _switch(v: Village, at: int, who: int, what: int, how: int) -> None:
 
 
 def _ask(v: Village, at: int, who: int, what: int, how: int) -> None:
-    """Open an election, or a ballot about a change from `_effect`.
+    """Open an election, or a ballot about a change from `_pick_effect`.
 
     Its votes are open or hidden, and it asks everyone, classes of members, or a committee. at: the copy of the council
     in which it is opened. who, what, how: random numbers that choose all this.
     """
-    head, more = v.sites[0].head, {}
-    effect: dict[str, Any] | None = _effect(v, what)
+    head, fields = v.sites[0].head, {}
+    effect: dict[str, Any] | None = _pick_effect(v, what)
     question: dict[str, Any] = PLAIN
     match how % 8:
         case 0:
-            more = {"hidden": True}
+            fields = {"hidden": True}
         case 1:
             named = pick(sorted(v.people), who) if who % 2 else min(head.members, default=v.sites[0].id)
-            some = {"name": "a", "members": [format_operation_id(named)]}
-            more = {"classes": {"by": "each", "of": [some, {"name": "b"}]}}
+            first_class = {"name": "a", "members": [format_operation_id(named)]}
+            fields = {"classes": {"by": "each", "of": [first_class, {"name": "b"}]}}
         case 2 | 3:
             options = sorted(head.members)[:2]
-            question = {"rule": "approval/1", "options": [f"{place}" for place in range(len(options))]}
+            question = {"rule": "approval/1", "options": [f"{index}" for index in range(len(options))]}
             candidates = [*options[:-1], None] if how % 8 == 3 and len(options) > 1 else options
             effect = {"kind": "elect", "office": "Cashier", "candidates": candidates}
         case 4:
-            effect, more = None, {"committee": "Roads"}
-    body = {"epoch": head.digest, "question": question, "title": 0, "deadline": v.world.clock + 9000, **more}
+            effect, fields = None, {"committee": "Roads"}
+    body = {"epoch": head.digest, "question": question, "title": 0, "deadline": v.world.clock + 9000, **fields}
     author = v.author(0, who)
     if how % 8 == 4 and "Roads" in head.committees:
         author = v.devices[pick(sorted(head.members[head.committees["Roads"].members[0]].devices) or v.enrolled(0), 0)]
@@ -187,9 +187,11 @@ def _vote(v: Village, at: int, who: int, what: int, how: int) -> None:
     if ballot not in v.pool:
         return
     opening = v.pool[ballot].operation.body
-    elects = "options" in opening["question"]
-    for place, device in enumerate(v.enrolled(at)[who % 3 : who % 3 + 1 + how // 8 % 5]):
-        choice: Any = [place % 2] if elects else pick(("yes", "no", "no", "yes", "abstain"), how + place * (how % 2))
+    is_election = "options" in opening["question"]
+    for index, device in enumerate(v.enrolled(at)[who % 3 : who % 3 + 1 + how // 8 % 5]):
+        choice: Any = (
+            [index % 2] if is_election else pick(("yes", "no", "no", "yes", "abstain"), how + index * (how % 2))
+        )
         body, contents = {"ballot": ballot, "revision": 0, "choice": choice}, ()
         if opening.get("hidden"):
             salt, tellers = seed("salt", device.hex())[:16], tuple(teller.key for teller in v.sites[0].head.tellers)
@@ -197,9 +199,14 @@ def _vote(v: Village, at: int, who: int, what: int, how: int) -> None:
             body |= {"choice": None, "commitment": compute_commitment(salt, choice), "boxes": 0}
         author, before, old = v.devices[device], len(v.named["cast"]), how if how % 3 == 0 else 0
         v.write(at, author, "ballot.cast", body, (ballot,), old=old, contents=contents)
-        for cast in v.named["cast"][before:] if how % 3 == 1 and not contents and not elects else ():
-            again = {"ballot": ballot, "revision": 1, "replaces": cast, "choice": pick(("yes", "abstain", "no"), what)}
-            v.write(at, author, "ballot.cast", again, (ballot, cast))
+        for cast in v.named["cast"][before:] if how % 3 == 1 and not contents and not is_election else ():
+            revised = {
+                "ballot": ballot,
+                "revision": 1,
+                "replaces": cast,
+                "choice": pick(("yes", "abstain", "no"), what),
+            }
+            v.write(at, author, "ballot.cast", revised, (ballot, cast))
 
 
 def _count(v: Village, at: int, who: int, what: int, how: int) -> None:
@@ -210,7 +217,7 @@ def _count(v: Village, at: int, who: int, what: int, how: int) -> None:
     tell(v, 0, 0, 11, 7)
 
 
-_OFTEN: Final = (_move, _agree, _agree, _agree, _agree, _regret, _ask, _vote, _vote, _count, exchange)
-RIVALS: Final = (*STEPS, *(_phone, _program, _switch) * 6, *_OFTEN * 20)
+_FREQUENT_STEPS: Final = (_move, _agree, _agree, _agree, _agree, _regret, _ask, _vote, _vote, _count, exchange)
+RIVALS: Final = (*STEPS, *(_phone, _program, _switch) * 6, *_FREQUENT_STEPS * 20)
 """The steps of random councils with conflicting decisions, to pass to `play`. Frequent steps are listed several times.
 """

@@ -1,3 +1,1 @@
-"""Tests of attacks on a council's log and votes, each tried on the real code. They show that the attacks have no
-effect.
-"""
+"""Tests that attacks on a council's log and votes have no effect. Each attack runs against the real code."""

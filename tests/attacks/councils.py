@@ -43,7 +43,7 @@ versions pass other `rules` to it.
 
 
 class Hall(World):
-    """A test's council whose changes are signed by as many of its tellers as are necessary, and no more."""
+    """A test council whose epochs are signed by exactly a quorum of its tellers."""
 
     def epoch(self) -> ComposedEpoch | None:
         record = self.council.compose()
@@ -57,13 +57,14 @@ class Hall(World):
 
 def founded(
     *others: str,
-    founder: Person = Person("Ada"),  # noqa: B008  # a value that no one changes
+    founder: Person = Person("Ada"),  # noqa: B008  # never mutated
     halls: tuple[Teller, ...] = (Teller("hall"),),
     **charter: Any,
 ) -> tuple[World, list[Person]]:
     """Found a council of `founder` and `others`, and return it with these people in the same order.
 
-    halls: its tellers. One of three may be absent, and one of four may lie. charter: terms of its charter.
+    halls: its tellers. One of three may be absent, and one of four may lie.
+    charter: terms of its charter.
     """
     profile = {1: "1", 3: "3-absence", 4: "4"}[len(halls)]
     world = Hall(founder=founder, charter=small_charter(tellers=profile, **charter), tellers=halls)
@@ -97,10 +98,12 @@ def forge(
     of: EpochState | None = None,
     basis: tuple[bytes, ...] | None = None,
 ) -> ComposedEpoch:
-    """Return an epoch (a numbered state of the council, to be signed) that does not follow from any operations.
+    """Return an unsigned epoch (a numbered state of the council) that does not follow from any operations.
 
-    effects: the changes that it lists. after: the state that it claims, by default unchanged. of: the epoch that it
-    follows, by default the latest. basis: the operations on which it claims to build.
+    effects: the changes that it lists.
+    after: the state that it claims, by default unchanged.
+    of: the epoch that it follows, by default the latest.
+    basis: the operations on which it claims to build.
     """
     state = world.council.head if of is None else of
     heads = tuple(world.council.heads()) if basis is None else basis
@@ -108,11 +111,10 @@ def forge(
 
 
 def signed(world: World, record: ComposedEpoch, *tellers: Teller, round: int = 0) -> InsertOutcome:
-    """Insert an epoch (the next numbered state of the council) with the signatures of these tellers; return the
-    outcome.
+    """Insert an epoch with the signatures of these tellers, and return the outcome.
 
-    The first teller of the council signs by default. The first of those given writes the operation. round: the round of
-    agreement for which they sign.
+    tellers: the signers, by default the council's first teller. The first of them writes the operation.
+    round: the round of agreement for which they sign.
     """
     by = tellers or (world.teller,)
     signatures = [(teller.key, sign_epoch(teller.seed, record.digest, round)) for teller in by]
@@ -129,9 +131,7 @@ def new_tellers(council: Council, *tellers: Teller, profile: str = "1") -> Telle
 
 
 def sign_new_teller(world: World, *people: Person) -> Envelope:
-    """Return the operation with which these members replace the council's tellers by a single new one. It is not
-    inserted.
-    """
+    """Return, without inserting it, the operation by which these members replace the tellers with a new one."""
     record = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(record, ComposedEpoch)
     signatures = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
@@ -146,19 +146,17 @@ def compare_orders(world: World, before: int, replacement: Envelope) -> set[str]
     prefix `teller.`.
     """
     base = world.said[1:before]
-    said = list(takewhile(lambda envelope: envelope.operation.kind != "council.epoch", world.said[before:]))
+    envelopes = list(takewhile(lambda envelope: envelope.operation.kind != "council.epoch", world.said[before:]))
     expected = portrait(meet(world.said[0], [*base, replacement]))
-    for count in range(1, len(said) + 1):
-        council = meet(world.said[0], [*base, *said[:count], replacement])
+    for count in range(1, len(envelopes) + 1):
+        council = meet(world.said[0], [*base, *envelopes[:count], replacement])
         assert replacement.operation.id in council
-        assert portrait(council) == expected, said[count - 1].operation.kind
-    return {envelope.operation.kind.removeprefix("teller.") for envelope in said}
+        assert portrait(council) == expected, envelopes[count - 1].operation.kind
+    return {envelope.operation.kind.removeprefix("teller.") for envelope in envelopes}
 
 
 def remove(world: World, person: Person, *by: Person) -> bytes:
-    """Write a motion to remove `person`, and the agreement of `by`; return the motion's id. No teller has applied it
-    yet.
-    """
+    """Move to remove `person` with the assents of `by`, and return the motion's id. No epoch applies it yet."""
     motion = world.move(by[0], {"kind": "remove", "membership": membership(world, person)})
     for other in by[1:]:
         world.assent(other, motion)

@@ -1,5 +1,6 @@
-"""Tests: a member's assent to a motion counts once, for that motion, and only while she is a member. It cannot be
-reused, hoarded or stolen.
+"""Tests that an assent counts once, for one motion, and only while its author is a member.
+
+Assents cannot be reused, hoarded or stolen.
 """
 
 from typing import Any
@@ -27,7 +28,7 @@ def amend(world: World, who: Person, **changes: Any) -> bytes:
     return world.move(who, effect)
 
 
-def voices(world: World, motion: bytes) -> set[bytes]:
+def get_supporters(world: World, motion: bytes) -> set[bytes]:
     """Return those who support a pending motion, as ids of current memberships."""
     return set(world.council.count(world.council.pending().motions[motion]).yes)
 
@@ -54,12 +55,12 @@ def test_a_motion_takes_effect_once() -> None:
     first = world.epoch()
     assert first is not None
     assert world.council.settled[motion][0] == first.number
-    back = world.admit(Person("Dov", 1), ada, ben)
+    readmitted = world.admit(Person("Dov", 1), ada, ben)
     world.assent(ada, motion)
     world.assent(ben, motion)
     assert motion not in world.council.pending().motions
     assert world.epoch() is None
-    assert back in world.council.head.members
+    assert readmitted in world.council.head.members
 
 
 def test_assents_do_not_count_for_a_second_motion() -> None:
@@ -68,7 +69,7 @@ def test_assents_do_not_count_for_a_second_motion() -> None:
     two = amend(world, ben, purpose="two")
     for person in (ben, cyd):
         world.assent(person, one)
-    assert voices(world, two) == {membership(world, ben)}
+    assert get_supporters(world, two) == {membership(world, ben)}
     record = world.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects] == ["charter"]
@@ -78,12 +79,12 @@ def test_assents_do_not_count_for_a_second_motion() -> None:
 def test_a_removal_names_a_membership_not_a_person() -> None:
     """Two motions ask to remove a member. One succeeds, she is admitted again, and the other has no effect on her."""
     world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
-    kept_back = world.move(ben, {"kind": "remove", "membership": membership(world, dov)})
+    second_motion = world.move(ben, {"kind": "remove", "membership": membership(world, dov)})
     remove(world, dov, ada, ben, cyd)
     assert world.epoch() is not None
     world.admit(Person("Dov", 1), ada, ben)
-    world.assent(ada, kept_back)
-    world.assent(cyd, kept_back)
+    world.assent(ada, second_motion)
+    world.assent(cyd, second_motion)
     record = world.epoch()
     assert record is not None
     assert record.effects[0]["kind"] == "lapse"
@@ -99,7 +100,7 @@ def test_an_assent_does_not_count_for_a_later_membership() -> None:
     remove(world, dov, ada, ben, cyd)
     assert world.epoch() is not None
     world.admit(Person("Dov", 1), ada, ben)
-    assert voices(world, motion) == {membership(world, ada)}
+    assert get_supporters(world, motion) == {membership(world, ada)}
 
 
 def test_assents_from_two_devices_count_once() -> None:
@@ -110,7 +111,7 @@ def test_assents_from_two_devices_count_once() -> None:
     world.assent(ada, motion, device=1)
     world.assent(ada, motion)
     world.assent(ada, motion, device=1)
-    assert voices(world, motion) == {membership(world, ada)}
+    assert get_supporters(world, motion) == {membership(world, ada)}
     assert world.epoch() is None
     world.assent(ben, motion)
     record = world.epoch()
@@ -119,9 +120,7 @@ def test_assents_from_two_devices_count_once() -> None:
 
 
 def elect(world: World, number: int, *people: Person) -> ComposedEpoch | None:
-    """Let these people fill the office with this number, and return the signed state of the council that contains this
-    decision.
-    """
+    """Let these people decide on the office `Chair NUMBER`, and return the epoch that contains the decision."""
     decide(world, list(people), {"kind": "office", "office": f"Chair {number}", "members": []})
     return world.epoch()
 
@@ -129,7 +128,7 @@ def elect(world: World, number: int, *people: Person) -> ComposedEpoch | None:
 # --- hoarded ----------------------------------------------------------------------------------
 
 
-def test_assents_kept_back_until_the_roll_has_shrunk_are_too_old() -> None:
+def test_assents_withheld_until_members_leave_are_too_old() -> None:
     """Two of five want a new charter. They keep the motion and their agreement to it secret until three members have
     left.
     """
@@ -141,7 +140,7 @@ def test_assents_kept_back_until_the_roll_has_shrunk_are_too_old() -> None:
         leave(world, person)
         assert world.epoch() is not None
     assert len(world.council.head.members) == 2
-    # Two of two: this would have been enough in time.
+    # Two assents of two members would be enough if the motion were not too old.
     assert isinstance(world.insert(motion), InsertedOperation)
     hoarded = motion.operation.id
     world.assent(ben, hoarded)
@@ -204,7 +203,7 @@ def test_an_assent_by_a_device_that_was_revoked_does_not_count() -> None:
     assert world.epoch() is not None
     motion = amend(world, ada, **CHARTER)
     world.assent(ben, motion, device=1)
-    assert voices(world, motion) == {membership(world, ada), membership(world, ben)}
+    assert get_supporters(world, motion) == {membership(world, ada), membership(world, ben)}
     revoke(world, ben, 1)
     # The epoch that revokes the device is judged by the roll before it, which still lists the device.
     record = world.epoch()
@@ -214,9 +213,9 @@ def test_an_assent_by_a_device_that_was_revoked_does_not_count() -> None:
     motion = amend(world, ada, purpose="third")
     gone = world.draft(ben.device_seed(1), "motion.assent", {"motion": motion})
     assert not isinstance(world.insert(gone), InsertedOperation)
-    assert voices(world, motion) == {membership(world, ada)}
+    assert get_supporters(world, motion) == {membership(world, ada)}
     world.assent(cyd, motion)
-    assert len(voices(world, motion)) == 2
+    assert len(get_supporters(world, motion)) == 2
 
 
 def test_a_backdated_assent_by_a_revoked_device_does_not_count() -> None:
@@ -235,31 +234,31 @@ def test_a_backdated_assent_by_a_revoked_device_does_not_count() -> None:
     )
     outcome = world.insert(stolen)
     assert isinstance(outcome, InsertedOperation)
-    assert not outcome.kept  # valid on its old state, but no one in standing vouches for it
-    world.assent(ada, stolen.operation.id)  # now someone does
+    assert not outcome.kept  # It is valid on its old state, but no current member builds on it.
+    world.assent(ada, stolen.operation.id)  # Now a current member builds on it.
     world.assent(cyd, motion)
-    assert voices(world, stolen.operation.id) == {membership(world, ada)}
+    assert get_supporters(world, stolen.operation.id) == {membership(world, ada)}
     record = world.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects] == ["charter"]
 
 
-def test_a_withdrawn_assent_does_not_count_and_only_ones_own_can_be_withdrawn() -> None:
+def test_withdrawn_assent_does_not_count_and_only_its_author_can_withdraw_it() -> None:
     world, (ada, ben, cyd) = founded("Ben", "Cyd")
     motion = amend(world, ada, **CHARTER)
     assent = world.assent(ben, motion)
     world.say(cyd, "motion.withdraw", {"assent": assent}, (assent,))
-    assert voices(world, motion) == {membership(world, ada), membership(world, ben)}
+    assert get_supporters(world, motion) == {membership(world, ada), membership(world, ben)}
     world.say(ben, "motion.withdraw", {"assent": assent}, (assent,))
-    assert voices(world, motion) == {membership(world, ada)}
+    assert get_supporters(world, motion) == {membership(world, ada)}
     world.say(ada, "motion.withdraw", {"assent": motion}, (motion,))
-    assert voices(world, motion) == set()
+    assert get_supporters(world, motion) == set()
     assert world.epoch() is None
     world.assent(ben, motion)  # someone who withdrew an assent may assent again
-    assert voices(world, motion) == {membership(world, ben)}
+    assert get_supporters(world, motion) == {membership(world, ben)}
 
 
-# --- there and back ---------------------------------------------------------------------------
+# --- restored charter -------------------------------------------------------------------------
 
 
 def test_restoring_a_charter_does_not_revive_decided_motions() -> None:
@@ -290,7 +289,7 @@ def test_restoring_a_charter_does_not_revive_decided_motions() -> None:
     world.assent(ben, lapsing)
     assert world.epoch() is None
     # A motion that was never approved still means what its supporters wanted: to change A to C.
-    assert voices(world, waiting) == {membership(world, ada)}
+    assert get_supporters(world, waiting) == {membership(world, ada)}
     world.assent(cyd, waiting)
     assert world.epoch() is not None
     assert world.council.charter.purpose == "C"

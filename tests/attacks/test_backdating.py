@@ -12,30 +12,31 @@ from .councils import again, forge, founded, membership, new_tellers, remove
 NAMES = ("Ben", "Cyd", "Dov", "Eva", "Fay", "Gus", "Hal")
 
 
-def backdated_invitation(world: World) -> Invitation:
+def backdate_invitation(world: World) -> Invitation:
     secret = seed("backdated", world.invited)
     body = {"key": derive_public_key(secret), "uses": 1}
     return Invitation(world.say(world.founder, "council.invite", body, deps=(world.council.id,)), secret, 1)
 
 
-def puppets(world: World, count: int) -> list[bytes]:
-    """Let the founder write motions to admit invented people, which build on the time when she was the only member;
-    return their ids.
+def move_to_admit_puppets(world: World, count: int) -> list[bytes]:
+    """Let the founder move to admit invented people, and return the ids of the motions.
+
+    The motions build on the time when she was the only member.
     """
     ada, founding = world.founder, world.council.id
     motions = []
     for n in range(count):
         world.invited += 1
-        request = world.request(backdated_invitation(world), Person(f"puppet {n}"))
+        request = world.request(backdate_invitation(world), Person(f"puppet {n}"))
         effect = {"kind": "admit", "request": request}
         motions.append(world.move(ada, effect, (request,), deps=(request, founding)))
     return motions
 
 
-def test_a_founder_cannot_admit_puppets_by_backdated_motions() -> None:
+def test_a_founder_cannot_admit_fake_members_by_backdated_motions() -> None:
     world, people = founded(*NAMES)
     roll = set(world.council.head.members)
-    motions = puppets(world, 10)
+    motions = move_to_admit_puppets(world, 10)
     # All motions are valid: their author was in standing at epoch 0, where her assent was enough.
     assert all(motion in world.council for motion in motions)
     # But motions are judged by the roll of the previous epoch, where only one of eight is in favour.
@@ -46,7 +47,7 @@ def test_a_founder_cannot_admit_puppets_by_backdated_motions() -> None:
         assert (len(count.yes), count.of, count.met) == (1, len(people), False)
 
 
-def test_an_epoch_with_puppets_signed_by_founder_and_teller_is_a_rival() -> None:
+def test_a_backdated_epoch_that_admits_a_fake_member_is_a_rival() -> None:
     """The only teller lies: it signs another first state of the council, in which the founder alone could admit an
     invented member.
 
@@ -55,14 +56,14 @@ def test_an_epoch_with_puppets_signed_by_founder_and_teller_is_a_rival() -> None
     world, _ = founded(*NAMES)
     early = again(world, world.said[:1])
     before = world.council.digest()
-    secret = World(charter=world.charter)  # the founder's own copy, as it was at the start
+    private_copy = World(charter=world.charter)  # the founder's own copy, as it was at the start
     puppet = Person("puppet")
-    invitation = secret.invite(secret.founder)
-    request = secret.request(invitation, puppet)
-    secret.move(secret.founder, {"kind": "admit", "request": request}, (request,))
-    record = secret.council.compose()
+    invitation = private_copy.invite(private_copy.founder)
+    request = private_copy.request(invitation, puppet)
+    private_copy.move(private_copy.founder, {"kind": "admit", "request": request}, (request,))
+    record = private_copy.council.compose()
     assert isinstance(record, ComposedEpoch)
-    deliver(world.council, secret.said)
+    deliver(world.council, private_copy.said)
     outcome = world.insert(world.teller.seal(world.council, record))
     assert isinstance(outcome, RivalEpoch)
     assert (outcome.number, outcome.digest) == (1, record.digest)
@@ -70,8 +71,8 @@ def test_an_epoch_with_puppets_signed_by_founder_and_teller_is_a_rival() -> None
     assert puppet.key not in world.council.head.persons()
     assert world.council.digest() != before  # her operations are in the log,
     assert world.epoch() is None  # but have no effect
-    # A node at epoch 0 that receives the lie first is on the other branch: a sole teller is trusted to order.
-    deliver(early, [*secret.said, secret.teller.seal(secret.council, record)])
+    # A node at epoch 0 that receives the false epoch first follows it, since a sole teller is trusted with the order.
+    deliver(early, [*private_copy.said, private_copy.teller.seal(private_copy.council, record)])
     assert puppet.key in early.head.persons()
 
 
@@ -95,7 +96,7 @@ def test_a_backdated_replacement_of_tellers_by_the_founder_is_a_rival() -> None:
     assert [teller.key for teller in early.head.tellers] == [mine.key]
 
 
-def test_later_operations_do_not_help_a_rival_epoch() -> None:
+def test_later_operations_do_not_make_a_node_follow_a_rival_epoch() -> None:
     """The tellers have signed two states of the council with the same number. Members who signed the second one write
     more operations. Each node still follows the state that it received first.
     """
@@ -112,22 +113,22 @@ def test_later_operations_do_not_help_a_rival_epoch() -> None:
     rival = carry(at_seven, record, signatures, people[0].device_seed())
     assert isinstance(world.insert(rival), RivalEpoch)
     for person in people[:7]:
-        world.say(person, "merge", {})  # on the epoch, after having signed its rival
+        world.say(person, "merge", {})  # This builds on the epoch, even for those who signed its rival.
         assert isinstance(world.insert(rival), RivalEpoch)
         assert world.council.head.digest == epoch.digest
-    deliver(at_seven, reversed(world.said))  # in any order in which another node receives it
+    deliver(at_seven, reversed(world.said))  # The order of arrival at another node does not matter.
     assert at_seven.head.digest == epoch.digest
 
 
 def test_an_accepted_operation_stays_after_its_author_is_removed() -> None:
     world, (ada, ben, cyd) = founded("Ben", "Cyd")
-    word = world.say(cyd, "merge", {})
-    world.say(ben, "merge", {})  # refers to it
+    operation = world.say(cyd, "merge", {})
+    world.say(ben, "merge", {})  # This builds on Cyd's operation.
     remove(world, cyd, ada, ben)
     assert world.epoch() is not None
-    assert word in world.council
-    assert world.council.dag.is_kept(world.council.dag.rows[word])
-    assert word in again(world, [*world.said[:1], *sorted(world.said[1:], key=lambda e: e.operation.depth)])
+    assert operation in world.council
+    assert world.council.dag.is_kept(world.council.dag.rows[operation])
+    assert operation in again(world, [*world.said[:1], *sorted(world.said[1:], key=lambda e: e.operation.depth)])
 
 
 def test_a_backdated_assent_by_a_removed_member_does_not_count() -> None:
@@ -143,7 +144,7 @@ def test_a_backdated_assent_by_a_removed_member_does_not_count() -> None:
     outcome = world.insert(envelope)
     assert isinstance(outcome, InsertedOperation)
     assert not outcome.kept
-    # Someone refers to it: it is kept, but still does not count.
+    # Once a member builds on her assent, it is kept, but it still does not count.
     late = world.say(
         ben, "motion.assent", {"motion": motion}, deps=(motion, envelope.operation.id, *world.council.heads())
     )
@@ -153,7 +154,7 @@ def test_a_backdated_assent_by_a_removed_member_does_not_count() -> None:
     assert world.council.count(pending).yes == {membership(world, ada), membership(world, ben)}
 
 
-def test_an_epoch_with_the_state_of_the_past_is_refused() -> None:
+def test_an_epoch_that_restores_an_earlier_state_is_refused() -> None:
     """The teller signs a next state of the council that restores the first one, when the founder was the only member."""
     world, _ = founded(*NAMES)
     past = again(world, world.said[:1]).head

@@ -21,23 +21,23 @@ from .councils import founded
 FOUR = (Teller("hall"), Teller("barn"), Teller("mill"), Teller("forge"))
 
 
-def due(world: World) -> ComposedEpoch:
+def compose_epoch(world: World) -> ComposedEpoch:
     composed = world.council.compose()
     assert isinstance(composed, ComposedEpoch)
     return composed
 
 
-def four() -> tuple[World, list[Person], ComposedEpoch]:
+def found_with_four_tellers() -> tuple[World, list[Person], ComposedEpoch]:
     """Found a council with four tellers, of whom one may lie and three must sign.
 
     Return it, its people, and the epoch (its next numbered state) that the tellers must sign.
     """
     world, people = founded("Ben", halls=FOUR)
     world.say(people[1], "member.absent", {})
-    return world, people, due(world)
+    return world, people, compose_epoch(world)
 
 
-def bring(world: World, record: ComposedEpoch, signatures: list[tuple[bytes, bytes]], *, round: int = 0) -> Any:
+def insert_epoch(world: World, record: ComposedEpoch, signatures: list[tuple[bytes, bytes]], *, round: int = 0) -> Any:
     """Insert an epoch (the next numbered state of the council) with these signatures; return the outcome.
 
     signatures: pairs of a key and a signature of this round of agreement.
@@ -47,32 +47,32 @@ def bring(world: World, record: ComposedEpoch, signatures: list[tuple[bytes, byt
     return world.insert(world.draft(FOUR[0].seed, "council.epoch", body, deps=record.basis, contents=parts))
 
 
-def seals(record: ComposedEpoch, *tellers: Teller, round: int = 0) -> list[tuple[bytes, bytes]]:
+def sign_record(record: ComposedEpoch, *tellers: Teller, round: int = 0) -> list[tuple[bytes, bytes]]:
     return [(teller.key, sign_epoch(teller.seed, record.digest, round)) for teller in tellers]
 
 
 def test_a_quorum_must_sign_in_one_round() -> None:
-    world, _, record = four()
-    assert refused(bring(world, record, seals(record, *FOUR[:2]))) == "epoch-signatures"
-    assert isinstance(bring(world, record, seals(record, *FOUR[:3], round=7), round=7), InsertedOperation)
+    world, _, record = found_with_four_tellers()
+    assert refused(insert_epoch(world, record, sign_record(record, *FOUR[:2]))) == "epoch-signatures"
+    assert isinstance(insert_epoch(world, record, sign_record(record, *FOUR[:3], round=7), round=7), InsertedOperation)
 
 
-def test_signatures_of_mixed_rounds_are_no_quorum() -> None:
+def test_signatures_from_different_rounds_do_not_form_a_quorum() -> None:
     """Three tellers sign the council's next state, but each in another round of agreement, so that no round has enough
     signatures.
     """
-    world, _, record = four()
-    mixed = [pair for n, teller in enumerate(FOUR[:3]) for pair in seals(record, teller, round=n)]
+    world, _, record = found_with_four_tellers()
+    mixed = [pair for n, teller in enumerate(FOUR[:3]) for pair in sign_record(record, teller, round=n)]
     for round in range(4):
-        assert refused(bring(world, record, mixed, round=round)) == "epoch-signatures"
-    two = [*seals(record, *FOUR[:2], round=1), *seals(record, *FOUR[2:], round=2)]
+        assert refused(insert_epoch(world, record, mixed, round=round)) == "epoch-signatures"
+    two = [*sign_record(record, *FOUR[:2], round=1), *sign_record(record, *FOUR[2:], round=2)]
     for round in (1, 2):
-        assert refused(bring(world, record, two, round=round)) == "epoch-signatures"
+        assert refused(insert_epoch(world, record, two, round=round)) == "epoch-signatures"
 
 
-def test_one_teller_signing_twice_is_no_quorum() -> None:
-    world, _, record = four()
-    once = seals(record, *FOUR[:2])
+def test_a_teller_who_signs_twice_does_not_complete_a_quorum() -> None:
+    world, _, record = found_with_four_tellers()
+    once = sign_record(record, *FOUR[:2])
     twice = encode({"round": 0, "signatures": [list(pair) for pair in sorted([*once, once[0]])]})
     parts = (Content(b"", record.data), Content(b"", twice))
     body = {"number": record.number, "record": 0, "signatures": 1}
@@ -80,30 +80,33 @@ def test_one_teller_signing_twice_is_no_quorum() -> None:
     assert refused(world.insert(envelope)) == "epoch-signatures"
 
 
-def test_strangers_and_members_are_no_tellers() -> None:
-    world, people, record = four()
-    strangers = seals(record, Teller("stranger"), Teller("passer-by"))
+def test_signatures_of_strangers_and_members_do_not_count() -> None:
+    world, people, record = found_with_four_tellers()
+    strangers = sign_record(record, Teller("stranger"), Teller("passer-by"))
     members = [(person.device(), sign_epoch(person.device_seed(), record.digest)) for person in people]
-    assert refused(bring(world, record, [*seals(record, *FOUR[:2]), *strangers, *members])) == "epoch-signatures"
-    # In addition to a quorum they do no harm.
-    assert isinstance(bring(world, record, [*seals(record, *FOUR[:3]), *strangers]), InsertedOperation)
+    assert (
+        refused(insert_epoch(world, record, [*sign_record(record, *FOUR[:2]), *strangers, *members]))
+        == "epoch-signatures"
+    )
+    # Extra signatures are harmless if a quorum of tellers has signed.
+    assert isinstance(insert_epoch(world, record, [*sign_record(record, *FOUR[:3]), *strangers]), InsertedOperation)
 
 
 def test_signatures_of_other_data_are_refused() -> None:
-    world, people, record = four()
+    world, people, record = found_with_four_tellers()
     world.say(people[0], "member.absent", {})
-    other = due(world)
-    good = seals(record, *FOUR[:2])
+    other = compose_epoch(world)
+    good = sign_record(record, *FOUR[:2])
     message = epoch_message(record.digest, 0)
     for last in (
-        seals(other, FOUR[2])[0][1],
+        sign_record(other, FOUR[2])[0][1],
         sign(FOUR[2].seed, OPERATION_DOMAIN, message),
         sign(FOUR[2].seed, REPLACEMENT_DOMAIN, record.digest),
         sign(FOUR[3].seed, b"folkmoot epoch 1\n", message),
         bytes(64),
         b"",
     ):
-        assert refused(bring(world, record, [*good, (FOUR[2].key, last)])) == "epoch-signatures"
+        assert refused(insert_epoch(world, record, [*good, (FOUR[2].key, last)])) == "epoch-signatures"
 
 
 def test_signatures_of_a_former_teller_are_refused() -> None:
@@ -119,8 +122,8 @@ def test_signatures_of_a_former_teller_are_refused() -> None:
     world.assent(ben, world.move(ada, effect))
     assert world.epoch() is not None
     world.say(ben, "member.absent", {})
-    record = due(world)
-    hall = seals(record, world.teller)
+    record = compose_epoch(world)
+    hall = sign_record(record, world.teller)
     for author in (ada.device_seed(), barn.seed):
         assert refused(world.insert(carry(world.council, record, hall, author))) == "epoch-signatures"
     assert refused(world.insert(carry(world.council, record, hall, world.teller.seed))) == "standing"

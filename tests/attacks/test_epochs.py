@@ -31,7 +31,7 @@ def due(world: World) -> ComposedEpoch:
     return record
 
 
-def two_reasons() -> tuple[World, list[Person]]:
+def found_with_two_changes() -> tuple[World, list[Person]]:
     """Found a council whose tellers must sign two changes: a motion removes Dov, and Cyd has declared herself absent."""
     world, people = founded("Ben", "Cyd", "Dov")
     world.say(people[2], "member.absent", {})
@@ -40,7 +40,7 @@ def two_reasons() -> tuple[World, list[Person]]:
     return world, people
 
 
-# --- its reasons ------------------------------------------------------------------------------
+# --- reasons ----------------------------------------------------------------------------------
 
 
 def test_an_epoch_without_any_reason_is_refused() -> None:
@@ -68,13 +68,13 @@ def test_an_admission_without_a_valid_reason_is_refused() -> None:
 
 
 def test_an_epoch_that_omits_a_reason_is_refused() -> None:
-    world, _ = two_reasons()
-    whole = due(world)
-    for place in range(2):
-        effects = [dict(effect) for n, effect in enumerate(whole.effects) if n != place]
-        assert refused(signed(world, forge(world, effects, whole.state))) == "epoch-reasons"
+    world, _ = found_with_two_changes()
+    complete = due(world)
+    for omitted in range(2):
+        effects = [dict(effect) for n, effect in enumerate(complete.effects) if n != omitted]
+        assert refused(signed(world, forge(world, effects, complete.state))) == "epoch-reasons"
         assert refused(signed(world, forge(world, effects))) == "epoch-reasons"
-    assert isinstance(signed(world, whole), InsertedOperation)
+    assert isinstance(signed(world, complete), InsertedOperation)
 
 
 @pytest.mark.parametrize(
@@ -89,7 +89,7 @@ def test_an_epoch_that_omits_a_reason_is_refused() -> None:
     ],
 )
 def test_an_epoch_with_changed_effects_is_refused(change: Callable[[list[dict[str, Any]]], None]) -> None:
-    world, _ = two_reasons()
+    world, _ = found_with_two_changes()
     whole = due(world)
     effects = [dict(effect) for effect in whole.effects]
     change(effects)
@@ -98,7 +98,7 @@ def test_an_epoch_with_changed_effects_is_refused(change: Callable[[list[dict[st
 
 @pytest.mark.parametrize("field", ["roll", "charter", "tellers", "council", "version", "more"])
 def test_a_record_with_a_changed_field_is_refused(field: str) -> None:
-    world, _ = two_reasons()
+    world, _ = found_with_two_changes()
     record = due(world)
     data = decode(record.data, len(record.data))
     data[field] = 2 if field == "version" else bytes(32)
@@ -136,11 +136,11 @@ def test_a_lying_teller_can_delay_a_decision_but_not_omit_it() -> None:
     assert [effect["kind"] for effect in due(world).effects] == ["remove"]
 
 
-# --- its place --------------------------------------------------------------------------------
+# --- position in the log ----------------------------------------------------------------------
 
 
 def test_an_epoch_that_does_not_follow_the_latest_is_refused() -> None:
-    world, _ = two_reasons()
+    world, _ = found_with_two_changes()
     record = due(world)
     head = world.council.head
     skipped = seal_epoch(replace(head, number=head.number + 1), record.basis, list(record.effects), record.state)
@@ -158,7 +158,7 @@ def test_an_epoch_whose_basis_lacks_the_latest_epoch_is_refused() -> None:
 
 
 def test_an_epoch_whose_basis_differs_from_its_deps_is_refused() -> None:
-    world, people = two_reasons()
+    world, people = found_with_two_changes()
     record = due(world)
     more = world.say(people[0], "merge", {}, deps=(world.council.id,))
     signatures = [(world.teller.key, sign_epoch(world.teller.seed, record.digest))]
@@ -170,19 +170,19 @@ def test_an_epoch_whose_basis_differs_from_its_deps_is_refused() -> None:
     assert refused(world.insert(envelope)) == "epoch-basis"
 
 
-def test_an_epoch_waits_for_its_missing_past() -> None:
-    world, _ = two_reasons()
-    said = len(world.said)
+def test_an_epoch_waits_for_its_missing_dependencies() -> None:
+    world, _ = found_with_two_changes()
+    count = len(world.said)
     assert isinstance(signed(world, due(world)), InsertedOperation)
-    other = again(world, world.said[: said - 1])
+    other = again(world, world.said[: count - 1])
     outcome = other.insert(world.said[-1])
     assert isinstance(outcome, WaitingOperation)
-    assert outcome.missing == (world.said[said - 1].operation.id,)
+    assert outcome.missing == (world.said[count - 1].operation.id,)
     deliver(other, world.said)
     assert portrait(other) == portrait(world.council)
 
 
-def test_an_epoch_is_checked_with_the_operations_that_its_basis_keeps_again() -> None:
+def test_an_epoch_restores_dropped_operations_in_its_basis() -> None:
     """After her removal, a member writes an operation that builds on older ones, and the log drops it. The council's
     next signed state builds on it nevertheless, so the log must keep it again.
     """
@@ -200,9 +200,9 @@ def test_an_epoch_is_checked_with_the_operations_that_its_basis_keeps_again() ->
     world.say(ada, "member.absent", {})
     record = world.council.compose([*world.council.heads(), late.operation.id])
     assert isinstance(record, ComposedEpoch)
-    false = forge(world, [], basis=record.basis)
+    forged = forge(world, [], basis=record.basis)
     before = portrait(world.council)
-    assert refused(signed(world, false)) == "epoch-reasons"
+    assert refused(signed(world, forged)) == "epoch-reasons"
     assert portrait(world.council) == before  # a refused epoch leaves nothing behind
     assert isinstance(signed(world, record), InsertedOperation)
     assert late.operation.id in world.council.talk.proposals
@@ -213,25 +213,25 @@ def test_an_epoch_is_checked_with_the_operations_that_its_basis_keeps_again() ->
 THREE = (Teller("hall"), Teller("barn"), Teller("mill"))
 
 
-def carriers(world: World, record: ComposedEpoch, *authors: bytes) -> list[Envelope]:
+def wrap_epoch(world: World, record: ComposedEpoch, *authors: bytes) -> list[Envelope]:
     """Return the same epoch (a signed state of the council) in several operations with signatures of different tellers.
 
     authors: the seeds that sign the operations, one each.
     """
-    out = []
+    envelopes = []
     for n, author in enumerate(authors):
         by = [THREE[n % 3], THREE[(n + 1) % 3]]
         signatures = [(teller.key, sign_epoch(teller.seed, record.digest)) for teller in by]
-        out.append(carry(world.council, record, signatures, author))
-    return out
+        envelopes.append(carry(world.council, record, signatures, author))
+    return envelopes
 
 
 def test_one_record_in_two_operations_is_one_epoch() -> None:
     world, (ada, ben) = founded("Ben", halls=THREE)
     world.say(ben, "member.absent", {})
     record = due(world)
-    both = carriers(world, record, THREE[0].seed, THREE[1].seed, ada.device_seed())
-    first, *others = [world.insert(envelope) for envelope in both]
+    envelopes = wrap_epoch(world, record, THREE[0].seed, THREE[1].seed, ada.device_seed())
+    first, *others = [world.insert(envelope) for envelope in envelopes]
     assert isinstance(first, InsertedOperation)
     assert any(isinstance(event, EpochEntered) for event in first.events)
     for other in others:
@@ -241,9 +241,9 @@ def test_one_record_in_two_operations_is_one_epoch() -> None:
     assert world.council.head.number == record.number
     assert len(world.council.branch.links) == record.number + 1
     # Operations that build on either of the two are in the same epoch.
-    for envelope in both:
-        word = world.say(ada, "merge", {}, deps=(envelope.operation.id,))
-        assert world.council.dag.epoch[world.council.dag.rows[word]] == record.number
+    for envelope in envelopes:
+        operation = world.say(ada, "merge", {}, deps=(envelope.operation.id,))
+        assert world.council.dag.epoch[world.council.dag.rows[operation]] == record.number
     # A node that received them in another order has the same council.
     other_way = again(world, [*world.said[:-5], *reversed(world.said[-5:])])
     deliver(other_way, world.said)
@@ -254,14 +254,14 @@ def test_a_second_copy_of_an_epoch_needs_a_quorum_too() -> None:
     world, (ada, ben) = founded("Ben", halls=THREE)
     world.say(ben, "member.absent", {})
     record = due(world)
-    good = carriers(world, record, THREE[0].seed)[0]
+    good = wrap_epoch(world, record, THREE[0].seed)[0]
     assert isinstance(world.insert(good), InsertedOperation)
     one = [(THREE[0].key, sign_epoch(THREE[0].seed, record.digest))]
     assert refused(world.insert(carry(world.council, record, one, THREE[0].seed))) == "epoch-signatures"
     assert refused(world.insert(carry(world.council, record, [], ada.device_seed()))) == "epoch-signatures"
 
 
-def test_a_removed_member_adds_nothing_with_a_copy_of_an_old_epoch() -> None:
+def test_a_removed_member_cannot_grow_the_log_by_copying_an_old_epoch() -> None:
     """A removed member publishes an old signed state of the council again, in operations that build on what she wrote
     after her removal.
     """
@@ -313,7 +313,7 @@ def test_the_epoch_that_ends_a_tellers_term_is_kept() -> None:
     heads = world.council.draft()
     assert isinstance(heads, Heads)
     assert heads.epoch == world.council.head.number
-    # The member who copies it is in standing, but the teller who copies it again is not.
+    # A member and the former teller each publish a copy. Only the member may still write.
     operation, contents = world.said[-1].operation, tuple(c for c in world.said[-1].contents if c is not None)
     for seed in (ada.device_seed(), world.teller.seed):
         copy = world.draft(seed, operation.kind, operation.body, deps=operation.deps, contents=contents)
@@ -336,7 +336,7 @@ def newer(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytest.MonkeyPatch) -> None:
     world, (ada, ben) = founded("Ben")
-    said = len(world.said)
+    count = len(world.said)
     before = again(world)
     effect = {
         "kind": "charter",
@@ -352,24 +352,24 @@ def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytes
     assert world.epoch() is not None
     monkeypatch.undo()
     # The older program accepts the operations before the decision, and keeps the decision and all later ones waiting.
-    outcomes = deliver(before, world.said[said:])
-    first, *later = [outcomes[envelope.operation.id] for envelope in world.said[said + 2 :]]
+    outcomes = deliver(before, world.said[count:])
+    first, *later = [outcomes[envelope.operation.id] for envelope in world.said[count + 2 :]]
     assert first == WaitingOperation((), "folkmoot/9")
     assert all(isinstance(outcome, WaitingOperation) and outcome.missing for outcome in later)
     assert after not in before
     assert before.head.number == world.council.head.number - 2
-    held = portrait_of(before)
+    snapshot = snapshot_log(before)
     # However often it is delivered, it keeps waiting, and nothing accumulates.
     for _ in range(3):
-        assert before.insert(world.said[said + 2]) == WaitingOperation((), "folkmoot/9")
-    assert portrait_of(before) == held
+        assert before.insert(world.said[count + 2]) == WaitingOperation((), "folkmoot/9")
+    assert snapshot_log(before) == snapshot
     # After an update of the program, it continues where it stopped.
     newer(monkeypatch)
     deliver(before, world.said)
     assert portrait(before) == portrait(world.council)
 
 
-def portrait_of(council: Council) -> dict[str, Any]:
+def snapshot_log(council: Council) -> dict[str, Any]:
     """Return the part of a council's state that does not depend on the version of the rules."""
     return {"kept": council.dag.kept_rows(), "limbo": set(council.dag.limbo), "heads": council.heads()}
 
@@ -381,7 +381,7 @@ def test_a_motion_for_unknown_rules_does_not_stop_a_council() -> None:
         "charter": {**world.council.charter.data(), "rules": ["folkmoot/9"]},
         "replaces": world.council.charter.digest(),
     }
-    world.move(ada, effect)  # one of two members: not enough
+    world.move(ada, effect)  # One assent of two members is not enough.
     assert world.council.compose() is None
     world.say(ada, "member.absent", {})
     assert world.epoch() is not None
@@ -412,7 +412,7 @@ def test_a_council_founded_with_unknown_rules_cannot_be_opened() -> None:
     ],
 )
 def test_malformed_epochs_are_refused(parts: tuple[bytes | None, ...], body: dict[str, Any], rule: str) -> None:
-    world, _ = two_reasons()
+    world, _ = found_with_two_changes()
     record = due(world)
     signatures = [(world.teller.key, sign_epoch(world.teller.seed, record.digest))]
     good = (record.data, pack_signatures(0, signatures))
@@ -425,7 +425,7 @@ def test_malformed_epochs_are_refused(parts: tuple[bytes | None, ...], body: dic
 
 
 def test_an_epoch_without_its_contents_is_refused() -> None:
-    world, _ = two_reasons()
+    world, _ = found_with_two_changes()
     record = due(world)
     envelope = world.teller.seal(world.council, record)
     bare = Envelope(envelope.operation, (None, None))

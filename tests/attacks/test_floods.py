@@ -19,7 +19,7 @@ EVE = Person("Eve")
 Flood = Callable[[World, int], list[Envelope]]
 
 
-class Here:
+class StubTellerEnvironment:
     """A stand-in for the node of a simulated teller: it received every operation in time, and is in contact with no
     other tellers.
     """
@@ -31,7 +31,7 @@ class Here:
         return 0
 
 
-def asked(world: World, who: Person, deadline: int) -> bytes:
+def open_ballot(world: World, who: Person, deadline: int) -> bytes:
     body = {
         "epoch": world.council.head.digest,
         "question": {"rule": "majority-simple/1"},
@@ -41,68 +41,68 @@ def asked(world: World, who: Person, deadline: int) -> bytes:
     return world.say(who, "ballot.open", body, texts=("A stove?",))
 
 
-def said(world: World, deed: TellerAction) -> None:
+def insert_teller_action(world: World, action: TellerAction) -> None:
     """Write and insert the operation that the council's teller has chosen as its next action."""
-    contents = tuple(Content(b"", part) for part in deed.parts)
-    deps = deed.needs if deed.alone else None
-    envelope = world.draft(world.teller.seed, deed.kind, deed.body, deed.needs, contents=contents, deps=deps)
+    contents = tuple(Content(b"", part) for part in action.parts)
+    deps = action.needs if action.alone else None
+    envelope = world.draft(world.teller.seed, action.kind, action.body, action.needs, contents=contents, deps=deps)
     assert isinstance(world.insert(envelope), InsertedOperation)
 
 
-# --- much of one thing ------------------------------------------------------------------------
+# --- repeated operations ----------------------------------------------------------------------
 
 
-def many(world: World, count: int, kind: str, body: dict[str, Any], dep: bytes) -> list[Envelope]:
+def draft_copies(world: World, count: int, kind: str, body: dict[str, Any], dep: bytes) -> list[Envelope]:
     return [world.draft(EVE.device_seed(), kind, body, deps=(dep,)) for _ in range(count)]
 
 
 def erasures(world: World, count: int) -> list[Envelope]:
     """Return operations in which Eve erases the same comment again and again, each time with all possible attachments."""
     (on,) = world.council.heads()
-    word = world.say(EVE, "comment.write", {"on": on, "text": 0}, texts=("well",))
-    return many(world, count, "talk.erase", {"operation": word, "attachments": [*range(64)]}, word)
+    comment = world.say(EVE, "comment.write", {"on": on, "text": 0}, texts=("well",))
+    return draft_copies(world, count, "talk.erase", {"operation": comment, "attachments": [*range(64)]}, comment)
 
 
 def casts(world: World, count: int) -> list[Envelope]:
     """Return operations in which Eve votes again and again in the same ballot, each time as if it were her first vote."""
-    ballot = asked(world, EVE, world.clock + 10**9)
-    return many(world, count, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, ballot)
+    ballot = open_ballot(world, EVE, world.clock + 10**9)
+    return draft_copies(world, count, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, ballot)
 
 
 @pytest.mark.parametrize("flood", [erasures, casts])
-def test_twice_as_many_operations_take_twice_as_long(flood: Flood) -> None:
-    def taking(count: int) -> int:
+def test_work_grows_linearly_with_repeated_operations(flood: Flood) -> None:
+    def count_steps(count: int) -> int:
         world, _ = founded("Eve")
         envelopes = flood(world, count)
         council = again(world)
-        with effort() as taken:
+        with effort() as work:
             outcomes = [council.insert(envelope, verified=True) for envelope in envelopes]
         assert {type(outcome) for outcome in outcomes} == {InsertedOperation}
         assert not council.without_effect
-        return taken.steps
+        return work.steps
 
-    assert taking(240) < 2.5 * taking(120)
+    assert count_steps(240) < 2.5 * count_steps(120)
 
 
 def test_leaving_does_not_search_every_ballot_for_the_members_operations() -> None:
-    def taking(count: int) -> int:
+    def count_steps(count: int) -> int:
         world, _ = founded("Eve")
         (since,) = world.council.heads()
-        last = [asked(world, EVE, world.clock + 10**9) for _ in range(count)][-1]
+        last = [open_ballot(world, EVE, world.clock + 10**9) for _ in range(count)][-1]
         for n in range(count):
             world.say(EVE, "comment.write", {"on": since, "text": 0}, deps=(since,), texts=(f"{n}",))
         record = world.council.compose([leave(world, EVE, deps=(since,))])
         assert record is not None
         envelope = world.teller.seal(world.council, record)
-        with effort() as taken:
+        with effort() as work:
             assert isinstance(world.insert(envelope), InsertedOperation)
         assert last not in world.council.box.ballots
-        return taken.steps
+        return work.steps
 
-    assert taking(160) < 2.5 * taking(80)
+    assert count_steps(160) < 2.5 * count_steps(80)
 
 
-# --- in the way of the others -----------------------------------------------------------------
+# --- blocking other members -------------------------------------------------------------------
 
 
 def test_many_parallel_operations_do_not_prevent_a_decision() -> None:
@@ -110,33 +110,33 @@ def test_many_parallel_operations_do_not_prevent_a_decision() -> None:
     are always her own.
     """
     world, (ada, ben, cyd, _, _) = founded("Ben", "Cyd", "Dov", "Eve")
-    teller = TellerTasks(world.council, world.teller.seed, Here())
-    seat = membership(world, EVE)
-    below: bytes = world.council.heads()[0]
+    teller = TellerTasks(world.council, world.teller.seed, StubTellerEnvironment())
+    eve_id = membership(world, EVE)
+    tip: bytes = world.council.heads()[0]
 
-    def beside() -> None:
-        nonlocal below
+    def flood_heads() -> None:
+        nonlocal tip
         for _ in range(3):
-            below = world.say(EVE, "merge", {}, deps=(below,))
+            tip = world.say(EVE, "merge", {}, deps=(tip,))
         for n in range(MAX_DEPS):
-            world.say(EVE, "comment.write", {"on": below, "text": 0}, deps=(below,), texts=(f"{n}",))
+            world.say(EVE, "comment.write", {"on": tip, "text": 0}, deps=(tip,), texts=(f"{n}",))
 
-    beside()
-    motion = world.move(ada, {"kind": "remove", "membership": seat})
-    beside()
+    flood_heads()
+    motion = world.move(ada, {"kind": "remove", "membership": eve_id})
+    flood_heads()
     for who in (ben, cyd):
         assert teller.poll(world.clock) is None
         world.assent(who, motion)
-        beside()
+        flood_heads()
     assert world.council.compose() is None, "what all heads have in common does not fit into one operation"
-    deed = teller.poll(world.clock)
-    assert deed is not None
-    said(world, deed)
-    assert seat not in world.council.head.members
+    action = teller.poll(world.clock)
+    assert action is not None
+    insert_teller_action(world, action)
+    assert eve_id not in world.council.head.members
 
 
 @pytest.mark.parametrize("halls", [1, 4])
-def test_more_assents_than_one_operation_can_name_are_gathered_first(halls: int) -> None:
+def test_assents_beyond_the_dependency_limit_are_merged_before_the_epoch(halls: int) -> None:
     thresholds = {"admission": ["at_least", 1, 500], "adoption": ["at_least", 1, 1]}
     tellers = tuple(Teller(f"hall {n}") for n in range(halls))
     world, (ada,) = founded(halls=tellers, size={"min": 1, "max": 500, "reason": "a town"}, thresholds=thresholds)
@@ -150,10 +150,10 @@ def test_more_assents_than_one_operation_can_name_are_gathered_first(halls: int)
     for who in people:
         world.assent(who, motion, deps=(motion,))
     for teller in tellers:
-        deed = TellerTasks(world.council, teller.seed, Here()).poll(world.clock)
-        if deed is not None:
-            assert deed.kind == "merge"
-            said(world, deed)
+        action = TellerTasks(world.council, teller.seed, StubTellerEnvironment()).poll(world.clock)
+        if action is not None:
+            assert action.kind == "merge"
+            insert_teller_action(world, action)
     record = world.epoch()
     assert record is not None
     assert [effect["kind"] for effect in record.effects] == ["office"]
@@ -161,23 +161,23 @@ def test_more_assents_than_one_operation_can_name_are_gathered_first(halls: int)
 
 def test_a_member_with_too_many_ballots_does_not_delay_others() -> None:
     world, (ada, _) = founded("Eve", durations={"notice": 0, "discussion": 0})
-    teller = TellerTasks(world.council, world.teller.seed, Here())
-    hers = {asked(world, EVE, world.clock + 10**8) for _ in range(MAX_MEMBER_BALLOTS + 3)}
-    ours = asked(world, ada, world.clock + 10**9)
+    teller = TellerTasks(world.council, world.teller.seed, StubTellerEnvironment())
+    eves_ballots = {open_ballot(world, EVE, world.clock + 10**8) for _ in range(MAX_MEMBER_BALLOTS + 3)}
+    adas_ballot = open_ballot(world, ada, world.clock + 10**9)
     answered = Counter[str]()
-    while (deed := teller.poll(world.clock)) is not None:
-        said(world, deed)
-        if deed.kind != "merge":
-            answered[f"{deed.kind} {'hers' if deed.body['ballot'] in hers else 'ours'}"] += 1
+    while (action := teller.poll(world.clock)) is not None:
+        insert_teller_action(world, action)
+        if action.kind != "merge":
+            answered[f"{action.kind} {'hers' if action.body['ballot'] in eves_ballots else 'ours'}"] += 1
     assert answered == {"teller.accept hers": MAX_MEMBER_BALLOTS, "teller.accept ours": 1}
-    assert world.council.box.ballots[ours].accepted()
-    # Once these have ended, she gets answers again: it is too late for her other ballots.
+    assert world.council.box.ballots[adas_ballot].accepted()
+    # Once Eve's accepted ballots have ended, the teller declines her other ones, since it is too late for them.
     declined = 0
     while declined < 3:
-        deed = teller.poll(world.clock)
-        if deed is None:
+        action = teller.poll(world.clock)
+        if action is None:
             assert teller.wake is not None
             world.clock = teller.wake
         else:
-            said(world, deed)
-            declined += deed.kind == "teller.decline"
+            insert_teller_action(world, action)
+            declined += action.kind == "teller.decline"

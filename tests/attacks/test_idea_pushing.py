@@ -69,18 +69,18 @@ class Lane:
         only one of the two.
         """
         for number, who in enumerate(some):
-            found, said, seen = self.read(who), dict[bytes, str](), set[str]()
-            titles = {one.idea: one.title or "" for one in found.ideas}
-            for idea in found.to_mark:
+            question, marks, seen = self.read(who), dict[bytes, str](), set[str]()
+            titles = {entry.idea: entry.title or "" for entry in question.ideas}
+            for idea in question.to_mark:
                 title = titles[idea].strip(" .\u200b")
                 liked = TASTES.get(title, ("if need be",) * 3)[number % 3]
-                said[parse_operation_id(idea)] = "if need be" if title in seen else liked
+                marks[parse_operation_id(idea)] = "if need be" if title in seen else liked
                 seen.add(title)
-            if said:
-                mark_ideas(self.world, who, self.ask, said)
+            if marks:
+                mark_ideas(self.world, who, self.ask, marks)
 
     def push(self, *, against: Iterable[bytes] = ()) -> None:
-        """Let the eight friends like their own idea. against: the ids of the ideas that they reject."""
+        """Let the eight friends like their own idea, and reject the ideas whose ids are in `against`."""
         for who in self.friends:
             mark_ideas(self.world, who, self.ask, {**dict.fromkeys(against, "no"), self.ideas[PUSHED]: "yes"})
 
@@ -88,126 +88,126 @@ class Lane:
         return [id for title, id in self.ideas.items() if title != PUSHED]
 
 
-def lane() -> Lane:
+def create_lane() -> Lane:
     world, people = found_village(40, rules=["folkmoot/5"])
-    made = Lane(world, people, ask_for_ideas(world, people[0], "What do we do about the noise?"))
+    created = Lane(world, people, ask_for_ideas(world, people[0], "What do we do about the noise?"))
     for who, title in zip(people, (BEST, "Quiet after ten"), strict=False):
-        made.add(who, title)
-    return made
+        created.add(who, title)
+    return created
 
 
-def push_late(here: Lane) -> None:
+def push_late(lane: Lane) -> None:
     """Attack: eight friends add an idea after all others have answered. They like it, and reject all other ideas."""
-    here.answer(here.others)
-    here.add(here.friends[0], PUSHED)
-    here.push(against=here.rivals())
+    lane.answer(lane.others)
+    lane.add(lane.friends[0], PUSHED)
+    lane.push(against=lane.rivals())
 
 
-def push_after_the_end(here: Lane) -> None:
+def push_after_the_end(lane: Lane) -> None:
     """Attack: eight friends add an idea after the end of the question, when no one else can answer on their page any
     more.
     """
-    here.answer(here.others)
-    here.world.clock += 31 * 3_600_000
-    here.add(here.friends[0], PUSHED)
-    here.push(against=here.rivals())
+    lane.answer(lane.others)
+    lane.world.clock += 31 * 3_600_000
+    lane.add(lane.friends[0], PUSHED)
+    lane.push(against=lane.rivals())
 
 
-def push_early(here: Lane) -> None:
+def push_early(lane: Lane) -> None:
     """Attack: eight friends add an idea, and judge it and its rivals before everyone else does."""
-    here.add(here.friends[0], PUSHED)
-    here.push(against=here.rivals())
-    here.answer(here.others)
+    lane.add(lane.friends[0], PUSHED)
+    lane.push(against=lane.rivals())
+    lane.answer(lane.others)
 
 
-def flood(here: Lane) -> None:
+def flood(lane: Lane) -> None:
     """Attack: add forty more ideas before anyone else answers, so that phones do not ask about the ideas of honest
     people.
     """
-    here.add(here.friends[0], PUSHED)
-    for who in here.friends:
+    lane.add(lane.friends[0], PUSHED)
+    for who in lane.friends:
         for number in range(5):
-            here.add(who, f"{who.name} has thought of this as well: {number}")
-    here.push(against=[here.ideas[BEST], here.ideas["Quiet after ten"]])
-    here.answer(here.others)
+            lane.add(who, f"{who.name} has thought of this as well: {number}")
+    lane.push(against=[lane.ideas[BEST], lane.ideas["Quiet after ten"]])
+    lane.answer(lane.others)
 
 
-def copy_the_best(here: Lane) -> None:
+def copy_the_best(lane: Lane) -> None:
     """Attack: add an idea with the words of the best one, so that people who like it divide their answers between the
     two.
     """
-    for who, title in zip(here.friends, (BEST, f"{BEST}.", BEST.upper(), f"Felt\u200b {BEST[5:]}"), strict=False):
-        add_idea(here.world, who, here.ask, title)
-    here.add(here.friends[-1], PUSHED)
-    here.push(against=[here.ideas[BEST]])
-    here.answer(here.others)
+    for who, title in zip(lane.friends, (BEST, f"{BEST}.", BEST.upper(), f"Felt\u200b {BEST[5:]}"), strict=False):
+        add_idea(lane.world, who, lane.ask, title)
+    lane.add(lane.friends[-1], PUSHED)
+    lane.push(against=[lane.ideas[BEST]])
+    lane.answer(lane.others)
 
 
-def reword(here: Lane) -> None:
+def reword(lane: Lane) -> None:
     """Attack: reword an idea of the friends that many have rejected, so that it counts as a new one."""
-    first = here.add(here.friends[0], "Close the lane")
-    here.answer(here.others)
-    here.add(here.friends[0], PUSHED, first)
-    here.push(against=here.rivals()[:2])
+    first = lane.add(lane.friends[0], "Close the lane")
+    lane.answer(lane.others)
+    lane.add(lane.friends[0], PUSHED, first)
+    lane.push(against=lane.rivals()[:2])
 
 
-def take_over(here: Lane) -> None:
+def take_over(lane: Lane) -> None:
     """Attack: write an idea that everyone likes, collect their answers, and then turn it into another idea."""
-    bait = here.add(here.friends[0], "Cake for everyone")
-    for who in here.others:
-        mark_ideas(here.world, who, here.ask, {bait: "yes", here.ideas[BEST]: "if need be"})
-    here.add(here.friends[0], PUSHED, bait)
-    here.world.say(here.friends[0], "talk.erase", {"operation": bait, "attachments": [0]}, (bait,))
-    here.push(against=here.rivals()[:2])
+    bait = lane.add(lane.friends[0], "Cake for everyone")
+    for who in lane.others:
+        mark_ideas(lane.world, who, lane.ask, {bait: "yes", lane.ideas[BEST]: "if need be"})
+    lane.add(lane.friends[0], PUSHED, bait)
+    lane.world.say(lane.friends[0], "talk.erase", {"operation": bait, "attachments": [0]}, (bait,))
+    lane.push(against=lane.rivals()[:2])
 
 
-def hide_rivals(here: Lane) -> None:
+def hide_rivals(lane: Lane) -> None:
     """Attack: let the friends hide the ideas of all others, which takes one press for each idea."""
-    here.add(here.friends[0], PUSHED)
-    here.answer(here.others)
-    here.push()
-    for who in here.friends:
-        for idea in here.rivals():
-            here.world.say(who, "topic.hide", {"on": idea, "hidden": True, "reason": 0}, (idea,), texts=("Rude.",))
+    lane.add(lane.friends[0], PUSHED)
+    lane.answer(lane.others)
+    lane.push()
+    for who in lane.friends:
+        for idea in lane.rivals():
+            lane.world.say(who, "topic.hide", {"on": idea, "hidden": True, "reason": 0}, (idea,), texts=("Rude.",))
 
 
-def use_programs(here: Lane) -> None:
+def use_programs(lane: Lane) -> None:
     """Attack: give each friend three programs that answer in the friend's name. Their answers build on old operations,
     as those of an offline phone do.
     """
-    here.answer(here.others)
-    pushed = here.add(here.friends[0], PUSHED)
-    for who in here.friends:
+    lane.answer(lane.others)
+    pushed = lane.add(lane.friends[0], PUSHED)
+    for who in lane.friends:
         for number in range(3):
             key = seed("program", who.name, number)
-            enrol(here.world, who, ["topic.mark"], bot=key)
-            here.world.epoch()
-            body = {"ask": here.ask, "marks": [[pushed, "yes"]]}
-            said = here.world.draft(key, "topic.mark", body, (here.ask, pushed))
-            assert isinstance(here.world.insert(said), InsertedOperation)
+            enrol(lane.world, who, ["topic.mark"], bot=key)
+            lane.world.epoch()
+            body = {"ask": lane.ask, "marks": [[pushed, "yes"]]}
+            envelope = lane.world.draft(key, "topic.mark", body, (lane.ask, pushed))
+            assert isinstance(lane.world.insert(envelope), InsertedOperation)
 
 
-def return_again(here: Lane) -> None:
+def return_again(lane: Lane) -> None:
     """Attack: friends who like the same idea leave the council, return with new phones, and judge the ideas again."""
-    here.add(here.friends[0], PUSHED)
-    here.push()
-    here.answer(here.others)
-    for place in range(-4, -1):
-        leave(here.world, here.people[place])
-        here.world.epoch()
-        here.people[place] = NewPhone(here.people[place].name)
-        here.world.admit(here.people[place], *here.others)
-    here.push()
+    lane.add(lane.friends[0], PUSHED)
+    lane.push()
+    lane.answer(lane.others)
+    for index in range(-4, -1):
+        leave(lane.world, lane.people[index])
+        lane.world.epoch()
+        lane.people[index] = NewPhone(lane.people[index].name)
+        lane.world.admit(lane.people[index], *lane.others)
+    lane.push()
 
 
 @pytest.mark.parametrize("trick", [push_late, push_after_the_end, push_early, flood, copy_the_best, reword, take_over, hide_rivals, use_programs, return_again])  # fmt: skip
-def test_eight_of_forty_do_not_put_their_idea_first(trick: Callable[[Lane], None]) -> None:
-    here = lane()
-    trick(here)
-    found = here.read()
-    first, best = found.ideas[0], find_best(found)
+def test_eight_of_forty_members_cannot_push_their_idea_to_the_top(trick: Callable[[Lane], None]) -> None:
+    lane = create_lane()
+    trick(lane)
+    question = lane.read()
+    first, best = question.ideas[0], find_best(question)
     assert first.title == BEST
     assert best == first, "the page suggests it as a proposal"
-    for marks in (one.marks for one in found.ideas):
-        said = [who.membership for who in (*marks.yes, *marks.if_need_be, *marks.no)]
-        assert len(said) == len(set(said)) <= len(here.people), "everyone has one voice"
+    for marks in (idea.marks for idea in question.ideas):
+        voters = [who.membership for who in (*marks.yes, *marks.if_need_be, *marks.no)]
+        assert len(voters) == len(set(voters)) <= len(lane.people), "everyone has one voice"

@@ -13,7 +13,7 @@ from .councils import founded, remove, revoke
 from .test_assents import second_device
 
 
-def aside(world: World, who: Person, deps: tuple[bytes, ...], count: int = 3) -> list[Envelope]:
+def insert_backdated(world: World, who: Person, deps: tuple[bytes, ...], count: int = 3) -> list[Envelope]:
     """Insert operations that `who` writes on an old state of the council, given by `deps`. No one builds on them, so
     the log does not keep them.
     """
@@ -25,7 +25,7 @@ def aside(world: World, who: Person, deps: tuple[bytes, ...], count: int = 3) ->
     return envelopes
 
 
-def kept(world: World, envelopes: list[Envelope]) -> list[Envelope]:
+def filter_kept(world: World, envelopes: list[Envelope]) -> list[Envelope]:
     """Return those of the operations that the log of a node keeps if it receives only these."""
     council = meet(world.said[0], envelopes)
     return [e for e in envelopes if e.operation.id in council and council.dag.is_kept(council.dag.rows[e.operation.id])]
@@ -40,15 +40,15 @@ def test_readmitting_a_member_does_not_restore_released_operations() -> None:
     remove(world, cyd, ada, ben)
     assert world.epoch() is not None
     removed = len(world.said)
-    words = aside(world, cyd, old)
+    dropped = insert_backdated(world, cyd, old)
     world.admit(Person("Cyd", 1), ada, ben)
-    assert not any(world.council.dag.is_kept(world.council.dag.rows[word.operation.id]) for word in words)
-    early = [*world.said[:removed], *words]
-    late = [envelope for envelope in world.said if envelope not in words]
-    assert not set(map(id, kept(world, early))) & set(map(id, words))
+    assert not any(world.council.dag.is_kept(world.council.dag.rows[envelope.operation.id]) for envelope in dropped)
+    early = [*world.said[:removed], *dropped]
+    late = [envelope for envelope in world.said if envelope not in dropped]
+    assert not set(map(id, filter_kept(world, early))) & set(map(id, dropped))
     for one, other in ((early, late), (late, early), (world.said, early), (early, world.said)):
         whole = meet(world.said[0], [*one, *other])
-        parts = meet(world.said[0], [*kept(world, one), *kept(world, other)])
+        parts = meet(world.said[0], [*filter_kept(world, one), *filter_kept(world, other)])
         assert portrait(parts) == portrait(whole) == portrait(world.council)
 
 
@@ -61,10 +61,10 @@ def test_tickets_do_not_make_nodes_keep_different_requests() -> None:
     before = list(world.said)
     for n in range(3):
         world.request(invitation, Person("Eve", n))
-    asked = world.said[len(before) :]
+    requests = world.said[len(before) :]
     expected = portrait(meet(world.said[0], world.said))
-    for one, two, three in permutations(asked):
-        a, b = kept(world, [*before, one, two]), kept(world, [*before, three, two])
+    for one, two, three in permutations(requests):
+        a, b = filter_kept(world, [*before, one, two]), filter_kept(world, [*before, three, two])
         assert portrait(meet(world.said[0], [*a, *b])) == expected
         assert portrait(meet(world.said[0], [*before, three, one, two])) == expected
 
@@ -85,7 +85,7 @@ def test_backdated_operations_of_a_revoked_device_are_not_kept() -> None:
     record = world.council.compose([*old, world.said[-1].operation.id])
     assert record is not None
     heads = set(world.council.heads())
-    assert alone not in heads  # the revocation builds on all heads, and so vouches for it
+    assert alone not in heads  # The revocation builds on all heads, including this operation.
     assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
     late = world.draft(ben.device_seed(1), "merge", {}, deps=old)
     assert isinstance(world.insert(late), InsertedOperation)

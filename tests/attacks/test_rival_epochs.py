@@ -19,7 +19,7 @@ from .test_assents import second_device
 BARN = Teller("barn")
 
 
-def record(world: World, basis: tuple[bytes, ...] | None = None) -> ComposedEpoch:
+def compose_epoch(world: World, basis: tuple[bytes, ...] | None = None) -> ComposedEpoch:
     """Return the epoch (the next state of the council, to be signed) that follows from the operations `basis`, or from
     the latest ones.
     """
@@ -28,7 +28,7 @@ def record(world: World, basis: tuple[bytes, ...] | None = None) -> ComposedEpoc
     return composed
 
 
-def two() -> tuple[World, list[Person], Envelope, Envelope]:
+def make_rival_epochs() -> tuple[World, list[Person], Envelope, Envelope]:
     """Return a council, its people, and two epochs (signed states of it) with the same number, neither of which is
     inserted.
 
@@ -37,38 +37,38 @@ def two() -> tuple[World, list[Person], Envelope, Envelope]:
     world, people = founded("Ben", "Cyd", "Dov")
     old = tuple(world.council.heads())
     world.say(people[1], "member.absent", {}, deps=old)
-    one = world.teller.seal(world.council, record(world))
+    one = world.teller.seal(world.council, compose_epoch(world))
     world.say(people[2], "member.absent", {}, deps=old)
-    other = world.teller.seal(world.council, record(world))
+    other = world.teller.seal(world.council, compose_epoch(world))
     assert one.operation.body == other.operation.body
     return world, people, one, other
 
 
 def test_a_second_epoch_with_the_same_number_is_a_rival() -> None:
-    world, people, one, other = two()
+    world, people, one, other = make_rival_epochs()
     elsewhere = again(world)
     assert isinstance(world.insert(one), InsertedOperation)
-    held = portrait(world.council)
+    snapshot = portrait(world.council)
     outcome = world.insert(other)
     assert isinstance(outcome, RivalEpoch)
     assert outcome.number == world.council.head.number
     assert outcome.ours == world.council.head.digest != outcome.digest
-    assert portrait(world.council) == held
+    assert portrait(world.council) == snapshot
     # A node that received the other one first keeps that one, and stores this one as proof.
     assert isinstance(elsewhere.insert(other), InsertedOperation)
     assert isinstance(elsewhere.insert(one), RivalEpoch)
     # Operations on the branch that a node does not follow are neither inserted nor refused: their deps never arrive.
     world.council = elsewhere
-    word = world.say(people[0], "merge", {})
+    operation = world.say(people[0], "merge", {})
     assert isinstance(again(world, world.said[:-2]).insert(world.said[-1]), WaitingOperation)
-    assert word in elsewhere
+    assert operation in elsewhere
 
 
 def test_a_restored_teller_composes_the_same_record_from_the_same_basis() -> None:
     """A teller restored from a backup writes exactly the same signed state of the council as before, if it has the same
     operations. It may sign it a second time without harm.
     """
-    world, _, one, _ = two()
+    world, _, one, _ = make_rival_epochs()
     before = again(world, world.said[:-1])
     same = before.compose(one.operation.deps)
     assert isinstance(same, ComposedEpoch)
@@ -77,32 +77,32 @@ def test_a_restored_teller_composes_the_same_record_from_the_same_basis() -> Non
 
 
 def test_a_node_never_switches_to_a_longer_rival_branch() -> None:
-    world, people, one, other = two()
+    world, people, one, other = make_rival_epochs()
     elsewhere = again(world)
     assert isinstance(world.insert(one), InsertedOperation)
     assert isinstance(elsewhere.insert(other), InsertedOperation)
-    long = World(charter=world.charter)
-    long.council = elsewhere
+    longer = World(charter=world.charter)
+    longer.council = elsewhere
     for person in people:
-        long.say(person, "comment.write", {"on": elsewhere.id, "text": 0}, (elsewhere.id,), texts=("here we are",))
-        long.say(person, "member.return" if person in people[1:3] else "merge", {})
-        long.epoch()
+        longer.say(person, "comment.write", {"on": elsewhere.id, "text": 0}, (elsewhere.id,), texts=("here we are",))
+        longer.say(person, "member.return" if person in people[1:3] else "merge", {})
+        longer.epoch()
     assert elsewhere.head.number > world.council.head.number
-    held = world.council.head.digest
-    deliver(world.council, long.said)
-    assert world.council.head.digest == held
+    digest = world.council.head.digest
+    deliver(world.council, longer.said)
+    assert world.council.head.digest == digest
     assert isinstance(world.insert(other), RivalEpoch)
 
 
 def test_a_person_can_choose_the_branch() -> None:
-    world, _, one, other = two()
+    world, _, one, other = make_rival_epochs()
     elsewhere = again(world)
     assert isinstance(elsewhere.insert(other), InsertedOperation)
     number, digest = elsewhere.head.number, elsewhere.head.digest
     chosen = Council.found(world.said[0], choices={number: digest})
     assert isinstance(chosen, Council)
     outcomes = deliver(chosen, [*world.said, one])
-    assert outcomes[one.operation.id] == RivalEpoch(number, carried(world, one), digest)
+    assert outcomes[one.operation.id] == RivalEpoch(number, read_epoch_digest(world, one), digest)
     assert chosen.head.number == number - 1
     assert isinstance(chosen.insert(other), InsertedOperation)
     assert chosen.head.digest == digest
@@ -110,7 +110,7 @@ def test_a_person_can_choose_the_branch() -> None:
     assert portrait(chosen) == portrait(elsewhere)
 
 
-def carried(world: World, envelope: Envelope) -> Digest:
+def read_epoch_digest(world: World, envelope: Envelope) -> Digest:
     """Return the digest of the epoch (the signed state of the council) that an operation contains."""
     council = again(world)
     assert isinstance(council.insert(envelope), InsertedOperation)
@@ -118,11 +118,11 @@ def carried(world: World, envelope: Envelope) -> Digest:
 
 
 def test_choosing_a_branch_does_not_admit_unsigned_epochs() -> None:
-    world, people, one, _ = two()
+    world, people, one, _ = make_rival_epochs()
     chosen = Council.found(world.said[0], choices={world.council.head.number + 1: bytes(32)})
     assert isinstance(chosen, Council)
     deliver(chosen, world.said)
-    forged = carry(world.council, record(world), [], people[0].device_seed())
+    forged = carry(world.council, compose_epoch(world), [], people[0].device_seed())
     assert refused(chosen.insert(forged)) == "epoch-signatures"
     assert isinstance(chosen.insert(one), RivalEpoch)
 
@@ -131,16 +131,16 @@ def test_an_unsigned_rival_epoch_is_refused() -> None:
     """Nodes refuse another version of a council's state without its tellers' signatures. Otherwise anyone could make
     nodes warn their members that the tellers have signed two states.
     """
-    world, people, one, other = two()
+    world, people, one, other = make_rival_epochs()
     assert isinstance(world.insert(one), InsertedOperation)
-    rival = record(again_world(world), other.operation.deps)
+    rival = compose_epoch(copy_before_last_epoch(world), other.operation.deps)
     mine = Teller("mine")
     for signatures in ([], [(mine.key, bytes(64))], [(world.teller.key, bytes(64))]):
         forged = carry(world.council, rival, signatures, people[0].device_seed(), other.operation.deps)
         assert refused(world.insert(forged)) == "epoch-signatures"
 
 
-def again_world(world: World) -> World:
+def copy_before_last_epoch(world: World) -> World:
     """Return a separate copy of the council as it was before its last signed change."""
     copy = World(charter=world.charter)
     copy.council = again(world, world.said[:-1])
@@ -153,17 +153,17 @@ def test_a_rival_of_an_earlier_epoch_is_evidence() -> None:
     Nodes store the first state of the one that they do not follow as proof, even much later. They never insert the
     states that build on it.
     """
-    world, people, one, other = two()
+    world, people, one, other = make_rival_epochs()
     elsewhere = again(world)
     assert isinstance(world.insert(one), InsertedOperation)
     assert isinstance(elsewhere.insert(other), InsertedOperation)
     world.say(people[0], "member.absent", {})
     assert world.epoch() is not None
     assert isinstance(world.insert(other), RivalEpoch)
-    far = World(charter=world.charter)
-    far.council = elsewhere
-    far.say(people[3], "member.absent", {})
-    second = far.teller.seal(elsewhere, record(far))
+    rival_world = World(charter=world.charter)
+    rival_world.council = elsewhere
+    rival_world.say(people[3], "member.absent", {})
+    second = rival_world.teller.seal(elsewhere, compose_epoch(rival_world))
     assert isinstance(world.insert(second), WaitingOperation)
 
 
@@ -189,7 +189,7 @@ def test_two_thirds_of_the_whole_roll_can_replace_missing_tellers() -> None:
     assert [teller.key for teller in world.council.head.tellers] == [BARN.key]
     # The new teller signs the next epoch, and the old one no longer can.
     motion = remove(world, people[5], *people[:4])
-    composed = record(world)
+    composed = compose_epoch(world)
     assert refused(world.insert(world.teller.seal(world.council, composed))) == "standing"
     old = [(world.teller.key, sign_by(world.teller, composed))]
     assert refused(world.insert(carry(world.council, composed, old, people[0].device_seed()))) == "epoch-signatures"
@@ -207,7 +207,7 @@ def test_replacing_tellers_leaves_pending_motions_pending() -> None:
     assert isinstance(world.insert(replacement(world, people)), InsertedOperation)
     assert len(world.council.head.members) == 3
     assert motion in world.council.pending().motions
-    composed = record(world)
+    composed = compose_epoch(world)
     assert [effect["kind"] for effect in composed.effects] == ["remove"]
     assert isinstance(world.insert(BARN.seal(world.council, composed)), InsertedOperation)
 
@@ -230,7 +230,7 @@ def test_members_cannot_sign_anything_but_a_replacement() -> None:
     """
     world, people = founded("Ben", "Cyd")
     remove(world, people[2], *people[:2])
-    composed = record(world)
+    composed = compose_epoch(world)
     signatures = [(person.device(), sign_replacement(person.device_seed(), composed.digest)) for person in people]
     envelope = carry(world.council, composed, signatures, people[0].device_seed())
     assert refused(world.insert(envelope)) == "epoch-signatures"
@@ -244,18 +244,18 @@ def test_a_replacement_of_tellers_cannot_change_anything_else() -> None:
     composed = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert isinstance(composed, ComposedEpoch)
     (effect,) = composed.effects
-    away = replace(composed.state, members={})
+    emptied = replace(composed.state, members={})
     removal = {"kind": "remove", "membership": membership(world, people[2]), "by": "members"}
     for effects, after, rule in (
-        ([removal], away, "epoch-record"),
-        ([effect], away, "epoch-reasons"),
+        ([removal], emptied, "epoch-record"),
+        ([effect], emptied, "epoch-reasons"),
         ([effect | {"replaces": bytes(32)}], composed.state, "replaces"),
         ([effect | {"profile": "4"}], composed.state, "tellers"),
-        ([effect, {**removal}], away, "epoch-signatures"),
+        ([effect, {**removal}], emptied, "epoch-signatures"),
     ):
-        false = seal_epoch(world.council.head, composed.basis, effects, after)
-        signatures = [(person.device(), sign_replacement(person.device_seed(), false.digest)) for person in people]
-        assert refused(world.insert(carry(world.council, false, signatures, people[0].device_seed()))) == rule
+        forged = seal_epoch(world.council.head, composed.basis, effects, after)
+        signatures = [(person.device(), sign_replacement(person.device_seed(), forged.digest)) for person in people]
+        assert refused(world.insert(carry(world.council, forged, signatures, people[0].device_seed()))) == rule
 
 
 def test_tellers_cannot_sign_a_replacement_as_the_members() -> None:

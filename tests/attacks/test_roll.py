@@ -41,9 +41,7 @@ def kinds(world: World) -> list[str]:
 
 
 def why(world: World) -> str:
-    """Let the council's teller sign the only change that is due, the end of a motion that lapses; return the reason
-    that it gives.
-    """
+    """Let the teller sign the only change that is due, the lapse of a motion, and return the reason for it."""
     record = world.epoch()
     assert record is not None
     (effect,) = record.effects
@@ -61,8 +59,8 @@ def test_a_device_is_enrolled_under_one_membership_only() -> None:
     assert kinds(world) == []
     leave(world, cyd)
     assert kinds(world) == ["leave"]
-    enrol(world, ben, cyd.device_seed())  # not even after she left
-    enrol(world, ben, world.teller.seed)  # nor with a teller's key
+    enrol(world, ben, cyd.device_seed())  # The key stays blocked after Cyd has left.
+    enrol(world, ben, world.teller.seed)  # A teller's key is blocked too.
     assert kinds(world) == []
 
 
@@ -92,7 +90,7 @@ def test_a_key_renewal_revokes_all_old_devices_and_keeps_the_membership() -> Non
     who = membership(world, cyd)
     fresh = Person("Cyd", 1)
     motion = world.move(ada, rekey(world, cyd, fresh))
-    world.assent(cyd, motion)  # the thief, who is not counted in a matter that concerns her
+    world.assent(cyd, motion)  # A thief with Cyd's device is not counted, since the motion concerns Cyd.
     assert world.council.count(world.council.pending().motions[motion]).of == 2
     world.assent(ben, motion)
     assert kinds(world) == ["rekey"]
@@ -118,7 +116,7 @@ def test_a_device_revoked_together_with_its_enrolment_is_not_enrolled() -> None:
     assert kinds(world) == []
     world.say(ada, "member.absent", {})
     assert kinds(world) == ["absent"]
-    # This stays so if the enrolment is written again later.
+    # The device stays revoked if the enrolment is written again later.
     enrol(world, ben, ben.device_seed(1))
     assert kinds(world) == []
     enrol(world, ben, ben.device_seed(2))
@@ -192,10 +190,10 @@ def test_a_teller_key_cannot_vote_or_propose() -> None:
 # --- removal ----------------------------------------------------------------------------------
 
 
-def test_the_person_concerned_is_not_counted_in_her_own_removal() -> None:
+def test_a_member_is_not_counted_in_her_own_removal() -> None:
     world, (ada, ben, cyd, dov) = founded("Ben", "Cyd", "Dov")
     motion = remove(world, dov, ada)
-    world.assent(dov, motion)  # even if she agrees
+    world.assent(dov, motion)  # Dov is not counted even if she agrees.
     count = world.council.count(world.council.pending().motions[motion])
     assert (set(count.yes), count.of, count.needed, count.met) == ({membership(world, ada)}, 3, 2, False)
     world.assent(ben, motion)
@@ -307,7 +305,7 @@ def test_a_council_below_its_minimum_size_is_forming_again() -> None:
 
 
 @pytest.mark.parametrize("who", ["Ben", "Cyd"])
-def test_the_absent_count_again_when_they_act(who: str) -> None:
+def test_absent_members_are_counted_once_they_assent(who: str) -> None:
     world, people = founded("Ben", "Cyd", "Dov", "Eva")
     ada, _ben, cyd, dov, eva = people
     for person in (cyd, dov, eva):

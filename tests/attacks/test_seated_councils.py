@@ -34,7 +34,7 @@ NODE = seed("node", "mill 0")
 Epoch = tuple[bytes, bytes, bytes | None]
 
 
-def seated() -> tuple[World, World, list[Person], bytes]:
+def seat_child() -> tuple[World, World, list[Person], bytes]:
     """Return a parent council, a child council that is its member, the child's people, and the id of the child's
     membership.
     """
@@ -44,8 +44,9 @@ def seated() -> tuple[World, World, list[Person], bytes]:
 
 
 def lie(child: World, *effects: dict[str, Any], roll: bytes | None = None) -> Epoch:
-    """Return an epoch (a state of the child council, signed by its tellers) with the invented changes `effects`. roll:
-    an invented list of members, or None for the true one.
+    """Return an epoch of the child council, signed by its tellers, with the invented changes `effects`.
+
+    roll: an invented list of members, or None for the true one.
     """
     record = forge(child, list(effects)).data
     if roll is not None:
@@ -66,8 +67,8 @@ def claiming(*people: int) -> bytes:
 
 @pytest.mark.parametrize("claim", [-5, MAX_PEOPLE + 1, (1 << 64) - 1])
 def test_a_child_with_an_impossible_number_of_people_is_ignored(claim: int) -> None:
-    parent, child, _, at = seated()
-    carried = carry_up(parent, NODE, at, [lie(child, roll=claiming(claim))])
+    parent, child, _, seat_id = seat_child()
+    carried = carry_up(parent, NODE, seat_id, [lie(child, roll=claiming(claim))])
     assert parent.council.without_effect[carried].rule == "seat-roll"
 
 
@@ -75,36 +76,36 @@ def test_the_sum_of_claimed_people_is_capped() -> None:
     """The number of people whom member councils claim to have counts only up to a limit. Otherwise a lying member
     council could make the numbers of its parent council invalid, and so exclude that from its own federation.
     """
-    parent, child, _, at = seated()
-    carry_up(parent, NODE, at, [lie(child, roll=claiming(MAX_PEOPLE, MAX_PEOPLE))])
+    parent, child, _, seat_id = seat_child()
+    carry_up(parent, NODE, seat_id, [lie(child, roll=claiming(MAX_PEOPLE, MAX_PEOPLE))])
     parent.say(VALLEY[0], "member.absent", {})
     parent.epoch()
-    assert parent.council.head.seats[at].people == MAX_PEOPLE
+    assert parent.council.head.seats[seat_id].people == MAX_PEOPLE
     assert read_roll(roll_bytes(parent.council)).people == MAX_PEOPLE
     # The members of a suspended council are no longer counted, all the way up.
-    decide(parent, VALLEY, {"kind": "suspend", "seat": at, "suspended": True})
+    decide(parent, VALLEY, {"kind": "suspend", "seat": seat_id, "suspended": True})
     assert read_roll(roll_bytes(parent.council)).people == len(VALLEY)
 
 
 def test_an_old_application_does_not_restore_a_seat() -> None:
-    parent, child, people, at = seated()
+    parent, child, people, seat_id = seat_child()
     decide(child, people, mandate(child, parent, people[1]))
     old = application(child)
     decide(child, people, {"kind": "recall", "parent": parent.council.id, "person": people[1].key})
     decide(child, people, {"kind": "part", "parent": parent.council.id})
-    carry_up(parent, NODE, at, shown(child, parent.council.head.seats[at].number + 1))
+    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
     parent.epoch()
     left = child.council.head
     assert parent.council.data()["gone"] == [[child.council.id, left.number, left.digest]]
 
-    def again(made: dict[str, Any]) -> dict[str, Any]:
-        asked = parent.draft(VALLEY[0].device_seed(), "seat.apply", made["body"], contents=made["contents"])
-        assert isinstance(parent.insert(asked), InsertedOperation)
-        return decide(parent, VALLEY, {"kind": "seat", "application": asked.operation.id}, asked.operation.id)
+    def reapply(form: dict[str, Any]) -> dict[str, Any]:
+        envelope = parent.draft(VALLEY[0].device_seed(), "seat.apply", form["body"], contents=form["contents"])
+        assert isinstance(parent.insert(envelope), InsertedOperation)
+        return decide(parent, VALLEY, {"kind": "seat", "application": envelope.operation.id}, envelope.operation.id)
 
-    assert again(old)["why"] == "the council has not decided to belong to this one"
+    assert reapply(old)["why"] == "the council has not decided to belong to this one"
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    granted = again(application(child))
+    granted = reapply(application(child))
     assert (granted["kind"], granted["number"]) == ("seat", left.number + 1)
     assert not parent.council.head.members[Membership(granted["seat"])].devices
     assert "gone" not in parent.council.data()
@@ -115,15 +116,15 @@ def test_a_removed_council_returns_with_its_latest_known_epoch() -> None:
 
     Its former tellers therefore cannot regain its seat in the other council.
     """
-    parent, child, people, at = seated()
+    parent, child, people, seat_id = seat_child()
     old = application(child)
     decide(child, people, mandate(child, parent, people[2]))
-    carry_up(parent, NODE, at, shown(child, parent.council.head.seats[at].number + 1))
+    carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
     parent.epoch()
-    decide(parent, VALLEY, {"kind": "remove", "membership": at})
-    asked = parent.draft(VALLEY[0].device_seed(), "seat.apply", old["body"], contents=old["contents"])
-    parent.insert(asked)
-    granted = decide(parent, VALLEY, {"kind": "seat", "application": asked.operation.id}, asked.operation.id)
+    decide(parent, VALLEY, {"kind": "remove", "membership": seat_id})
+    envelope = parent.draft(VALLEY[0].device_seed(), "seat.apply", old["body"], contents=old["contents"])
+    parent.insert(envelope)
+    granted = decide(parent, VALLEY, {"kind": "seat", "application": envelope.operation.id}, envelope.operation.id)
     assert granted["epoch"] == child.council.head.digest
 
 
@@ -133,22 +134,27 @@ def test_a_childs_parents_and_delegates_are_limited() -> None:
     for record, signatures in epochs_of(child.council, child.said):
         chain.take(record, signatures)
     parents = [seed("a parent", number) for number in range(MAX_PARENTS + 2)]
-    sent = [mandate(child, child, people[1]) | {"parent": parent} for parent in parents]
-    for one in sent:
-        one["delegates"] = [_shown(people[1], child, one["parent"])]
-    crowd = [_shown(Person("Eve", number), child, parents[0]) for number in range(MAX_DELEGATES + 1)]
-    effects = [*({"kind": "join", "parent": parent} for parent in [b"", *parents]), *sent]
-    record, signatures, _ = lie(child, *effects, {**sent[0], "delegates": crowd}, sent[1])
-    taken = chain.take(record, signatures)
-    assert isinstance(taken, EpochLink)
-    assert taken.parents == frozenset(parents[:MAX_PARENTS])
-    assert list(taken.mandates) == parents[:MAX_PARENTS]
-    assert len(taken.mandates[parents[0]].delegates) == 1
+    mandates = [mandate(child, child, people[1]) | {"parent": parent} for parent in parents]
+    for effect in mandates:
+        effect["delegates"] = [_describe_delegate(people[1], child, effect["parent"])]
+    crowd = [_describe_delegate(Person("Eve", number), child, parents[0]) for number in range(MAX_DELEGATES + 1)]
+    effects = [*({"kind": "join", "parent": parent} for parent in [b"", *parents]), *mandates]
+    record, signatures, _ = lie(child, *effects, {**mandates[0], "delegates": crowd}, mandates[1])
+    link = chain.take(record, signatures)
+    assert isinstance(link, EpochLink)
+    assert link.parents == frozenset(parents[:MAX_PARENTS])
+    assert list(link.mandates) == parents[:MAX_PARENTS]
+    assert len(link.mandates[parents[0]].delegates) == 1
 
 
-def _shown(who: Person, child: World, parent: bytes) -> dict[str, bytes]:
-    one = delegate(who, child.council.id, parent)
-    return {"person": one.person, "device": one.device, "grant": one.grant, "possession": one.possession}
+def _describe_delegate(who: Person, child: World, parent: bytes) -> dict[str, bytes]:
+    enrolled = delegate(who, child.council.id, parent)
+    return {
+        "person": enrolled.person,
+        "device": enrolled.device,
+        "grant": enrolled.grant,
+        "possession": enrolled.possession,
+    }
 
 
 def test_a_council_cannot_join_too_many_parents() -> None:
@@ -166,11 +172,11 @@ def test_a_childs_frequent_epochs_do_not_make_a_motion_lapse() -> None:
     """
     parent = parent_of(durations={"notice": 0, "discussion": 0, "motion_epochs": 2})
     child, people = commune("mill")
-    at = seat(parent, child, people)
-    motion = parent.move(VALLEY[0], {"kind": "remove", "membership": at})
+    seat_id = seat(parent, child, people)
+    motion = parent.move(VALLEY[0], {"kind": "remove", "membership": seat_id})
     for number in range(4):
         decide(child, people, mandate(child, parent, people[number % 3], device=5 + number))
-        carry_up(parent, NODE, at, shown(child, parent.council.head.seats[at].number + 1))
+        carry_up(parent, NODE, seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
         assert parent.epoch() is not None
     for other in VALLEY[1:]:
         parent.assent(other, motion)

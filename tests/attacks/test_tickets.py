@@ -13,7 +13,7 @@ from tests.small_councils import Invitation, Person, World, refused, seed
 from .councils import again, founded, leave, remove
 
 
-def ask(world: World, invitation: Invitation, body: dict[str, Any], **changes: Any) -> Envelope:
+def draft_request(world: World, invitation: Invitation, body: dict[str, Any], **changes: Any) -> Envelope:
     """Return a request to join a council with this body, signed with the key in the invitation code. It is not
     inserted.
 
@@ -32,26 +32,26 @@ def ask(world: World, invitation: Invitation, body: dict[str, Any], **changes: A
     return Draft(**{**fields, "author": derive_public_key(secret), **changes}).signed(secret)
 
 
-def asked(world: World, invitation: Invitation, body: dict[str, Any]) -> bytes:
+def insert_request(world: World, invitation: Invitation, body: dict[str, Any]) -> bytes:
     """Insert a request to join a council with this body, signed with the key in the invitation code, and return its id."""
-    envelope = ask(world, invitation, body)
+    envelope = draft_request(world, invitation, body)
     assert isinstance(world.insert(envelope), InsertedOperation)
     return envelope.operation.id
 
 
-def admission(world: World, request: bytes) -> dict[str, Any]:
+def decide_admission(world: World, request: bytes) -> dict[str, Any]:
     """Let all members agree to admit the person who made a request, and return this decision as the council's teller
     records it.
     """
     motion = world.move(world.founder, {"kind": "admit", "request": request}, (request,))
-    for person in people(world)[1:]:
+    for person in list_members(world)[1:]:
         world.assent(person, motion)
     record = world.epoch()
     assert record is not None
     return next(effect for effect in record.effects if effect["reason"] == motion)
 
 
-def people(world: World) -> list[Person]:
+def list_members(world: World) -> list[Person]:
     known = [world.founder, *[Person(name, n) for name in ("Ben", "Cyd", "Dov", "Eva") for n in range(2)]]
     return [person for person in known if person.key in world.council.head.persons()]
 
@@ -60,9 +60,9 @@ def test_a_ticket_admits_no_more_people_than_it_allows() -> None:
     world, (ada, *_) = founded()
     invitation = world.invite(ada, uses=2)
     requests = [world.request(invitation, Person(name)) for name in ("Ben", "Cyd", "Dov")]
-    assert admission(world, requests[0])["kind"] == "admit"
-    assert admission(world, requests[1])["kind"] == "admit"
-    third = admission(world, requests[2])
+    assert decide_admission(world, requests[0])["kind"] == "admit"
+    assert decide_admission(world, requests[1])["kind"] == "admit"
+    third = decide_admission(world, requests[2])
     assert (third["kind"], third["why"]) == ("lapse", "the invitation is used up")
     assert len(world.council.head.members) == 3
 
@@ -84,11 +84,11 @@ def test_a_request_cannot_be_used_twice() -> None:
     world, (ada, *_) = founded()
     ben = Person("Ben")
     request = world.request(world.invite(ada, uses=5), ben)
-    assert admission(world, request)["kind"] == "admit"
+    assert decide_admission(world, request)["kind"] == "admit"
     assert isinstance(world.insert(world.said[-3]), KnownOperation)
     leave(world, ben)
     assert world.epoch() is not None
-    assert admission(world, request) | {"assents": []} == {
+    assert decide_admission(world, request) | {"assents": []} == {
         "kind": "lapse",
         "why": "the request was used already, or is not proven",
         "reason": world.said[-2].operation.id,
@@ -102,9 +102,9 @@ def test_a_person_cannot_be_on_the_roll_twice() -> None:
     invitation = world.invite(ada, uses=5)
     first = world.request(invitation, ben)
     body = {**ben.enrolment(invitation.id, 1), **ben.listing(invitation.id)}
-    second = asked(world, invitation, body)
-    assert admission(world, first)["kind"] == "admit"
-    assert admission(world, second)["why"] == "the person is on the roll already"
+    second = insert_request(world, invitation, body)
+    assert decide_admission(world, first)["kind"] == "admit"
+    assert decide_admission(world, second)["why"] == "the person is on the roll already"
 
 
 def test_copied_proofs_in_a_new_request_are_refused() -> None:
@@ -116,13 +116,13 @@ def test_copied_proofs_in_a_new_request_are_refused() -> None:
     invitation = world.invite(ada, uses=5)
     body = {**ben.enrolment(invitation.id), **ben.listing(invitation.id)}
     first = world.request(invitation, ben)
-    copy = asked(world, invitation, {**body, "addresses": ["/ip4/6.6.6.6/tcp/1"]})
-    assert admission(world, first)["kind"] == "admit"
-    assert admission(world, copy)["why"] == "the person is on the roll already"
+    copy = insert_request(world, invitation, {**body, "addresses": ["/ip4/6.6.6.6/tcp/1"]})
+    assert decide_admission(world, first)["kind"] == "admit"
+    assert decide_admission(world, copy)["why"] == "the person is on the roll already"
     leave(world, ben)
     assert world.epoch() is not None
-    late = asked(world, invitation, {**body, "addresses": ["/ip4/6.6.6.7/tcp/1"]})
-    assert admission(world, late)["why"] == "the device's key was used before"
+    late = insert_request(world, invitation, {**body, "addresses": ["/ip4/6.6.6.7/tcp/1"]})
+    assert decide_admission(world, late)["why"] == "the device's key was used before"
 
 
 @pytest.mark.parametrize(
@@ -141,18 +141,18 @@ def test_a_request_with_an_unproven_key_is_refused(change: dict[str, bytes]) -> 
     ben = Person("Ben")
     invitation = world.invite(ada)
     body = {**ben.enrolment(invitation.id), **ben.listing(invitation.id), **change}
-    request = asked(world, invitation, body)
+    request = insert_request(world, invitation, body)
     assert world.council.without_effect[request].rule == "request-proof"
-    assert admission(world, request)["why"] == "the request was used already, or is not proven"
+    assert decide_admission(world, request)["why"] == "the request was used already, or is not proven"
 
 
 def test_proofs_for_another_invitation_are_refused() -> None:
     world, (ada, *_) = founded()
     ben = Person("Ben")
     one, other = world.invite(ada), world.invite(ada, uses=2)
-    request = asked(world, other, {**ben.enrolment(one.id), **ben.listing(one.id)})
+    request = insert_request(world, other, {**ben.enrolment(one.id), **ben.listing(one.id)})
     assert world.council.without_effect[request].rule == "request-proof"
-    half = asked(world, other, {**ben.enrolment(other.id), **ben.listing(one.id)})
+    half = insert_request(world, other, {**ben.enrolment(other.id), **ben.listing(one.id)})
     assert world.council.without_effect[half].rule == "request-proof"
 
 
@@ -160,9 +160,9 @@ def test_a_request_with_an_unproven_node_is_refused() -> None:
     world, (ada, *_) = founded()
     ben = Person("Ben")
     invitation = world.invite(ada)
-    request = asked(world, invitation, {**ben.enrolment(invitation.id), "node": ben.node})
+    request = insert_request(world, invitation, {**ben.enrolment(invitation.id), "node": ben.node})
     assert world.council.without_effect[request].rule == "request-proof"
-    alone = asked(world, invitation, ben.enrolment(invitation.id))
+    alone = insert_request(world, invitation, ben.enrolment(invitation.id))
     assert alone not in world.council.without_effect
 
 
@@ -173,10 +173,10 @@ def test_a_request_without_a_ticket_is_refused() -> None:
     body = {**eve.enrolment(invitation.id), **eve.listing(invitation.id)}
     head = world.council.heads()[0]
     for envelope in (
-        ask(world, invitation, body, seed=seed("guessed")),
-        ask(world, invitation, body, seed=ben.device_seed()),
-        ask(world, invitation, body, deps=(world.council.id,), depth=1),
-        ask(world, invitation, body, deps=tuple({head, world.council.id}), depth=invitation.depth + 1),
+        draft_request(world, invitation, body, seed=seed("guessed")),
+        draft_request(world, invitation, body, seed=ben.device_seed()),
+        draft_request(world, invitation, body, deps=(world.council.id,), depth=1),
+        draft_request(world, invitation, body, deps=tuple({head, world.council.id}), depth=invitation.depth + 1),
     ):
         assert refused(world.insert(envelope)) == "standing"
 
@@ -185,7 +185,7 @@ def test_a_ticket_key_can_sign_only_a_request() -> None:
     world, (ada, *_) = founded()
     invitation = world.invite(ada)
     for kind, body in (("merge", {}), ("motion.assent", {"motion": invitation.id}), ("comment.write", {})):
-        assert refused(world.insert(ask(world, invitation, body, kind=kind))) == "standing"
+        assert refused(world.insert(draft_request(world, invitation, body, kind=kind))) == "standing"
 
 
 def test_an_invitation_by_a_teller_key_has_no_effect() -> None:
@@ -197,7 +197,7 @@ def test_an_invitation_by_a_teller_key_has_no_effect() -> None:
     assert world.council.without_effect[operation.id].rule == "voice"
     invitation = Invitation(operation.id, secret, operation.depth)
     eve = Person("Eve")
-    assert refused(world.insert(ask(world, invitation, {**eve.enrolment(operation.id)}))) == "standing"
+    assert refused(world.insert(draft_request(world, invitation, {**eve.enrolment(operation.id)}))) == "standing"
 
 
 def test_a_request_after_the_ticket_expired_is_refused() -> None:
@@ -205,8 +205,8 @@ def test_a_request_after_the_ticket_expired_is_refused() -> None:
     invitation = world.invite(ada, uses=2, expires=world.clock + 10_000)
     in_time = world.request(invitation, Person("Ben"), time=world.clock + 9_000)
     late = world.request(invitation, Person("Cyd"), time=world.clock + 12_000)
-    assert admission(world, in_time)["kind"] == "admit"
-    assert admission(world, late)["why"] == "the invitation had expired"
+    assert decide_admission(world, in_time)["kind"] == "admit"
+    assert decide_admission(world, late)["why"] == "the invitation had expired"
 
 
 def test_a_withdrawn_invitation_admits_no_one() -> None:
@@ -214,8 +214,8 @@ def test_a_withdrawn_invitation_admits_no_one() -> None:
     invitation = world.invite(ada)
     request = world.request(invitation, Person("Ben"))
     world.say(ada, "council.uninvite", {"invitation": invitation.id}, (invitation.id,))
-    assert admission(world, request)["why"] == "the invitation was withdrawn"
-    world.say(ada, "council.uninvite", {"invitation": request}, (request,))  # this is no invitation, so nothing happens
+    assert decide_admission(world, request)["why"] == "the invitation was withdrawn"
+    world.say(ada, "council.uninvite", {"invitation": request}, (request,))  # A request cannot be uninvited.
     assert world.epoch() is None
 
 
@@ -223,8 +223,8 @@ def test_a_full_council_admits_no_one() -> None:
     world, (ada, *_) = founded("Ben", size={"max": 3})
     invitation = world.invite(ada, uses=5)
     one, two = world.request(invitation, Person("Cyd")), world.request(invitation, Person("Dov"))
-    assert admission(world, one)["kind"] == "admit"
-    assert admission(world, two)["why"] == "the council is full"
+    assert decide_admission(world, one)["kind"] == "admit"
+    assert decide_admission(world, two)["why"] == "the council is full"
 
 
 def test_a_device_key_cannot_be_used_for_a_second_membership() -> None:
@@ -244,7 +244,10 @@ def test_a_device_key_cannot_be_used_for_a_second_membership() -> None:
             "grant": sign(eve.seed, ENROLMENT_DOMAIN, message),
             "possession": sign(secret, POSSESSION_DOMAIN, message),
         }
-        assert admission(world, asked(world, invitation, body))["why"] == "the device's key was used before"
+        assert (
+            decide_admission(world, insert_request(world, invitation, body))["why"]
+            == "the device's key was used before"
+        )
     assert eve.key not in world.council.head.persons()
 
 
@@ -287,7 +290,7 @@ def test_backdated_tickets_of_a_removed_member_add_nothing_to_the_log() -> None:
     # The invitation from her time as a member still works, because an epoch included it.
     request = world.request(honest, Person("Dov"))
     assert len(world.council) == size + 1
-    assert admission(world, request)["kind"] == "admit"
+    assert decide_admission(world, request)["kind"] == "admit"
 
 
 def test_requests_on_a_removed_members_late_invitation_are_released() -> None:
