@@ -20,17 +20,18 @@ __all__ = ["Computer", "Computers", "Program"]
 
 @dataclass(frozen=True)
 class Program:
-    """A version of the program for the simulated computers. package: the name under which its package `protocol` was
-    imported.
+    """A version of the program for the simulated computers.
 
-    Its attributes are the classes and functions of that package that a `Computer` needs.
+    Its attributes are the classes and functions of that version that a `Computer` needs.
+
+    package: the name under which its package `protocol` was imported.
     """
 
     package: str = "protocol"
 
     def __getattr__(self, name: str) -> Any:
-        places = {"Council": "council.council", "Tellership": "council.tellership", "decode_envelope": "log.operation"}
-        return getattr(import_module(f"{self.package}.{places.get(name, 'council.outcomes')}"), name)
+        modules = {"Council": "council.council", "Tellership": "council.tellership", "decode_envelope": "log.operation"}
+        return getattr(import_module(f"{self.package}.{modules.get(name, 'council.outcomes')}"), name)
 
 
 @dataclass
@@ -61,15 +62,15 @@ class Computer(OnTime):
     def in_contact(self) -> int:
         return self.met()
 
-    def take(self, said: Iterable[tuple[bytes, bytes]], now: int) -> None:
+    def take(self, operations: Iterable[tuple[bytes, bytes]], now: int) -> None:
         """Insert these operations, except those whose dependencies are missing on this computer.
 
-        said: the id and the encoded envelope of each operation. now: the time in ms.
+        operations: the id and the encoded envelope of each operation. now: the time in ms.
         """
-        waiting = [one for one in said if one[0] not in self.times]
+        waiting = [entry for entry in operations if entry[0] not in self.times]
         program = self.program
         while waiting:
-            left = []
+            remaining = []
             for id, data in waiting:
                 envelope = program.decode_envelope(data)
                 outcome = (
@@ -83,12 +84,12 @@ class Computer(OnTime):
                     self.log.append(data)
                     self.times[id] = now + self.ahead
                 elif isinstance(outcome, program.Waiting):
-                    left.append((id, data))
+                    remaining.append((id, data))
                 else:
                     assert isinstance(outcome, program.Known), (self.name, envelope.operation.kind, outcome)
-            if len(left) == len(waiting):
+            if len(remaining) == len(waiting):
                 return
-            waiting = left
+            waiting = remaining
 
     def start(self) -> None:
         """Restart the program that counts votes on this computer. It keeps only the log and what it had saved to disk."""
@@ -100,7 +101,7 @@ class Computers:
     """Simulated computers: one for each teller of `world` (named `t0`, `t1` and so on), and one for each name in
     `others`.
 
-    lag: how many ms an operation travels. secret: whether the tellers have keys for secret ballots. older: the
+    lag: the delay of each message, in ms. secret: whether the tellers have keys for secret ballots. older: the
     computers of tellers that run another version of the program.
     """
 
@@ -112,7 +113,7 @@ class Computers:
         self._flying: list[tuple[int, str, str, tuple[bytes, bytes]]] = []
         self.trace: list[tuple[int, str, str]] = []
         """The time, computer and kind of each operation by a teller, with the rule by which it declined, if it did."""
-        self._said = [(one.operation.id, one.encode()) for one in world.said]
+        self._initial_operations = [(envelope.operation.id, envelope.encode()) for envelope in world.said]
         for number, teller in enumerate(world.tellers):
             self.add(f"t{number}", teller, program=(older or {}).get(f"t{number}"))
         for name in others:
@@ -129,16 +130,18 @@ class Computers:
         one.
         """
         keys = MemoryKeys(random.Random(name).randrange) if self.secret and teller is not None else None
-        one = Computer(name, None if teller is None else teller.seed, program or Program(), keys)
-        one.met = lambda: sum(self.hear(name, other) for other, far in self.all.items() if other != name and far.seed)
-        one.take(self._known(like) if like else self._said, self.now)
-        one.start()
-        self.all[name] = one
-        return one
+        computer = Computer(name, None if teller is None else teller.seed, program or Program(), keys)
+        computer.met = lambda: sum(
+            self.hear(name, other) for other, peer in self.all.items() if other != name and peer.seed
+        )
+        computer.take(self._known(like) if like else self._initial_operations, self.now)
+        computer.start()
+        self.all[name] = computer
+        return computer
 
     def _known(self, name: str) -> list[tuple[bytes, bytes]]:
-        one = self[name]
-        return list(zip(one.times, one.log, strict=True))
+        computer = self[name]
+        return list(zip(computer.times, computer.log, strict=True))
 
     def hear(self, one: str, other: str) -> bool:
         """Whether two computers, given by name, are switched on and can reach each other."""
@@ -162,15 +165,15 @@ class Computers:
         self[name].start()
         self.sync()
 
-    # --- saying -----------------------------------------------------------------------------------
+    # --- writing operations -----------------------------------------------------------------------
 
     def enter(self, name: str, envelope: Envelope) -> bytes:
         """Store an operation at the computer `name`, send it to the others, and return its id."""
-        said = (envelope.operation.id, envelope.encode())
-        self[name].take([said], self.now)
-        assert said[0] in self[name].times, (name, envelope.operation.kind)
-        self._flying += [(self.now + self.lag, name, other, said) for other in self.all if other != name]
-        return said[0]
+        entry = (envelope.operation.id, envelope.encode())
+        self[name].take([entry], self.now)
+        assert entry[0] in self[name].times, (name, envelope.operation.kind)
+        self._flying += [(self.now + self.lag, name, other, entry) for other in self.all if other != name]
+        return entry[0]
 
     def draft(
         self, name: str, author: bytes, kind: str, body: Any, needs: Any, contents: Any, alone: bool = False
@@ -253,23 +256,25 @@ class Computers:
     # --- time -------------------------------------------------------------------------------------
 
     def _deliver(self) -> None:
-        due = [one for one in self._flying if one[0] <= self.now]
-        self._flying = [one for one in self._flying if one[0] > self.now]
-        for _, one, other, said in due:
-            if self.hear(one, other):
+        due = [message for message in self._flying if message[0] <= self.now]
+        self._flying = [message for message in self._flying if message[0] > self.now]
+        for _, sender, other, entry in due:
+            if self.hear(sender, other):
                 target = self[other]
-                target.take([said], self.now)
-                if said[0] not in target.times:  # one of its dependencies has not arrived here
-                    target.take(self._known(one), self.now)
+                target.take([entry], self.now)
+                if entry[0] not in target.times:  # one of its dependencies has not arrived here
+                    target.take(self._known(sender), self.now)
 
     def _poll(self, name: str) -> bool:
-        one = self[name]
-        deed = one.duty.poll(self.now + one.ahead) if one.on and one.duty is not None else None
-        if deed is None:
+        computer = self[name]
+        action = computer.duty.poll(self.now + computer.ahead) if computer.on and computer.duty is not None else None
+        if action is None:
             return False
-        contents = tuple(Content(b"", part) for part in deed.parts)
-        self.enter(name, self.draft(name, one.seed or b"", deed.kind, deed.body, deed.needs, contents, deed.alone))
-        self.trace.append((self.now, name, f"{deed.kind} {deed.body.get('rule', '')}".strip()))
+        contents = tuple(Content(b"", part) for part in action.parts)
+        self.enter(
+            name, self.draft(name, computer.seed or b"", action.kind, action.body, action.needs, contents, action.alone)
+        )
+        self.trace.append((self.now, name, f"{action.kind} {action.body.get('rule', '')}".strip()))
         return True
 
     def run(self, seconds: float, until: Callable[[], bool] = lambda: False) -> None:
@@ -283,8 +288,14 @@ class Computers:
                 pass
             if until():
                 return
-            wakes = [one.duty.wake - one.ahead for one in self.all.values() if one.on and one.duty and one.duty.wake]
-            at = min([at for at in (*wakes, *(one[0] for one in self._flying)) if at > self.now], default=end + 1)
+            wakes = [
+                computer.duty.wake - computer.ahead
+                for computer in self.all.values()
+                if computer.on and computer.duty and computer.duty.wake
+            ]
+            at = min(
+                [at for at in (*wakes, *(message[0] for message in self._flying)) if at > self.now], default=end + 1
+            )
             if at > end:
                 self.now = end
                 return

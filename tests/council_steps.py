@@ -54,7 +54,7 @@ def play(steps: Sequence[Step], rules: str = "folkmoot/1", among: Sequence[Deed]
     return village
 
 
-# --- what people say --------------------------------------------------------------------------
+# --- discussion -------------------------------------------------------------------------------
 
 
 def _comment(v: Village, at: int, who: int, what: int, how: int) -> None:
@@ -76,7 +76,7 @@ def _amend(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.write(at, v.author(at, who), "proposal.amend", body, (version,), old=how, contents=(attachment("more"),))
 
 
-def _drop(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _withdraw_proposal(v: Village, at: int, who: int, what: int, how: int) -> None:
     proposal = v.one("proposal", what)
     author = v.devices.get(v.pool[proposal].operation.author) if proposal in v.pool and who % 3 else None
     v.write(
@@ -96,7 +96,7 @@ def _erase(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.write(at, author or v.author(at, who), "talk.erase", body, (target,) * (who % 5 > 0), old=how)
 
 
-# --- who belongs ------------------------------------------------------------------------------
+# --- membership -------------------------------------------------------------------------------
 
 
 def _invite(v: Village, at: int, who: int, what: int, how: int) -> None:
@@ -132,17 +132,17 @@ def _request(v: Village, at: int, who: int, what: int, how: int) -> None:
 
 
 def _leave(v: Village, at: int, who: int, what: int, how: int) -> None:
-    found = v.member(at, who)
-    if found is not None:
-        membership, person, device = found
+    member = v.member(at, who)
+    if member is not None:
+        membership, person, device = member
         grant = sign(person.seed, LEAVE_DOMAIN, leave_message(v.founding.operation.id, membership))
         v.write(at, device if what % 3 else v.author(at, what), "member.leave", {"grant": grant}, old=how)
 
 
-def _absence(v: Village, at: int, who: int, what: int, how: int) -> None:
-    found = v.member(at, who)
-    if found is not None:
-        _, _, device = found
+def _declare_absence(v: Village, at: int, who: int, what: int, how: int) -> None:
+    member = v.member(at, who)
+    if member is not None:
+        _, _, device = member
         v.write(at, device, "member.absent", {}, old=how if what % 2 else 0)
 
 
@@ -154,11 +154,11 @@ def _return(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, v.devices[pick(devices, what)], "member.return", {}, old=how if what % 2 else 0)
 
 
-def _device(v: Village, at: int, who: int, what: int, how: int) -> None:
-    found = v.member(at, who)
-    if found is None:
+def _change_device(v: Village, at: int, who: int, what: int, how: int) -> None:
+    member = v.member(at, who)
+    if member is None:
         return
-    membership, person, _ = found
+    membership, person, _ = member
     device = person.device(what % 3)
     if what // 3 % 2:
         message = enrolment_message(membership, person.key, device)
@@ -175,11 +175,11 @@ def _device(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, v.author(at, what), "device.revoke", body, old=how)
 
 
-def _node(v: Village, at: int, who: int, what: int, how: int) -> None:
-    found = v.member(at, who)
-    if found is None:
+def _change_node(v: Village, at: int, who: int, what: int, how: int) -> None:
+    member = v.member(at, who)
+    if member is None:
         return
-    membership, _, device = found
+    membership, _, device = member
     secret = seed("a node", what % 3)
     node = derive_public_key(secret)
     if what // 3 % 2:
@@ -191,10 +191,10 @@ def _node(v: Village, at: int, who: int, what: int, how: int) -> None:
         v.write(at, device, "node.revoke", {"node": pick(listed, what)}, old=how)
 
 
-# --- what they decide -------------------------------------------------------------------------
+# --- motions ----------------------------------------------------------------------------------
 
 
-def _motion(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _write_motion(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Write a random motion, and up to six members' agreements to it.
 
     at: the copy of the council in which they are written. who, what, how: random numbers that choose the details.
@@ -246,11 +246,11 @@ def _effect(v: Village, at: int, what: int, how: int) -> tuple[dict[str, Any], t
             charter |= {**changes, "size": {**charter["size"], **changes.get("size", {})}}
             return {"kind": "charter", "charter": charter, "replaces": site.head.charter.digest()}, ()
         case 4:
-            return _tellers_change(site, rest), ()
+            return _pick_tellers(site, rest), ()
         case 5:
-            found = v.member(at, rest)
-            if found is not None:
-                membership, person, _ = found
+            member = v.member(at, rest)
+            if member is not None:
+                membership, person, _ = member
                 fresh = Person(person.name, (person.number + 1) % 3)
                 body = fresh.enrolment(membership, how % 3)
                 return {"kind": "rekey", "membership": membership, "replaces": person.key, **body}, ()
@@ -266,12 +266,12 @@ def _effect(v: Village, at: int, what: int, how: int) -> tuple[dict[str, Any], t
             return {"kind": "erase", "operation": target, "attachment": how % 2}, (target,)
 
 
-def _tellers_change(site: Council, number: int) -> dict[str, Any]:
-    three = number % 2
-    halls = [pick(HALLS, number // 2 + place) for place in range(3 if three else 1)]
+def _pick_tellers(site: Council, number: int) -> dict[str, Any]:
+    has_three = number % 2
+    halls = [pick(HALLS, number // 2 + offset) for offset in range(3 if has_three else 1)]
     return {
         "kind": "tellers",
-        "profile": "3-absence" if three else "1",
+        "profile": "3-absence" if has_three else "1",
         "tellers": [Teller(hall).keys(site.id) for hall in halls],
         "replaces": site.head.tellers_digest(),
     }
@@ -288,7 +288,7 @@ def _withdraw(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.write(at, author or v.author(at, who), "motion.withdraw", {"assent": assent}, (assent,), old=how)
 
 
-def _odd(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _write_invalid(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Write an operation of an unknown kind, or one that is invalid or out of place.
 
     at: the copy of the council in which it is written. who, what, how: random numbers that choose the operation.
@@ -310,7 +310,7 @@ def _odd(v: Village, at: int, who: int, what: int, how: int) -> None:
 # --- ballots ----------------------------------------------------------------------------------
 
 
-def _ballot(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _open_ballot(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Open a ballot for the next few seconds, which may change the council if it is adopted.
 
     at: the copy of the council in which it is opened. who, what, how: random numbers that choose the details.
@@ -348,9 +348,9 @@ def tell(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.world.clock += 1000 * (how % 8)
     for _ in range(1 + what % 12):
         for hall in HALLS:
-            for deed in list(v.duties[hall].deeds(v.world.clock)):
-                contents = tuple(Content(b"", part) for part in deed.parts)
-                v.write(0, Teller(hall).seed, deed.kind, deed.body, deed.needs, contents=contents)
+            for action in list(v.duties[hall].deeds(v.world.clock)):
+                contents = tuple(Content(b"", part) for part in action.parts)
+                v.write(0, Teller(hall).seed, action.kind, action.body, action.needs, contents=contents)
 
 
 def _poll(v: Village, at: int, who: int, what: int, how: int) -> None:
@@ -360,7 +360,7 @@ def _poll(v: Village, at: int, who: int, what: int, how: int) -> None:
     the details.
     """
     before = len(v.named["ballot"])
-    _ballot(v, 0, who, what, 0)
+    _open_ballot(v, 0, who, what, 0)
     for ballot in v.named["ballot"][before:]:
         tell(v, 0, 0, 1, 0)
         for device in v.enrolled(0)[: 1 + how % 6]:
@@ -374,15 +374,15 @@ def _poll(v: Village, at: int, who: int, what: int, how: int) -> None:
 # --- epochs -----------------------------------------------------------------------------------
 
 
-def _signatures(v: Village, record: ComposedEpoch) -> list[tuple[bytes, bytes]]:
+def _sign_as_quorum(v: Village, record: ComposedEpoch) -> list[tuple[bytes, bytes]]:
     """Sign an epoch (the next numbered state of the council) as the smallest sufficient number of current tellers.
 
     Return the key and the signature of each.
     """
-    sealing = {Teller(hall).key: Teller(hall).seed for hall in HALLS}
+    seeds = {Teller(hall).key: Teller(hall).seed for hall in HALLS}
     head = v.sites[0].head
     keys = [teller.key for teller in head.tellers][: TELLER_PROFILES[head.profile].q]
-    return [(key, sign_epoch(sealing[key], record.digest)) for key in keys]
+    return [(key, sign_epoch(seeds[key], record.digest)) for key in keys]
 
 
 def epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
@@ -399,18 +399,18 @@ def epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
         basis = sorted({site.branch.links[-1].operation, ids[what % len(ids)]})
     record = site.compose(basis)
     if record is not None:
-        _carry(v, record, _signatures(v, record), who, what)
+        _publish_epoch(v, record, _sign_as_quorum(v, record), who, what)
 
 
-def _replacement(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _replace_tellers(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let the members replace the council's tellers, or do nothing in three of four cases.
 
     at is not used. who, what, how: random numbers that choose who signs, the new tellers, and whether anything happens.
     """
     if how % 4:
-        return  # rarely
+        return
     site = v.sites[0]
-    data = {key: value for key, value in _tellers_change(site, what).items() if key != "kind"}
+    data = {key: value for key, value in _pick_tellers(site, what).items() if key != "kind"}
     effect = msgspec.convert(data, TellersChange, builtin_types=(bytes,))
     record = site.compose_replacement(effect)
     if isinstance(record, Refusal):
@@ -418,21 +418,23 @@ def _replacement(v: Village, at: int, who: int, what: int, how: int) -> None:
     members = site.head.members
     devices = [min(members[m].devices) for m in sorted(members) if members[m].devices]
     signatures = [(device, sign_replacement(v.devices[device], record.digest)) for device in devices[who % 2 :]]
-    _carry(v, record, signatures, who, what)
+    _publish_epoch(v, record, signatures, who, what)
 
 
-def _carry(v: Village, record: ComposedEpoch, signatures: list[tuple[bytes, bytes]], who: int, what: int) -> None:
+def _publish_epoch(
+    v: Village, record: ComposedEpoch, signatures: list[tuple[bytes, bytes]], who: int, what: int
+) -> None:
     site = v.sites[0]
     first = Teller(pick(HALLS, who)).seed if who % 3 else v.author(0, who // 3)
     serving = [Teller(hall).seed for hall in HALLS if Teller(hall).key in {teller.key for teller in site.head.tellers}]
     before = site.head.number
-    # In the end by a teller who may: what tellers signed, they bring out.
+    # The current tellers come last, so that an epoch that was signed is always published.
     for author in [first, *[Teller(hall).seed for hall in HALLS[: what % 5]], *serving]:
         if site.head.number == before or what % 4 == 3:
             v.put(0, carry(site, record, signatures, author))
 
 
-def _copy(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _republish_epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Submit an old epoch (a numbered, signed state of the council) once more.
 
     at, who, what, how: random numbers that choose the epoch and the details.
@@ -449,7 +451,7 @@ def _copy(v: Village, at: int, who: int, what: int, how: int) -> None:
     v.put(at, v.world.draft(author, old.kind, old.body, contents=contents, deps=deps))
 
 
-def _lie(v: Village, at: int, who: int, what: int, how: int) -> None:
+def _forge_epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let the tellers sign an invalid epoch (the next numbered state of the council), with more or fewer changes than
     the operations justify.
 
@@ -465,11 +467,11 @@ def _lie(v: Village, at: int, who: int, what: int, how: int) -> None:
     heads = site.draft()
     assert isinstance(heads, Heads)
     basis = heads.deps if record is None else record.basis
-    false = seal_epoch(site.head, basis, effects, site.head)
-    v.put(0, carry(site, false, _signatures(v, false), Teller("hall").seed))
+    forged = seal_epoch(site.head, basis, effects, site.head)
+    v.put(0, carry(site, forged, _sign_as_quorum(v, forged), Teller("hall").seed))
 
 
-# --- hearing of one another -------------------------------------------------------------------
+# --- syncing ----------------------------------------------------------------------------------
 
 
 def exchange(v: Village, at: int, who: int, what: int, how: int) -> None:
@@ -482,39 +484,39 @@ def exchange(v: Village, at: int, who: int, what: int, how: int) -> None:
     news = v.here[other]
     if how % 3 == 2:
         news = closure(news, [news[what % len(news)].operation.id])
-    known = v.sites[at]
-    fresh = [envelope for envelope in news if envelope.operation.id not in known]
-    outcomes = deliver(known, fresh)
+    receiver = v.sites[at]
+    fresh = [envelope for envelope in news if envelope.operation.id not in receiver]
+    outcomes = deliver(receiver, fresh)
     v.here[at] += [envelope for envelope in fresh if isinstance(outcomes.get(envelope.operation.id), InsertedOperation)]
 
 
 STEPS: Final[tuple[Deed, ...]] = (
     exchange,
     epoch,
-    _motion,
+    _write_motion,
     _assent,
     _comment,
     _open,
     _amend,
-    _drop,
+    _withdraw_proposal,
     _erase,
     _invite,
     _uninvite,
     _request,
     _leave,
-    _absence,
+    _declare_absence,
     _return,
-    _device,
-    _node,
+    _change_device,
+    _change_node,
     _withdraw,
-    _odd,
-    _replacement,
-    _copy,
-    _lie,
-    _ballot,
+    _write_invalid,
+    _replace_tellers,
+    _republish_epoch,
+    _forge_epoch,
+    _open_ballot,
     _cast,
     tell,
-    _motion,
+    _write_motion,
     epoch,
     exchange,
     _decide,

@@ -28,11 +28,11 @@ class Street:
         self.duty = [TellerTasks(self.world.council, self.world.teller.seed, OnTime())]
         self.ids = {person.name: membership(self.world, person) for person in self.people}
 
-    def decide(self, many: int, effect: dict[str, Any]) -> bytes:
-        """Let the first `many` people agree to a motion with this effect, which the teller has not applied yet; return
+    def decide(self, count: int, effect: dict[str, Any]) -> bytes:
+        """Let the first `count` people agree to a motion with this effect, which the teller has not applied yet; return
         its id.
         """
-        return decide(self.world, self.people[:many], effect)
+        return decide(self.world, self.people[:count], effect)
 
     def sleep(self) -> list[str]:
         """Let the teller sign every change that became due while it was offline; return the kinds of these changes, in

@@ -29,15 +29,15 @@ def alike(world: World) -> None:
     assert portrait(again(world)) == portrait(world.council)
 
 
-def recounted(council: Council, said: Iterable[Envelope], ballot: bytes) -> None:
+def recounted(council: Council, envelopes: Iterable[Envelope], ballot: bytes) -> None:
     """Assert that the result of a ballot can be verified, with its votes, by someone who has only its certificate.
 
-    said: the council's operations.
+    envelopes: the council's operations.
     """
-    known = {one.operation.id: one for one in said}
-    found = council.box.ballots[ballot]
+    known = {envelope.operation.id: envelope for envelope in envelopes}
+    state = council.box.ballots[ballot]
     findings = verify_certificate(
-        build_certificate(found, found.certified[max(found.certified)], known.__getitem__, casts=True)
+        build_certificate(state, state.certified[max(state.certified)], known.__getitem__, casts=True)
     )
     assert findings.refusal is None, findings.refusal
     assert any("counted again" in line or "shuffled and opened" in line for line in findings.proved), findings

@@ -47,17 +47,17 @@ class Delegations(Assembly):
             child = _found_commune(name, self.world.clock)
             child.decide({"kind": "join", "parent": self.id})
             child.decide(mandate(child.world, self.world, *child.people))
-            asked = apply(self.world, self.world.founder, child.world)
-            assert self.decide({"kind": "seat", "application": asked}, asked)["kind"] == "seat"
+            application = apply(self.world, self.world.founder, child.world)
+            assert self.decide({"kind": "seat", "application": application}, application)["kind"] == "seat"
             self.below.append(child)
-            self.seats.append(asked)
+            self.seats.append(application)
 
     def decide(self, effect: dict[str, Any], *needs: bytes) -> dict[str, Any]:
         """Let the founders and the first delegates agree to a change; return it as the teller records it."""
         world, council = self.world, self.world.council
         motion = world.move(VALLEY[0], effect, needs)
-        voices = [(who, 0) for who in VALLEY[1:]] + [(child.people[0], DELEGATE_DEVICE) for child in self.below]
-        for who, device in voices:
+        voters = [(who, 0) for who in VALLEY[1:]] + [(child.people[0], DELEGATE_DEVICE) for child in self.below]
+        for who, device in voters:
             if not council.count(council.pending().motions[motion]).met:
                 world.assent(who, motion, device=device)
         world.epoch()
@@ -70,38 +70,38 @@ class Delegations(Assembly):
     def vote(self, place: int, ballot: bytes, choice: str, who: int = 0) -> None:
         """Vote as the person number `who` of the commune `below[place]`, who is its delegate."""
         body: dict[str, Any] = {"ballot": ballot, "revision": 0, "choice": choice}
-        found, contents = self.world.council.box.ballots[ballot], ()
+        state, contents = self.world.council.box.ballots[ballot], ()
         needs = [ballot]
-        for earlier in found.latest(self.seats[place]):
+        for earlier in state.latest(self.seats[place]):
             body |= {"revision": earlier.revision + 1, "replaces": earlier.id}
             needs.append(earlier.id)
-        if found.body.hidden:
+        if state.body.hidden:
             salt = seed("salt", f"{place} {who}")[:16]
             body |= {"choice": None, "commitment": compute_commitment(salt, choice), "boxes": 0}
             contents = (Content(b"", seal_boxes((self.world.teller.key,), salt, choice)),)
         author = self.below[place].people[who].device_seed(DELEGATE_DEVICE)
         envelope = self.world.draft(author, "ballot.cast", body, tuple(needs), contents=contents)
         self.world.insert(envelope)
-        assert envelope.operation.id in found.casts
+        assert envelope.operation.id in state.casts
 
-    def instruct(self, place: int, ballot: bytes, **instruction: Any) -> None:
+    def instruct(self, index: int, ballot: bytes, **instruction: Any) -> None:
         """Let a commune decide how it votes, without delivering that. instruction: `split` or `allowed`, and `why`."""
-        self.below[place].decide({"kind": "instruct", "parent": self.id, "ballot": ballot, **instruction})
+        self.below[index].decide({"kind": "instruct", "parent": self.id, "ballot": ballot, **instruction})
 
-    def recall(self, place: int, who: int = 0) -> None:
+    def recall(self, index: int, who: int = 0) -> None:
         """Let a commune recall its person number `who`, without delivering that."""
-        child = self.below[place]
+        child = self.below[index]
         child.decide({"kind": "recall", "parent": self.id, "person": child.people[who].key})
 
-    def deliver(self, place: int, ballot: bytes) -> None:
+    def deliver(self, index: int, ballot: bytes) -> None:
         """Deliver a commune's latest decisions to the federation, and report them to a ballot."""
-        self.bring(place)
-        self.tells(place, ballot)
+        self.bring(index)
+        self.tells(index, ballot)
 
-    def hand_up(self, place: int, matter: str, *, handed: bool = True) -> None:
+    def hand_up(self, index: int, matter: str, *, handed: bool = True) -> None:
         """Let a commune hand a subject up, or take it back, and deliver that."""
-        self.below[place].decide({"kind": "hand-up", "parent": self.id, "matter": matter, "handed": handed})
-        self.bring(place)
+        self.below[index].decide({"kind": "hand-up", "parent": self.id, "matter": matter, "handed": handed})
+        self.bring(index)
 
     @asynccontextmanager
     async def pages(self, home: Path) -> AsyncIterator[Opened]:
@@ -116,6 +116,6 @@ class Delegations(Assembly):
 
 def read_part(page: str, id: str = "") -> str:
     """Return the text of a page's section with this HTML id, or of all its main part, on one line."""
-    found = re.search(rf'<section[^>]* id="{id}".*?</section>' if id else r"<main.*</main>", page, re.DOTALL)
-    assert found is not None, id
-    return " ".join(unescape(re.sub(r"<[^>]+>", " ", found[0])).split())
+    match = re.search(rf'<section[^>]* id="{id}".*?</section>' if id else r"<main.*</main>", page, re.DOTALL)
+    assert match is not None, id
+    return " ".join(unescape(re.sub(r"<[^>]+>", " ", match[0])).split())

@@ -56,14 +56,14 @@ class Quarrel:
     had applied.
     """
 
-    def news(self, place: int) -> None:
+    def news(self, index: int) -> None:
         """Deliver a commune's new signed decisions, then let the communes' nodes report how they vote in open ballots.
 
-        place: the number of the commune. The decisions of the weir, which lies, are not delivered here, but when they
+        index: the number of the commune. The decisions of the weir, which lies, are not delivered here, but when they
         are signed.
         """
-        if place != WEIR:
-            self.top.bring(place)
+        if index != WEIR:
+            self.top.bring(index)
         world = self.top.world
         for ballot, seat in list(list_unreported_standpoints(world.council, world.clock)):
             self.top.tells(self.top.seats.index(seat), ballot)
@@ -85,72 +85,72 @@ class Quarrel:
         tell(self.top.world, self.top.tellers, 1300)
         self.ask()
 
-    def put(self, author: bytes, place: int, *epochs: Epoch) -> bytes | None:
-        """Submit epochs (signed states of a council) to the federation as those of the commune with the number `place`.
+    def put(self, author: bytes, index: int, *epochs: Epoch) -> bytes | None:
+        """Submit epochs (signed states of a council) to the federation as those of the commune with the number `index`.
 
         author: the seed that signs the operation. Return its id, or None if it is refused.
         """
-        body = {"seat": self.top.seats[place], "epochs": 0}
+        body = {"seat": self.top.seats[index], "epochs": 0}
         envelope = self.top.world.draft(author, "seat.carry", body, contents=(Content(b"", pack(epochs)),))
         return envelope.operation.id if isinstance(self.top.world.insert(envelope), InsertedOperation) else None
 
 
 def quarrel(acts: Sequence[Act]) -> Quarrel:
     """Return a federation with a lying commune, in which these steps were taken, one after the other."""
-    made = Quarrel()
-    for place in range(3):
-        _send(made, place, 0, 1)
-    made.ask()
+    federation = Quarrel()
+    for index in range(3):
+        _appoint_delegate(federation, index, 0, 1)
+    federation.ask()
     for act, who, what, how in acts:
-        ACTS[act % len(ACTS)](made, who, what, how)
-    made.close()
-    return made
+        ACTS[act % len(ACTS)](federation, who, what, how)
+    federation.close()
+    return federation
 
 
-def _send(q: Quarrel, who: int, what: int, how: int) -> None:
+def _appoint_delegate(q: Quarrel, who: int, what: int, how: int) -> None:
     """Let a commune choose a delegate for the federation, whose mandate may end before the ballots do, and may not be
     delivered yet.
 
     who, what, how: random numbers that choose the commune, the delegate and the rest.
     """
-    child, place = q.top.below[who % 3], who % 3
+    child, index = q.top.below[who % 3], who % 3
     until = {} if how % 4 else {"until": q.top.world.clock + 60_000}
     people = [pick(child.people, what), pick(child.people, what + 1)]
     effect = mandate(child.world, q.top.world, *people, device=pick(DEVICES, how), **until)
-    q.sent += [(one, pick(DEVICES, how)) for one in people]
-    if place == WEIR:
-        return _sign(q, effect)
+    q.sent += [(person, pick(DEVICES, how)) for person in people]
+    if index == WEIR:
+        return _sign_false_epoch(q, effect)
     child.decide(effect)
-    return q.news(place) if how % 5 else None
+    return q.news(index) if how % 5 else None
 
 
 def _recall(q: Quarrel, who: int, what: int, how: int) -> None:
     child = q.top.below[who % WEIR]
-    speaks = child.world.council.head.mandates.get(q.top.id)
-    if speaks is not None:
-        child.decide({"kind": "recall", "parent": q.top.id, "person": pick(speaks.delegates, what)[0]})
+    current = child.world.council.head.mandates.get(q.top.id)
+    if current is not None:
+        child.decide({"kind": "recall", "parent": q.top.id, "person": pick(current.delegates, what)[0]})
         q.news(who % WEIR)
 
 
 def _instruct(q: Quarrel, who: int, what: int, how: int) -> None:
-    told: list[dict[str, Any]] = [
+    instructions: list[dict[str, Any]] = [
         {"split": [[1, 1, "yes"]]},
         {"split": [[1, 1, "no"]]},
         {"split": [[2, 3, "yes"], [1, 3, "no"]]},
         {"allowed": ["no", "abstain"]},
     ]
-    effect = {"kind": "instruct", "parent": q.top.id, "ballot": pick(q.running, what), **pick(told, how)}
+    effect = {"kind": "instruct", "parent": q.top.id, "ballot": pick(q.running, what), **pick(instructions, how)}
     if who % 3 == WEIR:
-        return _sign(q, effect)
+        return _sign_false_epoch(q, effect)
     q.top.below[who % 3].decide(effect)
     return q.news(who % 3)
 
 
 def _endorse(q: Quarrel, who: int, what: int, how: int) -> None:
     """Let some or all of the communes endorse the federation's text. who, what, how: random numbers that choose which."""
-    for place in range(3):
-        if how >> place & 1:
-            _instruct(q, place, 1, 0)
+    for index in range(3):
+        if how >> index & 1:
+            _instruct(q, index, 1, 0)
 
 
 def _cast(q: Quarrel, who: int, what: int, how: int) -> None:
@@ -167,19 +167,19 @@ def _cast(q: Quarrel, who: int, what: int, how: int) -> None:
         world.say(VALLEY[0], "merge", {}, (envelope.operation.id,))
 
 
-def _sign(q: Quarrel, *effects: dict[str, Any], roll: bytes | None = None, twice: bool = False) -> None:
+def _sign_false_epoch(q: Quarrel, *effects: dict[str, Any], roll: bytes | None = None, twice: bool = False) -> None:
     """Let the lying commune's tellers sign an epoch (the commune's next state) with these effects.
 
     It follows the last one that the federation accepted. roll: a false list of members to claim. twice: also sign a
     different epoch with the same number.
     """
     child, seat = q.top.below[WEIR].world, q.top.seats[WEIR]
-    held = q.top.world.council.head.seats.get(seat)
-    if held is None:
+    link = q.top.world.council.head.seats.get(seat)
+    if link is None:
         return
-    state = replace(child.council.head, number=held.number, digest=held.digest)
-    for more in ([], [{"kind": "absent"}])[: 1 + twice]:
-        record = forge(child, [*effects, *more], of=state).data
+    state = replace(child.council.head, number=link.number, digest=link.digest)
+    for extra in ([], [{"kind": "absent"}])[: 1 + twice]:
+        record = forge(child, [*effects, *extra], of=state).data
         if roll is not None:
             record = encode({**decode(record, MAX_PARTS), "roll": digest(roll)})
         q.put(seed("node", child.teller.name), WEIR, (record, seals(record, child.teller), roll))
@@ -199,20 +199,20 @@ def _lie(q: Quarrel, who: int, what: int, how: int) -> None:
         for answer in ("yes", "no")
     )
     if how % 4 == 0:
-        _sign(q, yes, no, twice=True)
+        _sign_false_epoch(q, yes, no, twice=True)
     elif how % 4 == 1:
-        _sign(q, mandate(mill, q.top.world, *q.top.below[0].people))
+        _sign_false_epoch(q, mandate(mill, q.top.world, *q.top.below[0].people))
     else:
         claim = pick((10**9, -7, 1 << 63), what)
         rows = [
             [seed("a seat", n), seed("a council", n), 0, [], [], False, [0, bytes(32), claim, False, None]]
             for n in range(2)
         ]
-        told = {"kind": "instruct", "parent": q.top.id, "ballot": q.running[1], "split": [[1, 1, "yes"]]}
-        _sign(q, told, roll=encode(sorted(rows)))
+        instruction = {"kind": "instruct", "parent": q.top.id, "ballot": q.running[1], "split": [[1, 1, "yes"]]}
+        _sign_false_epoch(q, instruction, roll=encode(sorted(rows)))
 
 
-def _pose(q: Quarrel, who: int, what: int, how: int) -> None:
+def _impersonate_commune(q: Quarrel, who: int, what: int, how: int) -> None:
     """Submit epochs (signed states) in the name of an honest commune that are forged, outdated or in the wrong order.
 
     who, what, how: random numbers that choose the sender and the epochs.
@@ -226,7 +226,7 @@ def _pose(q: Quarrel, who: int, what: int, how: int) -> None:
     q.put(seed("node", by.name), 0, *pick(epochs, how))
 
 
-def _usurp(q: Quarrel, who: int, what: int, how: int) -> None:
+def _forge_parent_epoch(q: Quarrel, who: int, what: int, how: int) -> None:
     """Let the federation's own teller sign an invalid state of the federation, which no one accepts.
 
     who, what, how: random numbers that choose what is wrong.
@@ -254,7 +254,7 @@ def _close(q: Quarrel, who: int, what: int, how: int) -> None:
 
 
 ACTS: Final[tuple[Callable[[Quarrel, int, int, int], None], ...]] = (
-    _send,
+    _appoint_delegate,
     _recall,
     _instruct,
     _endorse,
@@ -262,8 +262,8 @@ ACTS: Final[tuple[Callable[[Quarrel, int, int, int], None], ...]] = (
     _cast,
     _cast,
     _lie,
-    _pose,
-    _usurp,
+    _impersonate_commune,
+    _forge_parent_epoch,
     _close,
 )
 """Every step that a federation with a lying commune can take. Each is called with the federation and three random

@@ -22,8 +22,9 @@ WINDOW: Final = 600
 
 
 class Assembly:
-    """A council of the tests, and the councils `below` that are its members. seats: their ids as members, in the same
-    order.
+    """A test council, with the councils `below` that are its members.
+
+    seats: the ids of their memberships, in the same order.
     """
 
     def __init__(self, world: World, people: Sequence[Person], below: Sequence["Assembly"] = ()) -> None:
@@ -60,9 +61,9 @@ class Assembly:
         return proposal, version
 
     def question(self) -> BallotQuestion:
-        ruled = self.world.council.charter.endorsement
-        assert ruled is not None
-        return build_endorsement_question(ruled)
+        rule = self.world.council.charter.endorsement
+        assert rule is not None
+        return build_endorsement_question(rule)
 
     def ask(self, subject: bytes, *, who: bytes | None = None, **more: Any) -> bytes:
         """Open a ballot of this council that asks its member councils to endorse an adopted version of a text; return
@@ -81,20 +82,20 @@ class Assembly:
         tell(world, self.tellers, 0, "teller.accept")
         return envelope.operation.id
 
-    def bring(self, place: int) -> None:
+    def bring(self, index: int) -> None:
         """Deliver the new signed decisions of the council `below[place]` to this one, which applies them."""
-        child, here = self.below[place].world, self.world.council.head.seats[self.seats[place]].number
-        news = shown(child, here + 1)
-        if news:
-            carry_up(self.world, seed("node", child.teller.name), self.seats[place], news)
+        child, applied = self.below[index].world, self.world.council.head.seats[self.seats[index]].number
+        epochs = shown(child, applied + 1)
+        if epochs:
+            carry_up(self.world, seed("node", child.teller.name), self.seats[index], epochs)
         self.world.epoch()
 
-    def tells(self, place: int, ballot: bytes) -> bytes:
+    def tells(self, index: int, ballot: bytes) -> bytes:
         """Let a node of the council `below[place]` report to a ballot how that council votes; return the operation's
         id.
         """
-        node = seed("node", self.below[place].world.teller.name)
-        envelope = self.world.draft(node, "seat.tell", {"ballot": ballot, "seat": self.seats[place]}, (ballot,))
+        node = seed("node", self.below[index].world.teller.name)
+        envelope = self.world.draft(node, "seat.tell", {"ballot": ballot, "seat": self.seats[index]}, (ballot,))
         self.world.insert(envelope)
         return envelope.operation.id
 

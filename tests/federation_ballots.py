@@ -38,8 +38,8 @@ class Sitting:
 
     def bring(self) -> None:
         """Deliver the child's new signed decisions to its parent council, and apply them there."""
-        held = self.parent.council.head.seats[self.seat].number
-        carry_up(self.parent, NODE, self.seat, shown(self.child, held + 1))
+        applied = self.parent.council.head.seats[self.seat].number
+        carry_up(self.parent, NODE, self.seat, shown(self.child, applied + 1))
         assert self.parent.epoch() is not None
 
     def tells(
@@ -65,8 +65,8 @@ class Sitting:
 
         split: the part of its votes that each answer gets. allowed: the answers from which the delegate may choose.
         """
-        given = {name: value for name, value in (("split", split), ("allowed", allowed)) if value is not None}
-        effect = {"kind": "instruct", "parent": self.parent.council.id, "ballot": self.ballot, **given}
+        instruction = {name: value for name, value in (("split", split), ("allowed", allowed)) if value is not None}
+        effect = {"kind": "instruct", "parent": self.parent.council.id, "ballot": self.ballot, **instruction}
         assert decide(self.child, self.people, effect)["kind"] == "instruct"
         self.bring()
         return self.tells()

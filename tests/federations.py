@@ -77,17 +77,17 @@ def roll_shown(council: Council, number: int = -1) -> RollSummary:
     return read_roll(roll_bytes(council, number))
 
 
-def epochs_of(council: Council, said: Iterable[Envelope]) -> list[Parts]:
+def epochs_of(council: Council, envelopes: Iterable[Envelope]) -> list[Parts]:
     """Return the epochs (numbered, signed states) of a council in order, as other councils receive them.
 
-    said: the operations that contain them.
+    envelopes: the operations that contain them.
     """
-    found: dict[bytes, Parts] = {}
-    for envelope in said:
+    by_digest: dict[bytes, Parts] = {}
+    for envelope in envelopes:
         if envelope.operation.kind == "council.epoch":
             record, signatures = envelope.parts()
-            found.setdefault(digest(record), (record, signatures))
-    return [found[link.digest] for link in council.branch.links[1:]]
+            by_digest.setdefault(digest(record), (record, signatures))
+    return [by_digest[link.digest] for link in council.branch.links[1:]]
 
 
 def begun(founding: Envelope) -> EpochChain:
@@ -97,15 +97,16 @@ def begun(founding: Envelope) -> EpochChain:
     return EpochChain([link])
 
 
-def followed(council: Council, said: list[Envelope]) -> EpochChain:
-    """Create a light client, which follows a council without its log, and give it every epoch (numbered, signed state)
-    in order. said: the council's operations.
+def followed(council: Council, envelopes: list[Envelope]) -> EpochChain:
+    """Create a light client, which follows a council without its log, and give it every epoch in order.
+
+    envelopes: the council's operations.
     """
-    chain = begun(said[0])
-    for record, signatures in epochs_of(council, said):
+    chain = begun(envelopes[0])
+    for record, signatures in epochs_of(council, envelopes):
         number = len(chain.links)
-        taken = chain.take(record, signatures, roll_shown(council, number - 1), decided=True)
-        assert isinstance(taken, EpochLink), taken
+        link = chain.take(record, signatures, roll_shown(council, number - 1), decided=True)
+        assert isinstance(link, EpochLink), link
     return chain
 
 
@@ -132,20 +133,20 @@ def parent_of(
     """
     profile = {1: "1", 4: "4"}[halls]
     size = {"min": least, "max": 12, "reason": "a test"}
-    low = ["at_least", 1, 2]
+    half = ["at_least", 1, 2]
     changes = {
         "tellers": profile,
         "visibility": visibility,
         "size": size,
         "durations": {"notice": 0, "discussion": 0},
-        "thresholds": {"admission": low, "adoption": low},
+        "thresholds": {"admission": half, "adoption": half},
         **more,
     }
     charter = create_charter("federation", name, "to test", **changes)
-    where = name.removeprefix("The ")
-    world = Hall(charter=charter, tellers=tuple(Teller(f"{where} {number}") for number in range(halls)))
-    for place, person in enumerate(VALLEY[1:], 1):
-        world.admit(person, *VALLEY[:place])
+    prefix = name.removeprefix("The ")
+    world = Hall(charter=charter, tellers=tuple(Teller(f"{prefix} {number}") for number in range(halls)))
+    for index, person in enumerate(VALLEY[1:], 1):
+        world.admit(person, *VALLEY[:index])
     return world
 
 
@@ -176,9 +177,9 @@ def shown(world: World, start: int = 1) -> list[tuple[bytes, bytes, bytes | None
 
     Each is its record, its signatures, and None, or for the last one the list of members.
     """
-    found = [(record, signatures, None) for record, signatures in epochs_of(world.council, world.said)]
-    last = (*found[-1][:2], roll_bytes(world.council))
-    return [*found[:-1], last][start - 1 :]
+    epochs = [(record, signatures, None) for record, signatures in epochs_of(world.council, world.said)]
+    last = (*epochs[-1][:2], roll_bytes(world.council))
+    return [*epochs[:-1], last][start - 1 :]
 
 
 def application(child: World, *, founding: bytes | None = None, epochs: bytes | None = None) -> dict[str, Any]:
@@ -198,8 +199,8 @@ def apply(parent: World, who: Person, child: World, **parts: bytes) -> bytes:
 
     parts: as in `application`.
     """
-    made = application(child, **parts)
-    envelope = parent.draft(who.device_seed(), "seat.apply", made["body"], contents=made["contents"])
+    form = application(child, **parts)
+    envelope = parent.draft(who.device_seed(), "seat.apply", form["body"], contents=form["contents"])
     assert isinstance(parent.insert(envelope), InsertedOperation)
     return envelope.operation.id
 
@@ -225,7 +226,7 @@ def mandate(
 
     device: the number of the device that they use there. since, until: the time of their mandate in ms.
     """
-    delegates = [delegate(one, child.council.id, parent.council.id, device) for one in who]
+    delegates = [delegate(person, child.council.id, parent.council.id, device) for person in who]
     return Mandated(parent.council.id, delegates, since, until).data()
 
 
@@ -234,10 +235,10 @@ def seat(parent: World, child: World, people: Sequence[Person]) -> bytes:
     there.
     """
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    asked = apply(parent, parent.founder, child)
-    effect = decide(parent, VALLEY, {"kind": "seat", "application": asked}, asked)
+    application_id = apply(parent, parent.founder, child)
+    effect = decide(parent, VALLEY, {"kind": "seat", "application": application_id}, application_id)
     assert effect["kind"] == "seat", effect
-    return asked
+    return application_id
 
 
 def carry_up(

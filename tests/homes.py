@@ -65,22 +65,22 @@ class Home:
 
     def moot(self, *args: str, passphrase: str | None = None, stdin: str = "") -> Done:
         """Run `moot args` with this data folder, and return the result. A passphrase is passed on a file descriptor."""
-        words = list(args)
+        argv = list(args)
         with contextlib.ExitStack() as stack:
             if passphrase is not None:
                 reader, writer = os.pipe()
                 stack.callback(os.close, reader)
                 os.write(writer, f"{passphrase}\n".encode())
                 os.close(writer)
-                words += ["--passphrase-fd", str(reader)]
+                argv += ["--passphrase-fd", str(reader)]
             out, err = io.TextIOWrapper(io.BytesIO(), "utf-8"), io.StringIO()
-            here = stack.enter_context(pytest.MonkeyPatch.context())
-            here.setenv("MOOT_HOME", str(self.path))
-            here.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(stdin.encode()), "utf-8"))
+            patch = stack.enter_context(pytest.MonkeyPatch.context())
+            patch.setenv("MOOT_HOME", str(self.path))
+            patch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(stdin.encode()), "utf-8"))
             stack.enter_context(contextlib.redirect_stdout(out))
             stack.enter_context(contextlib.redirect_stderr(err))
             with pytest.raises(SystemExit) as end:
-                cli.main(words)
+                cli.main(argv)
             out.flush()
             buffer = out.buffer
             assert isinstance(buffer, io.BytesIO)
@@ -147,45 +147,45 @@ def let_in(homes: Mapping[str, Home], ticket: str) -> None:
     homes: the data folder of each person. Returns once every node lists all members.
     """
     names = list(homes)
-    for place, name in enumerate(names[1:], start=1):
+    for index, name in enumerate(names[1:], start=1):
         homes[name].sign("join", ticket)
-        *first, last = names[: place // 2 + 1]
+        *first, last = names[: index // 2 + 1]
         for member in (*first, last):
             heard(homes[member], name, "admit", "requests")
             homes[member].sign("admit", name, *(("--wait", "--seconds", PATIENCE) if member == last else ()))
-        for member in names[: place + 1]:
+        for member in names[: index + 1]:
             heard(homes[member], name, "council", "roll", "members")
 
 
-def heard(home: Home, name: str, *words: str) -> None:
+def heard(home: Home, name: str, *args: str) -> None:
     """Wait until the output of a `moot` command lists `name`, since an operation must first arrive at this node.
 
-    words: the command, and the key of the list in its JSON output.
+    args: the command, and the key of the list in its JSON output.
     """
-    *command, there = words
+    *command, key = args
 
-    def look() -> bool | None:
-        shown = home.moot(*command, "--json")
-        return (shown.code == 0 and any(one["name"] == name for one in shown.json[there])) or None
+    def is_listed() -> bool | None:
+        result = home.moot(*command, "--json")
+        return (result.code == 0 and any(row["name"] == name for row in result.json[key])) or None
 
-    home.client().wait(None, look, float(PATIENCE))
+    home.client().wait(None, is_listed, float(PATIENCE))
 
 
 def alike(*homes: Home) -> None:
     """Wait until all nodes hold the same state of the council that they share."""
 
     def states() -> list[tuple[int, str]]:
-        shown = [home.moot("council", "show", "--json").json for home in homes]
-        return [(one["operations"], one["state_digest"]) for one in shown]
+        councils = [home.moot("council", "show", "--json").json for home in homes]
+        return [(council["operations"], council["state_digest"]) for council in councils]
 
     while len(set(before := states())) > 1:
         behind = before.index(min(before))
 
-        def moves(before: list[tuple[int, str]] = before, behind: int = behind) -> bool | None:
+        def has_advanced(before: list[tuple[int, str]] = before, behind: int = behind) -> bool | None:
             after = states()
             return after[behind] != before[behind] or len(set(after)) == 1 or None
 
-        homes[behind].client().wait(None, moves, float(PATIENCE))
+        homes[behind].client().wait(None, has_advanced, float(PATIENCE))
 
 
 @contextlib.contextmanager
@@ -210,7 +210,7 @@ def running(path: Path, clock: Clock | None = None) -> Iterator[Running]:
     def work() -> None:
         try:
             trio.run(main, clock=clock)
-        except BaseException as fault:  # noqa: BLE001  # it is raised where the test sees it
+        except BaseException as fault:  # noqa: BLE001  # raised again in the test's thread
             started.append(fault)
             ready.set()
 
@@ -232,25 +232,26 @@ def running(path: Path, clock: Clock | None = None) -> Iterator[Running]:
             raise fault
 
 
-def going_on(begun: Home, path: Path) -> Path:
+def going_on(source: Home, path: Path) -> Path:
     """Create a data folder that continues where another's stopped node left off, with its people, node keys and
     operations.
 
-    A copy of the folder would not do: with a copied database, a teller signs nothing before it has heard from others.
+    Copying the folder does not work: with a copied database, a teller signs nothing before it has heard from others.
     """
-    home, keys = Home(path), NodeKeys.load_or_create(begun.config.node_key_path)
-    shutil.copytree(begun.config.keys_dir, home.config.keys_dir)
+    home, keys = Home(path), NodeKeys.load_or_create(source.config.node_key_path)
+    shutil.copytree(source.config.keys_dir, home.config.keys_dir)
     give_keys(home.config, keys)
     with contextlib.closing(Store(home.config.database_path)) as new:
         outcomes = trio.run(
-            CouncilService(new, read_clock, derive_public_key(keys.host_seed)).submit, _said(begun.config.database_path)
+            CouncilService(new, read_clock, derive_public_key(keys.host_seed)).submit,
+            _load_operations(source.config.database_path),
         )
     assert all(isinstance(outcome, Accepted) for outcome in outcomes), outcomes
     return path
 
 
 @cache
-def _said(database: Path) -> list[bytes]:
+def _load_operations(database: Path) -> list[bytes]:
     """Return all operations that a stopped node holds."""
     with contextlib.closing(Store(database)) as store:
         service = CouncilService(store, read_clock, bytes(32))

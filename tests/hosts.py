@@ -71,12 +71,12 @@ class HostHome(Home):
         warm: a `moot` that starts at once, to use instead.
         """
         program = [sys.executable, "-m", "cli"] if warm is None else [warm.moot]
-        with (self.path / "stderr.txt").open("w") as complaints:
+        with (self.path / "stderr.txt").open("w") as stderr:
             node = subprocess.Popen(
                 [*program, "node", "run"],
                 env={**os.environ, "MOOT_HOME": str(self.path)},
                 stdout=subprocess.PIPE,
-                stderr=complaints,
+                stderr=stderr,
             )
         try:
             assert node.stdout is not None
@@ -130,8 +130,8 @@ class Phone:
         """Sign in to the council's pages with the key of the phone; return the HTTP status."""
         assert self.who is not None
         challenge = self.ask("/challenge", {})[1]["challenge"]
-        said = encode([self.origin, bytes.fromhex(challenge)])
-        signature = sign(self.who.device_seed(), SESSION_DOMAIN, said).hex()
+        message = encode([self.origin, bytes.fromhex(challenge)])
+        signature = sign(self.who.device_seed(), SESSION_DOMAIN, message).hex()
         key = format_did_key(self.who.device())
         return self.ask("/session", {"key": key, "challenge": challenge, "signature": signature})[0]
 
@@ -144,8 +144,8 @@ class Phone:
         """Open a TLS connection to the council's pages. protocols: those that the browser offers with ALPN."""
         trust = create_unverified_context()
         trust.set_alpn_protocols(list(protocols))
-        line = socket.create_connection(("127.0.0.1", self.port), 60, (self.ip, 0))
-        return trust.wrap_socket(line, server_hostname=self.name)
+        sock = socket.create_connection(("127.0.0.1", self.port), 60, (self.ip, 0))
+        return trust.wrap_socket(sock, server_hostname=self.name)
 
     def say(
         self,
@@ -163,10 +163,10 @@ class Phone:
         they are not those of the end of the log.
         """
         assert self.who is not None
-        place = self.ask(f"/c/{format_operation_id(council)}/draft", {"needs": needs})[1] | (at or {})
-        deps = tuple(map(parse_operation_id, place["deps"]))
+        position = self.ask(f"/c/{format_operation_id(council)}/draft", {"needs": needs})[1] | (at or {})
+        deps = tuple(map(parse_operation_id, position["deps"]))
         contents = (*map(attachment, texts), *(Content(b"", part) for part in parts))
-        draft = Draft(council, self.who.device(), place["depth"], deps, place["now"], kind, body, contents)
+        draft = Draft(council, self.who.device(), position["depth"], deps, position["now"], kind, body, contents)
         answer = self.ask("/operations", draft.signed(self.who.device_seed()).encode())[1]
         assert answer.get("state") == "accepted", answer
         return str(answer["id"])
@@ -175,21 +175,21 @@ class Phone:
         """Request a page with the phone, or post `data`; return the status, and the page as bytes or the decoded JSON
         response.
         """
-        line = http.client.HTTPConnection(self.name, self.port, timeout=60)
-        line.sock = self.connect()
+        connection = http.client.HTTPConnection(self.name, self.port, timeout=60)
+        connection.sock = self.connect()
         headers = {"cookie": self.cookie, "accept": "text/html" if data is None else "application/json"}
         if data is None:
-            line.request("GET", path, headers=headers)
+            connection.request("GET", path, headers=headers)
         else:
             body = data if isinstance(data, bytes) else json.dumps(data).encode()
-            sort = "application/cbor" if isinstance(data, bytes) else "application/json"
-            line.request("POST", path, body, {**headers, "content-type": sort, "origin": self.origin})
-        answer = line.getresponse()
-        for given in answer.headers.get_all("set-cookie", []):
-            name, _, value = given.partition(";")[0].partition("=")
+            content_type = "application/cbor" if isinstance(data, bytes) else "application/json"
+            connection.request("POST", path, body, {**headers, "content-type": content_type, "origin": self.origin})
+        response = connection.getresponse()
+        for header in response.headers.get_all("set-cookie", []):
+            name, _, value = header.partition(";")[0].partition("=")
             self.cookies[name] = value
-        body, status = answer.read(), answer.status
-        line.close()
+        body, status = response.read(), response.status
+        connection.close()
         return status, body if data is None else json.loads(body)
 
 

@@ -14,7 +14,7 @@ from tests.small_councils import Person, World, attachment
 __all__ = ["add_idea", "ask_for_ideas", "found_village", "hold_discussion", "mark_ideas"]
 
 _HOUR = 3_600_000  # ms
-_AT_ONCE = 48
+_MAX_MOTIONS_PER_EPOCH = 48
 """The highest number of motions that take effect with one signed state of the council."""
 _MAX_MARKS = 20
 """The highest number of ideas about which one operation can say what its author thinks."""
@@ -30,21 +30,21 @@ def found_village(number: int, clock: int = 1_790_000_000_000, **charter: Any) -
 
     clock: when it was founded, in ms. charter: fields of its charter.
     """
-    people = [Person(f"Neighbour {place}") for place in range(number)]
-    rules = create_charter("commune", "Long Lane", "A quiet lane.", **charter)
-    world = World(people[0], rules, clock=clock, named=True)
-    letter = world.invite(people[0], uses=number)
-    for place, who in enumerate(people[1:], start=1):
-        said = Draft(
-            world.council.id, derive_public_key(letter.seed), letter.depth + 1, (letter.id,), world.clock,
-            "council.request", {**who.enrolment(letter.id), "name": 0}, (attachment(who.name),),
-        ).signed(letter.seed)  # fmt: skip
-        world.insert(said)
-        motion = world.move(people[0], {"kind": "admit", "request": said.operation.id}, (said.operation.id,))
-        if place > _AT_ONCE:
-            for other in people[1 : _AT_ONCE + 1]:
+    people = [Person(f"Neighbour {index}") for index in range(number)]
+    village_charter = create_charter("commune", "Long Lane", "A quiet lane.", **charter)
+    world = World(people[0], village_charter, clock=clock, named=True)
+    invitation = world.invite(people[0], uses=number)
+    for index, who in enumerate(people[1:], start=1):
+        request = Draft(
+            world.council.id, derive_public_key(invitation.seed), invitation.depth + 1, (invitation.id,), world.clock,
+            "council.request", {**who.enrolment(invitation.id), "name": 0}, (attachment(who.name),),
+        ).signed(invitation.seed)  # fmt: skip
+        world.insert(request)
+        motion = world.move(people[0], {"kind": "admit", "request": request.operation.id}, (request.operation.id,))
+        if index > _MAX_MOTIONS_PER_EPOCH:
+            for other in people[1 : _MAX_MOTIONS_PER_EPOCH + 1]:
                 world.assent(other, motion)
-        if place == _AT_ONCE:
+        if index == _MAX_MOTIONS_PER_EPOCH:
             world.epoch()
     world.epoch()
     assert len(world.council.head.members) == number
@@ -68,9 +68,9 @@ def mark_ideas(world: World, who: Person, ask: bytes, says: Mapping[bytes, str])
     """
     rows = sorted(says.items())
     for begin in range(0, len(rows), _MAX_MARKS):
-        some = rows[begin : begin + _MAX_MARKS]
-        needs = (ask, *(idea for idea, _ in some if idea != ask))
-        world.say(who, "topic.mark", {"ask": ask, "marks": [list(one) for one in some]}, needs)
+        batch = rows[begin : begin + _MAX_MARKS]
+        needs = (ask, *(idea for idea, _ in batch if idea != ask))
+        world.say(who, "topic.mark", {"ask": ask, "marks": [list(row) for row in batch]}, needs)
 
 
 def hold_discussion(world: World, people: Sequence[Person], titles: Sequence[str], seed: int = 1) -> bytes:
@@ -80,12 +80,12 @@ def hold_discussion(world: World, people: Sequence[Person], titles: Sequence[str
     question. The last member has not answered yet.
     """
     ask = ask_for_ideas(world, people[0], "What do we do about the noise?")
-    ideas = [add_idea(world, people[place % (len(people) - 1)], ask, title) for place, title in enumerate(titles)]
+    ideas = [add_idea(world, people[index % (len(people) - 1)], ask, title) for index, title in enumerate(titles)]
     marks = list(answer(len(people), len(titles), Random(seed)).values())
-    for place, who in enumerate(people[:-1]):
-        me = Membership(bytes([place]))
-        said = {idea: some[me] for idea, some in zip(ideas, marks, strict=True) if me in some}
-        mark_ideas(world, who, ask, said)
-        for idea in [idea for idea, mark in said.items() if mark == "no"][-2:]:
-            world.say(who, "comment.write", {"on": idea, "text": 0}, (idea,), texts=(_REASONS[place % len(_REASONS)],))
+    for index, who in enumerate(people[:-1]):
+        me = Membership(bytes([index]))
+        own_marks = {idea: by_member[me] for idea, by_member in zip(ideas, marks, strict=True) if me in by_member}
+        mark_ideas(world, who, ask, own_marks)
+        for idea in [idea for idea, mark in own_marks.items() if mark == "no"][-2:]:
+            world.say(who, "comment.write", {"on": idea, "text": 0}, (idea,), texts=(_REASONS[index % len(_REASONS)],))
     return ask

@@ -29,50 +29,50 @@ def main() -> int:
     parser.add_argument("--only", choices=[target.name for target in TARGETS], help="one target alone")
     parser.add_argument("--input", help="one input, in hexadecimal, for --only")
     parser.add_argument("--json", action="store_true", help="print the result as JSON")
-    asked = parser.parse_args()
+    options = parser.parse_args()
     # Hostile input causes a warning on almost every line; only faults matter here.
     logging.getLogger("folkmoot").setLevel(logging.ERROR)
     logging.getLogger("folkmoot").propagate = False
-    chosen = [target for target in TARGETS if asked.only in (None, target.name)]
-    if asked.input is not None:
-        print(try_one(chosen[0], bytes.fromhex(asked.input)))
+    chosen = [target for target in TARGETS if options.only in (None, target.name)]
+    if options.input is not None:
+        print(try_one(chosen[0], bytes.fromhex(options.input)))
         return 0
     shares = sum(target.share for target in chosen)
     results: list[Found] = []
 
-    def tell(found: Found) -> None:
+    def show_progress(result: Found) -> None:
         if sys.stderr.isatty():
             print(
-                f"\r{found.target:14} {found.inputs:9,} inputs, {len(found.outcomes)} outcomes ",
+                f"\r{result.target:14} {result.inputs:9,} inputs, {len(result.outcomes)} outcomes ",
                 end="",
                 file=sys.stderr,
             )
 
     for target in chosen:
-        began = time.monotonic()
-        found = run(target, max(1, asked.inputs * target.share // shares), asked.begin, tell)
-        results.append(found)
-        took = time.monotonic() - began
+        start = time.monotonic()
+        result = run(target, max(1, options.inputs * target.share // shares), options.begin, show_progress)
+        results.append(result)
+        seconds = time.monotonic() - start
         if sys.stderr.isatty():
             print("\r", end="", file=sys.stderr)
         print(
-            f"{target.name:14} {found.inputs:9,} inputs, {len(found.outcomes):4} outcomes, {took:6.1f} s",
+            f"{target.name:14} {result.inputs:9,} inputs, {len(result.outcomes):4} outcomes, {seconds:6.1f} s",
             file=sys.stderr,
         )
-        if found.error is not None:
+        if result.error is not None:
             break
-    faults = [found for found in results if found.error is not None]
-    if asked.json:
+    faults = [result for result in results if result.error is not None]
+    if options.json:
         print(json.dumps({
-            "begin": asked.begin,
-            "inputs": sum(found.inputs for found in results),
+            "begin": options.begin,
+            "inputs": sum(result.inputs for result in results),
             "targets": [{"name": f.target, "inputs": f.inputs, "outcomes": len(f.outcomes)} for f in results],
             "faults": [{"name": f.target, "input": (f.fault or b"").hex(), "error": repr(f.error)} for f in faults],
         }))  # fmt: skip
-    for found in faults:
-        assert found.error is not None
-        traceback.print_exception(found.error)
-        print(f"\nA fault in {found.target}, by this input:\n{(found.fault or b'').hex()}", file=sys.stderr)
+    for result in faults:
+        assert result.error is not None
+        traceback.print_exception(result.error)
+        print(f"\nA fault in {result.target}, by this input:\n{(result.fault or b'').hex()}", file=sys.stderr)
     return 1 if faults else 0
 
 

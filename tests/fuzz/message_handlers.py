@@ -80,7 +80,7 @@ class Faults(logging.Handler):
 
 
 @asynccontextmanager
-async def _watched() -> AsyncIterator[Faults]:
+async def _watch_faults() -> AsyncIterator[Faults]:
     faults, log = Faults(), logging.getLogger("folkmoot")
     log.addHandler(faults)
     try:
@@ -89,8 +89,8 @@ async def _watched() -> AsyncIterator[Faults]:
         log.removeHandler(faults)
 
 
-class Paper:
-    """A stream that contains all data of the peer from the beginning. Writes to it succeed and have no effect."""
+class FakeStream:
+    """A fake stream that returns fixed data from the peer, and discards everything written to it."""
 
     def __init__(self, data: bytes) -> None:
         self._data = data
@@ -106,14 +106,14 @@ class Paper:
     async def reset(self) -> None: ...
 
 
-def _sent(data: bytes) -> bytes:
+def _frame_input(data: bytes) -> bytes:
     """Return the bytes that a peer sends for an input.
 
     An encoded list of frames is sent with the length before each frame, and any other input unchanged.
     """
     try:
         frames = cbor2.loads(data)
-    except Exception:  # noqa: BLE001  # a CBOR library can raise anything: then the input is not a list of frames
+    except Exception:  # noqa: BLE001  # any decoding error means that the input is not a list of frames
         return data
     if not isinstance(frames, list) or not all(isinstance(frame, bytes) for frame in frames):
         return data
@@ -133,57 +133,57 @@ class Village:
 
 
 @asynccontextmanager
-async def _village(folder: Path) -> AsyncIterator[Village]:
-    world = _world()
+async def _open_village(folder: Path) -> AsyncIterator[Village]:
+    world = _create_world()
     async with node_at(folder, keys=keys_of(samples.ADA)) as node:
         await node.service.submit(samples.said(world))
         yield Village(node, world)
 
 
-def _world() -> World:
+def _create_world() -> World:
     world = World(founder=samples.ADA, charter=small_charter(visibility="public"))
     world.admit(samples.BEN, samples.ADA)
     world.proposal(samples.BEN)
     return world
 
 
-def _talks() -> list[bytes]:
+def _sample_sync_requests() -> list[bytes]:
     """Return valid conversations, each as an encoded list of the frames that a peer sends when it asks this node for
     data.
     """
-    world, said = _world(), samples.said(_world())
+    world, encoded = _create_world(), samples.said(_create_world())
     hello = encode_frame(Hello(world.council.id, 1, 0, (world.council.id,)))
     items = SortedItems(list(world.council.items)[:5])
-    word = samples.said(world)[-1]
+    last = samples.said(world)[-1]
     comment = world.draft(samples.BEN.device_seed(), "merge", {}).encode()
-    talks: list[list[bytes]] = [
+    conversations: list[list[bytes]] = [
         [hello, encode_frame(OperationRangeRequest(0, b"")), encode_frame(AttachmentRequest(world.council.heads()[0], 0)), encode_frame(AttachmentRequest(world.council.heads()[0], 0, 4))],
         [hello, encode_frame(Comparison(Reconciliation(items, True).initiate())), encode_frame(OperationsRequest(tuple(world.council.heads())))],
-        [hello, encode_frame(Operations((word, comment))), encode_frame(OperationsRequest((seed("nothing"),)))],
+        [hello, encode_frame(Operations((last, comment))), encode_frame(OperationsRequest((seed("nothing"),)))],
         [encode_frame(Hello(seed("another council"), 0, 0, ()))],
     ]  # fmt: skip
-    assert said
-    return [encode(list(talk)) for talk in talks]
+    assert encoded
+    return [encode(list(frames)) for frames in conversations]
 
 
 def _answers() -> list[bytes]:
     """Return answers that a peer sends when this node asks it for data, some of them false."""
-    world = _world()
+    world = _create_world()
     hello = encode_frame(Hello(world.council.id, 9, 0, (world.council.id,)))
     more = SortedItems([*list(world.council.items), (90, seed("nobody has it"))])
     compared = Reconciliation(more, False).receive(Reconciliation(world.council.items.snapshot(), True).initiate())
     assert compared.reply is not None
     comment = world.draft(samples.BEN.device_seed(), "merge", {}).encode()
-    talks: list[list[bytes]] = [
+    conversations: list[list[bytes]] = [
         [hello, encode_frame(Comparison(compared.reply)), encode_frame(Operations((comment,))), encode_frame(EndOfOperations()), encode_frame(Acknowledgement(1))],
         [encode(["bring", 0]), hello, encode_frame(Comparison(b"\x61"))],
         [hello, encode_frame(Comparison(b"\x61")), encode(["no", "no-content", "no"]), encode(["content-is", bytes(16), 3]), encode_frame(AttachmentChunk(b"abc"))],
     ]  # fmt: skip
-    return [encode(list(talk)) for talk in talks]
+    return [encode(list(frames)) for frames in conversations]
 
 
-def _news() -> list[bytes]:
-    world = _world()
+def _sample_pushes() -> list[bytes]:
+    world = _create_world()
     comment = world.draft(samples.BEN.device_seed(), "merge", {}).encode()
     return [
         encode(
@@ -195,14 +195,16 @@ def _news() -> list[bytes]:
     ]
 
 
-def _relayed() -> list[bytes]:
+def _sample_relay_requests() -> list[bytes]:
     words = ("through", "from")
-    asked = [encode([encode([word, key]), bytes(100)]) for word in words for key in (samples.BEN.node, seed("nobody"))]
-    return [encode([encode(["there"])]), *asked]
+    requests = [
+        encode([encode([word, key]), bytes(100)]) for word in words for key in (samples.BEN.node, seed("nobody"))
+    ]
+    return [encode([encode(["there"])]), *requests]
 
 
-def _requests() -> list[bytes]:
-    world = _world()
+def _sample_join_requests() -> list[bytes]:
+    world = _create_world()
     invitation = world.invite(samples.ADA)
     world.request(invitation, samples.CLEO)
     return [
@@ -214,7 +216,9 @@ def _requests() -> list[bytes]:
 Conversing = Callable[[Village, Stream], Awaitable[Any]]
 
 
-def _streamed(name: str, share: int, protocol: str, seeds: Callable[[], list[bytes]], converse: Conversing) -> Target:
+def _make_stream_target(
+    name: str, share: int, protocol: str, seeds: Callable[[], list[bytes]], converse: Conversing
+) -> Target:
     """Create a fuzz target that reads its input from a stream of a peer; half of the inputs come from a stranger
     instead of a member.
 
@@ -223,32 +227,32 @@ def _streamed(name: str, share: int, protocol: str, seeds: Callable[[], list[byt
     """
 
     @asynccontextmanager
-    async def opened(folder: Path) -> AsyncIterator[Try]:
-        async with _village(folder) as village, _watched() as faults:
+    async def open_target(folder: Path) -> AsyncIterator[Try]:
+        async with _open_village(folder) as village, _watch_faults() as faults:
             peers = [samples.BEN.node, STRANGER]
             turn = 0
 
-            async def one(data: bytes) -> str:
+            async def try_input(data: bytes) -> str:
                 nonlocal turn
                 turn += 1
-                stream = Stream(peers[turn % 2], protocol, Paper(_sent(data)))
-                word = "well"
+                stream = Stream(peers[turn % 2], protocol, FakeStream(_frame_input(data)))
+                outcome = "well"
                 try:
                     await converse(village, stream)
                 except Malformed as error:
-                    word = error.rule
+                    outcome = error.rule
                 except StreamError as error:
-                    word = type(error).__name__
+                    outcome = type(error).__name__
                 faults.check()
-                return word
+                return outcome
 
-            yield one
+            yield try_input
             assert village.node.service.get_council(village.id).digest()
 
-    return Target(name, share, seeds, opened)
+    return Target(name, share, seeds, open_target)
 
 
-async def _answer(village: Village, stream: Stream) -> str:
+async def _respond_to_sync(village: Village, stream: Stream) -> str:
     return str((await SyncResponder(village.node.service, stream).run()).refused)
 
 
@@ -256,56 +260,56 @@ async def _ask(village: Village, stream: Stream) -> str:
     return str((await SyncInitiator(village.node.service, stream).run(village.id)).refused)
 
 
-async def _hear_news(village: Village, stream: Stream) -> None:
+async def _receive_push(village: Village, stream: Stream) -> None:
     await village.node.gossip._listen(stream)
 
 
-async def _hear_relay(village: Village, stream: Stream) -> None:
+async def _serve_relay(village: Village, stream: Stream) -> None:
     relay = village.node.peer_connections._relay
     assert relay is not None
     await relay._serve(stream)
 
 
-async def _hear_request(village: Village, stream: Stream) -> None:
+async def _receive_join(village: Village, stream: Stream) -> None:
     await receive_request(village.node.service, stream)
 
 
 @asynccontextmanager
-async def _topic(folder: Path) -> AsyncIterator[Try]:
+async def _open_topic_target(folder: Path) -> AsyncIterator[Try]:
     """Prepare a node that receives each input over GossipSub from a publisher whose signature is valid."""
-    async with _village(folder) as village, _watched() as faults:
+    async with _open_village(folder) as village, _watch_faults() as faults:
         while village.id not in village.node.gossip._topic_queues:
             await trio.lowlevel.checkpoint()
 
-        async def one(data: bytes) -> str:
-            frames = _sent(data)
+        async def try_input(data: bytes) -> str:
+            frames = _frame_input(data)
             first = int.from_bytes(frames[:4], "big")
             good = await village.node.gossip._check(STRANGER, frames[4 : 4 + first])
             faults.check()
             return str(good)
 
-        yield one
+        yield try_input
 
 
 # Below the layer of streams: real connections
 
 
-def _knocks() -> list[bytes]:
+def _sample_handshakes() -> list[bytes]:
     hello = line("/multistream/1.0.0")
     return [hello + line("/noise") + b"\0\x20" + bytes(32), hello + line("na"), hello + line("ls"), hello * 3]
 
 
 @asynccontextmanager
-async def _door(_: Path) -> AsyncIterator[Try]:
+async def _open_handshake_target(_: Path) -> AsyncIterator[Try]:
     """Prepare a node that receives each input as a stranger's connection, from the first byte on."""
     async with (
         hosts(settings(1, handshake_rate=1e9), settings(2), limit=float("inf")) as (server, client),
-        _watched() as faults,
+        _watch_faults() as faults,
     ):
         server.handle(ECHO, echo)
         await client.dial(server.addresses[0])
 
-        async def one(data: bytes) -> str:
+        async def try_input(data: bytes) -> str:
             async with await raw(server) as stream:
                 with suppress(trio.BrokenResourceError):
                     await stream.send_all(data)
@@ -315,7 +319,7 @@ async def _door(_: Path) -> AsyncIterator[Try]:
             faults.check()
             return ""
 
-        yield one
+        yield try_input
         assert await ask(client, server.peer) == b"are you there?"
 
 
@@ -331,18 +335,18 @@ def _muxed() -> list[bytes]:
 
 
 @asynccontextmanager
-async def _mux(_: Path) -> AsyncIterator[Try]:
+async def _open_mux_target(_: Path) -> AsyncIterator[Try]:
     """Prepare a node that receives each input from an authenticated peer, on the connection itself and not on one of
     its streams.
     """
     async with (
         hosts(settings(1, handshake_rate=1e9), settings(2), limit=float("inf")) as (server, client),
-        _watched() as faults,
+        _watch_faults() as faults,
     ):
         server.handle(ECHO, echo)
         await client.dial(server.addresses[0])
 
-        async def one(data: bytes) -> str:
+        async def try_input(data: bytes) -> str:
             async with intruder(server) as muxer:
                 with suppress(RawConnError, ConnectionClosedError):
                     for begin in range(0, len(data), 60_000):
@@ -350,12 +354,12 @@ async def _mux(_: Path) -> AsyncIterator[Try]:
             faults.check()
             return ""
 
-        yield one
+        yield try_input
         assert await ask(client, server.peer) == b"are you there?"
 
 
-def _rpcs() -> list[bytes]:
-    id = format_topic(_world().council.id)
+def _sample_rpcs() -> list[bytes]:
+    id = format_topic(_create_world().council.id)
     message = rpc_pb2.Message(data=b"x", topicIDs=[id], from_id=b"\x00\x24\x08\x01\x12\x20" + STRANGER, seqno=bytes(8))
     control = rpc_pb2.ControlMessage(
         ihave=[rpc_pb2.ControlIHave(topicID=id, messageIDs=[b"aa"])],
@@ -377,10 +381,10 @@ async def _gossip(_: Path) -> AsyncIterator[Try]:
 
     async with (
         hosts(settings(1, gossip=True), settings(2, gossip=True), limit=float("inf")) as (server, client),
-        _watched() as faults,
+        _watch_faults() as faults,
     ):
         server.handle(ECHO, echo)
-        name = format_topic(_world().council.id)
+        name = format_topic(_create_world().council.id)
         await server.subscribe(name, never)
         await client.subscribe(name, never)
         await client.dial(server.addresses[0])
@@ -388,29 +392,29 @@ async def _gossip(_: Path) -> AsyncIterator[Try]:
         await server.wait_for_subscriber(name, client.peer)
         pubsub = server._gossip._pubsub
 
-        async def one(data: bytes) -> str:
-            rpc, word = rpc_pb2.RPC(), "taken"
+        async def try_input(data: bytes) -> str:
+            rpc, outcome = rpc_pb2.RPC(), "taken"
             try:
                 rpc.ParseFromString(data)
                 await pubsub._take(encode_peer_id(client.peer), rpc)
             except pubsub.BROKEN as error:
-                word = type(error).__name__
+                outcome = type(error).__name__
             faults.check()
-            return word
+            return outcome
 
-        yield one
+        yield try_input
         assert await ask(client, server.peer) == b"are you there?"
 
 
 # The local API
 
 
-def _calls() -> list[bytes]:
+def _sample_api_calls() -> list[bytes]:
     """Return valid requests to the API, each an encoded list: method, path, query, content type, and body."""
     import json
 
-    world = _world()
-    id, said = format_operation_id(world.council.id), samples.said(world)
+    world = _create_world()
+    id, encoded = format_operation_id(world.council.id), samples.said(world)
     heads = format_operation_id(world.council.heads()[0])
     base = f"/v1/councils/{id}"
     reads = [
@@ -423,7 +427,7 @@ def _calls() -> list[bytes]:
     peer = format_node_key(seed("peer"))
     writes = [
         ["POST", f"{base}/draft", "", "application/json", json.dumps({"needs": [heads]}).encode()],
-        ["POST", "/v1/operations", "", "application/cbor", said[-1]],
+        ["POST", "/v1/operations", "", "application/cbor", encoded[-1]],
         ["PUT", f"{base}/operations/{heads}/contents/0", "", "application/cbor", encode([bytes(16), b"text"])],
         ["POST", "/v1/peers", "", "application/json", json.dumps({"address": f"/ip4/127.0.0.1/tcp/1/p2p/{peer}"}).encode()],
         ["PUT", f"/v1/peers/{peer}/away", "", "application/json", json.dumps({"seconds": 5, "reason": "a test"}).encode()],
@@ -431,7 +435,7 @@ def _calls() -> list[bytes]:
         ["DELETE", f"/v1/peers/{peer}", "", "", b""],
         ["POST", "/v1/node/proofs", "", "application/json", json.dumps({"context": id, "sort": "teller"}).encode()],
         ["PUT", f"/v1/petnames/{format_did_key(samples.BEN.key)}", "", "application/json", json.dumps({"name": "Ben"}).encode()],
-        ["POST", "/v1/joining", "", "application/cbor", encode([said[-1], [[seed("node"), ["/ip4/127.0.0.1/tcp/1"]]]])],
+        ["POST", "/v1/joining", "", "application/cbor", encode([encoded[-1], [[seed("node"), ["/ip4/127.0.0.1/tcp/1"]]]])],
         ["POST", "/v1/following", "", "application/json", json.dumps({"council": id, "nodes": []}).encode()],
         ["POST", f"{base}/branch", "", "application/json", json.dumps({"epoch": heads}).encode()],
         ["POST", f"{base}/replacements", "", "application/json", json.dumps({"tellers": []}).encode()],
@@ -443,19 +447,19 @@ def _calls() -> list[bytes]:
 
 async def _call(app: Application, call: Sequence[Any]) -> int:
     """Send one request over ASGI; return the status."""
-    method, path, query, sort, body = call
+    method, path, query, content_type, body = call
     status: list[int] = []
-    given = [{"type": "http.request", "body": body, "more_body": False}]
+    messages = [{"type": "http.request", "body": body, "more_body": False}]
 
     async def receive() -> Any:
-        return given.pop() if given else {"type": "http.disconnect"}
+        return messages.pop() if messages else {"type": "http.disconnect"}
 
     async def send(message: Any) -> None:
         if message["type"] == "http.response.start":
             status.append(message["status"])
 
     headers = [(b"host", b"127.0.0.1:1"), (b"authorization", b"Bearer " + _TOKEN.encode())]
-    headers += [(b"content-type", sort.encode("utf-8", "replace"))] if sort else []
+    headers += [(b"content-type", content_type.encode("utf-8", "replace"))] if content_type else []
     headers.append((b"content-length", b"%d" % len(body)))
     scope = {
         "type": "http", "asgi": {"version": "3.0"}, "http_version": "1.1", "method": method, "scheme": "http", "path": path,
@@ -467,9 +471,9 @@ async def _call(app: Application, call: Sequence[Any]) -> int:
 
 
 @asynccontextmanager
-async def _api(folder: Path) -> AsyncIterator[Try]:
+async def _open_api_target(folder: Path) -> AsyncIterator[Try]:
     """Prepare the API for requests of a program that holds the token."""
-    async with _village(folder) as village, _watched() as faults:
+    async with _open_village(folder) as village, _watch_faults() as faults:
         node = village.node
         local = NodeContext(
             node.service,
@@ -484,16 +488,23 @@ async def _api(folder: Path) -> AsyncIterator[Try]:
             node.arrival_counts,
         )
         app = build_application(local, _TOKEN)
-        served = logging.getLogger("node.api")
-        served.addHandler(faults)
+        api_log = logging.getLogger("node.api")
+        api_log.addHandler(faults)
 
-        async def one(data: bytes) -> str:
+        async def try_input(data: bytes) -> str:
             try:
                 call = cbor2.loads(data)
-            except Exception:  # noqa: BLE001  # whatever a CBOR library raises: then it is no request
+            except Exception:  # noqa: BLE001  # any decoding error means that the input is not a request
                 return "no request"
-            texts = isinstance(call, list) and len(call) == 5 and all(isinstance(part, str) for part in call[:4])
-            if not texts or not isinstance(call[4], bytes) or not call[1].startswith("/") or "events" in call[1]:
+            is_well_formed = (
+                isinstance(call, list) and len(call) == 5 and all(isinstance(part, str) for part in call[:4])
+            )
+            if (
+                not is_well_formed
+                or not isinstance(call[4], bytes)
+                or not call[1].startswith("/")
+                or "events" in call[1]
+            ):
                 return "no request"
             if not call[0].isalpha() or not call[0].isascii():
                 return "no request"
@@ -503,20 +514,20 @@ async def _api(folder: Path) -> AsyncIterator[Try]:
             return f"{status} {call[0][:6]}"
 
         try:
-            yield one
+            yield try_input
         finally:
-            served.removeHandler(faults)
+            api_log.removeHandler(faults)
 
 
 ANSWERERS = (
-    _streamed("sync-asked", 150, SYNC_PROTOCOL, _talks, _answer),
-    _streamed("sync-answered", 150, SYNC_PROTOCOL, _answers, _ask),
-    _streamed("push", 100, PUSH_PROTOCOL, _news, _hear_news),
-    _streamed("join", 100, JOIN_PROTOCOL, _requests, _hear_request),
-    _streamed("relay", 50, RELAY_PROTOCOL, _relayed, _hear_relay),
-    Target("topic", 50, _news, _topic),
-    Target("api", 100, _calls, _api),
-    Target("gossip", 20, _rpcs, _gossip),
-    Target("door", 10, _knocks, _door),
-    Target("mux", 10, _muxed, _mux),
+    _make_stream_target("sync-asked", 150, SYNC_PROTOCOL, _sample_sync_requests, _respond_to_sync),
+    _make_stream_target("sync-answered", 150, SYNC_PROTOCOL, _answers, _ask),
+    _make_stream_target("push", 100, PUSH_PROTOCOL, _sample_pushes, _receive_push),
+    _make_stream_target("join", 100, JOIN_PROTOCOL, _sample_join_requests, _receive_join),
+    _make_stream_target("relay", 50, RELAY_PROTOCOL, _sample_relay_requests, _serve_relay),
+    Target("topic", 50, _sample_pushes, _open_topic_target),
+    Target("api", 100, _sample_api_calls, _open_api_target),
+    Target("gossip", 20, _sample_rpcs, _gossip),
+    Target("door", 10, _sample_handshakes, _open_handshake_target),
+    Target("mux", 10, _muxed, _open_mux_target),
 )

@@ -19,8 +19,8 @@ __all__ = ["TARGETS", "Found", "corpus", "run", "try_one"]
 
 TARGETS = (*DECODERS, *SIGNED, *ANSWERERS, *WHOLE)
 _FOLDER = Path(__file__).parent / "corpus"
-_POOL = 600  # the largest number of inputs that are kept as a basis for others
-_RENEW = 20_000  # number of inputs after which a target is opened again
+_MAX_POOL = 600  # the largest number of inputs that are kept as a basis for others
+_REOPEN_AFTER = 20_000  # number of inputs after which a target is opened again
 
 
 @dataclass
@@ -56,7 +56,7 @@ def run(
     begin: the number of the first input; the same number gives the same inputs. tell: called now and then with the
     result so far. kept: whether to try the corpus and the samples unchanged.
     """
-    found = Found(target.name)
+    result = Found(target.name)
     seeds = target.seeds()
     pool = [*seeds, *corpus(target)]
     first = [*corpus(target), *seeds] if kept else []
@@ -68,42 +68,51 @@ def run(
             yield mutation.make(pool)
 
     supplied = iter(supply())
-    while found.inputs < inputs and found.error is None:
+    while result.inputs < inputs and result.error is None:
         with TemporaryDirectory() as folder:
-            trio.run(_round, target, Path(folder), min(_RENEW, inputs - found.inputs), supplied, pool, found, tell)
-    return found
+            trio.run(
+                _run_round,
+                target,
+                Path(folder),
+                min(_REOPEN_AFTER, inputs - result.inputs),
+                supplied,
+                pool,
+                result,
+                tell,
+            )
+    return result
 
 
-async def _round(
+async def _run_round(
     target: Target,
     folder: Path,
     count: int,
     supplied: Iterable[bytes],
     pool: list[bytes],
-    found: Found,
-    tell: Callable[[Found], None],
+    result: Found,
+    report: Callable[[Found], None],
 ) -> None:
-    async with target.open(folder / "home") as one:
+    async with target.open(folder / "home") as try_input:
         for data, _ in zip(supplied, range(count), strict=False):
             try:
-                word = await one(data)
-            except Exception as error:  # noqa: BLE001  # every one is a fault, and is what is looked for
-                found.fault, found.error = data, error
+                outcome = await try_input(data)
+            except Exception as error:  # noqa: BLE001  # any exception is a finding
+                result.fault, result.error = data, error
                 return
-            found.inputs += 1
-            if word not in found.outcomes and len(pool) < _POOL and len(found.outcomes) < _POOL:
-                pool.append(data)  # it reached more code, or other code, than earlier inputs
-            found.outcomes[word] = found.outcomes.get(word, 0) + 1
-            if found.inputs % 1000 == 0:
-                tell(found)
+            result.inputs += 1
+            if outcome not in result.outcomes and len(pool) < _MAX_POOL and len(result.outcomes) < _MAX_POOL:
+                pool.append(data)  # A new outcome suggests that the input reached new code.
+            result.outcomes[outcome] = result.outcomes.get(outcome, 0) + 1
+            if result.inputs % 1000 == 0:
+                report(result)
 
 
 def try_one(target: Target, data: bytes) -> str:
     """Try a single input, and return the outcome, or raise the exception that the input causes."""
 
-    async def one() -> str:
+    async def attempt() -> str:
         with TemporaryDirectory() as folder:
             async with target.open(Path(folder) / "home") as read:
                 return await read(data)
 
-    return trio.run(one)
+    return trio.run(attempt)

@@ -16,7 +16,7 @@ ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 
 
 def found(name: str, *fields: str) -> list[bytes]:
-    """Return every byte string that a file of test vectors has in one of these fields. name: that of the file."""
+    """Return every byte string that the file of test vectors `name` has in one of these fields."""
     out: dict[bytes, None] = {}
     todo: list[Any] = [json.loads((VECTORS / f"{name}.json").read_text())]
     while todo:
@@ -36,18 +36,18 @@ def envelopes() -> list[bytes]:
     """Return signed operations of every kind and with every change to a council in the test vectors, and some of the
     others.
     """
-    out: dict[bytes, None] = {}
+    selected: dict[bytes, None] = {}
     seen: set[object] = set()
     for name in (
         "operations",
-        *sorted(path.stem for sort in ("council*", "federation*") for path in VECTORS.glob(f"{sort}.json")),
+        *sorted(path.stem for group in ("council*", "federation*") for path in VECTORS.glob(f"{group}.json")),
     ):
         for number, data in enumerate(found(name, "envelope")):
-            sort = _sort(data)
-            if sort not in seen or number % 4 == 0:
-                out[data] = None
-            seen.add(sort)
-    return list(out)
+            pattern = _classify(data)
+            if pattern not in seen or number % 4 == 0:
+                selected[data] = None
+            seen.add(pattern)
+    return list(selected)
 
 
 def whole(data: bytes) -> bool:
@@ -59,7 +59,7 @@ def whole(data: bytes) -> bool:
     return True
 
 
-def _sort(data: bytes) -> tuple[object, ...]:
+def _classify(data: bytes) -> tuple[object, ...]:
     """Return the kind of an operation, and the kind of change that it proposes, if any, to group similar operations."""
     if not whole(data):
         return ()

@@ -32,19 +32,19 @@ Authors = tuple[bytes, ...]
 """The seeds of the people and tellers who may sign operations for the fuzzer."""
 
 
-class _Signed:
+class _OperationFuzzer:
     """A council whose members and tellers sign whatever the fuzzer's input says. It is rebuilt regularly, so that it
     stays small.
     """
 
     EVERY: Final = 400
 
-    def __init__(self, begun: Callable[[], tuple[World, Authors]]) -> None:
-        self._begun = begun
-        self._fresh()
+    def __init__(self, create: Callable[[], tuple[World, Authors]]) -> None:
+        self._create = create
+        self._rebuild()
 
-    def _fresh(self) -> None:
-        world, self._authors = self._begun()
+    def _rebuild(self) -> None:
+        world, self._authors = self._create()
         self._council = again(world)
         self._count = 0
 
@@ -57,23 +57,25 @@ class _Signed:
         if self._count % self.EVERY == 0:
             digest = self._council.digest()
             assert len(digest) == 32
-            self._fresh()
+            self._rebuild()
         value = _value(data)
         if not isinstance(value, list) or len(value) < 4:
             return "no list"
         who, kind, body, attached, *needs = value
-        contents = _contents(attached)
+        contents = _filter_attachments(attached)
         council = self._council
         author = self._authors[who % len(self._authors) if isinstance(who, int) else 0]
         known = [need for need in needs if isinstance(need, bytes) and need in council]
         heads = council.draft(tuple(known[:8]))
         assert not isinstance(heads, Refusal)
-        refs = [[one[0], sha256((b"" if one[0] else bytes(16)) + one[1]).digest(), len(one[1])] for one in contents]
+        refs = [
+            [item[0], sha256((b"" if item[0] else bytes(16)) + item[1]).digest(), len(item[1])] for item in contents
+        ]
         header = [1, council.id, derive_public_key(author), heads.depth, list(heads.deps), 5, kind, body, refs]
-        given = [[b"" if one[0] else bytes(16), one[1]] for one in contents]
+        attachments = [[b"" if item[0] else bytes(16), item[1]] for item in contents]
         try:
             raw = encode(header)
-            envelope = decode_envelope(encode([raw, sign(author, OPERATION_DOMAIN, raw), given]))
+            envelope = decode_envelope(encode([raw, sign(author, OPERATION_DOMAIN, raw), attachments]))
         except Malformed as error:
             return error.rule
         except Misuse:
@@ -94,33 +96,35 @@ def _value(data: bytes) -> Any:
         return None
 
 
-def _contents(value: Any) -> list[list[Any]]:
+def _filter_attachments(value: Any) -> list[list[Any]]:
     """Return the valid attachments, given as `[[kind, bytes], ...]`, without invalid ones."""
-    found = value if isinstance(value, list) else []
-    return [one for one in found if isinstance(one, list) and len(one) == 2 and isinstance(one[1], bytes)]
+    items = value if isinstance(value, list) else []
+    return [item for item in items if isinstance(item, list) and len(item) == 2 and isinstance(item[1], bytes)]
 
 
-def _mill() -> tuple[World, Authors]:
+def _create_small_council() -> tuple[World, Authors]:
     return samples.council(), (samples.ADA.device_seed(), samples.BEN.device_seed(), Teller("hall").seed)
 
 
 def _signed() -> list[bytes]:
-    whole = [decode_envelope(data) for data in samples.envelopes() if samples.whole(data)]
+    envelopes = [decode_envelope(data) for data in samples.envelopes() if samples.whole(data)]
     world = samples.council()
-    here = [one.operation for one in world.said]
-    out = list(_acts(0, whole))
-    for operation in here[1:]:
+    operations = [envelope.operation for envelope in world.said]
+    inputs = list(_acts(0, envelopes))
+    for operation in operations[1:]:
         contents = [[0, b"text"] for _ in operation.contents if operation.kind != "council.epoch"]
-        out.append(encode([1, operation.kind, operation.body, contents, *operation.deps]))
-    return out
+        inputs.append(encode([1, operation.kind, operation.body, contents, *operation.deps]))
+    return inputs
 
 
-def _acts(who: int, said: Iterable[Envelope]) -> Iterable[bytes]:
-    """Encode operations as inputs for `_Signed.take`. who: the number of the author who signs them."""
-    for envelope in said:
+def _acts(who: int, envelopes: Iterable[Envelope]) -> Iterable[bytes]:
+    """Encode operations as inputs for `_OperationFuzzer.take`. who: the number of the author who signs them."""
+    for envelope in envelopes:
         operation = envelope.operation
         if operation.deps:
-            contents = [[1 if not one.salt else 0, one.data] for one in envelope.contents if one is not None]
+            contents = [
+                [1 if not content.salt else 0, content.data] for content in envelope.contents if content is not None
+            ]
             yield encode([who, operation.kind, operation.body, contents, *operation.deps])
 
 
@@ -149,9 +153,9 @@ class _Valley:
         checked.says("stay", version, "It names no sum.")
         ballot = checked.ask(version)
         self.top.answer(1, ballot, "yes")
-        told = {"kind": "instruct", "parent": self.top.id, "ballot": ballot}
-        mill.decide({**told, "split": [[1, 3, "yes"], [2, 3, "no"]], "why": "We are of two minds."})
-        mill.decide({**told, "allowed": ["yes", "no"]})
+        instruction = {"kind": "instruct", "parent": self.top.id, "ballot": ballot}
+        mill.decide({**instruction, "split": [[1, 3, "yes"], [2, 3, "no"]], "why": "We are of two minds."})
+        mill.decide({**instruction, "allowed": ["yes", "no"]})
         mill.decide({"kind": "recall", "parent": self.top.id, "person": ben.key})
         barn.decide({"kind": "part", "parent": self.top.id})
         self.delegate: Person = cyd
@@ -163,26 +167,30 @@ class _Valley:
 
     def acts(self) -> list[bytes]:
         """Return the operations of the federation and its communes, each with an author who is allowed to write it."""
-        said = [*self.top.world.said, *(one for child in self.top.below for one in child.world.said)]
-        voices = {"seat": 4, "teller": 3, "trace": 4, "ballot": 2}
-        return [data for one in said for data in _acts(voices.get(one.operation.kind.split(".")[0], 0), [one])]
+        envelopes = [*self.top.world.said, *(envelope for child in self.top.below for envelope in child.world.said)]
+        authors = {"seat": 4, "teller": 3, "trace": 4, "ballot": 2}
+        return [
+            data
+            for envelope in envelopes
+            for data in _acts(authors.get(envelope.operation.kind.split(".")[0], 0), [envelope])
+        ]
 
     def effects(self) -> list[bytes]:
         """Return the changes that the communes of the federation have signed, encoded as one list for each signed
         state.
         """
-        found = [
+        lists = [
             cbor2.loads(record)["effects"]
             for child in self.top.below
             for record, _ in epochs_of(child.world.council, child.world.said)
         ]
-        return [encode(effects) for effects in found if effects]
+        return [encode(effects) for effects in lists if effects]
 
 
 _valley = cache(_Valley)
 
 
-class _Told:
+class _EpochFuzzer:
     """A member council of the federation, whose tellers sign whatever changes the fuzzer's input says.
 
     A light client follows its signed states, as the federation does.
@@ -211,40 +219,42 @@ class _Told:
         if self._count % self.EVERY == 0:
             self._tip = self._first
         value = _value(data)
-        effects = [one for one in (value if isinstance(value, list) else [value]) if isinstance(one, dict)]
-        placed = {"number": self._tip.number + 1, "previous": self._tip.digest}
-        record = {**self._record, **placed, "effects": effects}
+        effects = [effect for effect in (value if isinstance(value, list) else [value]) if isinstance(effect, dict)]
+        position = {"number": self._tip.number + 1, "previous": self._tip.digest}
+        record = {**self._record, **position, "effects": effects}
         try:
-            made = encode(record)
+            encoded = encode(record)
         except Misuse:
             return "no value"
-        step = follow_epoch(self._tip, made, seals(made, *self._child.tellers))
+        step = follow_epoch(self._tip, encoded, seals(encoded, *self._child.tellers))
         if isinstance(step, Refusal):
             return step.rule
-        assert step.digest == digest(made)
-        changed = [name for name in _TOLD if getattr(step, name) != getattr(self._tip, name)]
+        assert step.digest == digest(encoded)
+        changed = [name for name in _REPORTED_FIELDS if getattr(step, name) != getattr(self._tip, name)]
         self._tip = step
         return " ".join(changed) or "nothing new"
 
 
-_TOLD: Final = ("parents", "mandates", "instructions", "matters", "scrutiny")
+_REPORTED_FIELDS: Final = ("parents", "mandates", "instructions", "matters", "scrutiny")
 
 
-def _target(name: str, share: int, seeds: Callable[[], list[bytes]], made: Callable[[], _Signed | _Told]) -> Target:
+def _target(
+    name: str, share: int, seeds: Callable[[], list[bytes]], create: Callable[[], _OperationFuzzer | _EpochFuzzer]
+) -> Target:
     @asynccontextmanager
-    async def opened(_: Path) -> AsyncIterator[Try]:
-        signed = made()
+    async def open_target(_: Path) -> AsyncIterator[Try]:
+        signed = create()
 
-        async def one(data: bytes) -> str:
+        async def try_input(data: bytes) -> str:
             return signed.take(data)
 
-        yield one
+        yield try_input
 
-    return Target(name, share, seeds, opened)
+    return Target(name, share, seeds, open_target)
 
 
 SIGNED = (
-    _target("council", 400, _signed, lambda: _Signed(_mill)),
-    _target("federation", 300, lambda: _valley().acts(), lambda: _Signed(_valley().begun)),
-    _target("told", 300, lambda: _valley().effects(), _Told),
+    _target("council", 400, _signed, lambda: _OperationFuzzer(_create_small_council)),
+    _target("federation", 300, lambda: _valley().acts(), lambda: _OperationFuzzer(_valley().begun)),
+    _target("told", 300, lambda: _valley().effects(), _EpochFuzzer),
 )

@@ -15,9 +15,11 @@ exception for a fault.
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """A fuzz target. share: how many of ten thousand inputs it gets.
+    """Code that reads untrusted bytes, prepared for fuzzing.
 
-    open: prepares the target, with a folder of its own to work in, and yields the function that tries inputs.
+    share: how many of ten thousand inputs it gets.
+    seeds: returns valid inputs.
+    open: prepares the target in a folder of its own, and yields the function that tries inputs.
     """
 
     name: str

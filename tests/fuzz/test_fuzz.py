@@ -13,7 +13,7 @@ from .run import TARGETS, run
 from .target import Target
 
 _INPUTS = 70_000  # distributed as in a long run
-_LEAST = 30
+_MIN_INPUTS = 30
 _SHARES = sum(target.share for target in TARGETS)
 
 
@@ -35,30 +35,30 @@ def _quiet() -> Iterator[None]:
 
 @pytest.mark.parametrize("target", TARGETS, ids=lambda target: target.name)
 def test_inputs_cause_no_fault(target: Target) -> None:
-    found = run(target, max(_LEAST, _INPUTS * target.share // _SHARES // 10), 1)
-    if found.error is not None:
-        raise AssertionError(f"{target.name}, by the input {(found.fault or b'').hex()}") from found.error
-    assert found.inputs
-    assert found.outcomes
+    result = run(target, max(_MIN_INPUTS, _INPUTS * target.share // _SHARES // 10), 1)
+    if result.error is not None:
+        raise AssertionError(f"{target.name}, by the input {(result.fault or b'').hex()}") from result.error
+    assert result.inputs
+    assert result.outcomes
 
 
 def test_same_start_number_gives_the_same_inputs() -> None:
     pool = [bytes(20), b"\x82\x01\x02", b"a text"]
     one, same, other = (Mutation(Random(seed)) for seed in (1, 1, 2))
-    made = [one.make(pool) for _ in range(200)]
-    assert made == [same.make(pool) for _ in range(200)]
-    assert made != [other.make(pool) for _ in range(200)]
-    assert len(set(made)) > 100
+    inputs = [one.make(pool) for _ in range(200)]
+    assert inputs == [same.make(pool) for _ in range(200)]
+    assert inputs != [other.make(pool) for _ in range(200)]
+    assert len(set(inputs)) > 100
 
 
 def test_fault_is_found_and_reported() -> None:
     """Test the fuzzer itself with a decoder that trusts a length in its input."""
-    found = run(TARGETS[0], 10, 1)
-    assert found.inputs == 10
+    result = run(TARGETS[0], 10, 1)
+    assert result.inputs == 10
     broken = Target("broken", 1, lambda: [b"\x04abcd"], _Believes)
-    found = run(broken, 100_000, 1)
-    assert isinstance(found.error, IndexError)
-    assert found.fault is not None
+    result = run(broken, 100_000, 1)
+    assert isinstance(result.error, IndexError)
+    assert result.fault is not None
 
 
 class _Believes:

@@ -38,12 +38,12 @@ _ADDRESSES = (
     "/ip4/192.0.2.7/tcp/4001", "/dns4/hall.example.org/tcp/4747", "/dns4/hall.example.org../tcp/4747", "/dns/my_hall/tcp/1",
     "/dns6/xn--zz/tcp/0", "/ip6/fe80::1%eth0/tcp/4001", "/ip6/::ffff:192.0.2.7/tcp/65535", "/dns4/" + "a." * 126 + "a/tcp/1",
 )  # fmt: skip
-"""Valid and invalid network addresses for the fuzzer's inputs. The tests never connect to them: see `_dialling_nobody`.
+"""Valid and invalid network addresses for the fuzzer's inputs. The tests never connect to them: see `_refuse_connections`.
 """
 
 
 @contextmanager
-def _dialling_nobody() -> Iterator[None]:
+def _refuse_connections() -> Iterator[None]:
     """Resolve names as the system does, but refuse every connection, since a random address may belong to someone."""
 
     async def refuse(host: str, port: int, **_: object) -> trio.SocketStream:
@@ -65,23 +65,23 @@ def _check(node: Node) -> None:
     assert node.service.disk.failure_reason is None, node.service.disk.failure_reason
 
 
-def _enrolled(addresses: list[str], who: Person, world: World) -> dict[str, Any]:
+def _build_node_enrolment(addresses: list[str], who: Person, world: World) -> dict[str, Any]:
     membership = world.council.head.persons()[who.key]
     possession = sign(who.node_seed, NODE_DOMAIN, node_message(membership, who.node))
     return {"node": who.node, "possession": possession, "addresses": addresses}
 
 
-# What a member signs
+# Operations that a member signs
 
 
-def _acts() -> list[bytes]:
+def _sample_operations() -> list[bytes]:
     world = samples.council()
-    enrolled = [_enrolled([address], samples.ADA, world) for address in _ADDRESSES]
-    enrolled.append(_enrolled(list(_ADDRESSES), samples.ADA, world))
+    enrolled = [_build_node_enrolment([address], samples.ADA, world) for address in _ADDRESSES]
+    enrolled.append(_build_node_enrolment(list(_ADDRESSES), samples.ADA, world))
     return [*(encode([0, "node.enrol", body, []]) for body in enrolled), *_signed()]
 
 
-def _said(node: Node, council: bytes, value: Any) -> bytes | None:
+def _sign_input(node: Node, council: bytes, value: Any) -> bytes | None:
     """Build an operation from `value`, which lists its author, kind, body, attachments and the operations to which it
     refers; return it encoded.
 
@@ -92,12 +92,14 @@ def _said(node: Node, council: bytes, value: Any) -> bytes | None:
     who, kind, body, attached, *needs = value
     authors = (samples.ADA.device_seed(), samples.BEN.device_seed())
     author = authors[who % 2 if isinstance(who, int) else 0]
-    here = node.service.get_council(council)
-    heads = here.draft(tuple([need for need in needs if isinstance(need, bytes) and need in here][:8]))
+    state = node.service.get_council(council)
+    heads = state.draft(tuple([need for need in needs if isinstance(need, bytes) and need in state][:8]))
     if isinstance(heads, Refusal):
         return None
     texts = (
-        [one[1] for one in attached if isinstance(one, list) and len(one) == 2] if isinstance(attached, list) else []
+        [item[1] for item in attached if isinstance(item, list) and len(item) == 2]
+        if isinstance(attached, list)
+        else []
     )
     contents = tuple(Content(bytes(16), text) for text in texts if isinstance(text, bytes))
     try:
@@ -110,29 +112,29 @@ def _said(node: Node, council: bytes, value: Any) -> bytes | None:
 
 
 @asynccontextmanager
-async def _member(folder: Path) -> AsyncIterator[Try]:
+async def _open_member_target(folder: Path) -> AsyncIterator[Try]:
     """Prepare a node that is the council's teller. Each input is an operation, whose consequences the teller then
     signs.
     """
     world = samples.council()
-    with _dialling_nobody():
+    with _refuse_connections():
         async with node_at(folder, keys=keys_of(HALL)) as node:
             await node.service.submit(samples.said(world))
 
-            async def one(data: bytes) -> str:
-                said = _said(node, world.council.id, _value(data))
-                if said is None:
+            async def try_input(data: bytes) -> str:
+                encoded = _sign_input(node, world.council.id, _value(data))
+                if encoded is None:
                     return "no value"
-                (outcome,) = await node.service.submit([said], samples.BEN.node)
+                (outcome,) = await node.service.submit([encoded], samples.BEN.node)
                 await wait_all_tasks_blocked()
                 _check(node)
                 refusal = getattr(outcome, "refusal", None)
                 return type(outcome).__name__ + (f" {refusal.rule}" if refusal is not None else "")
 
-            yield one
+            yield try_input
 
 
-# What the local network says
+# Answers from the local network
 
 
 def _answers() -> list[bytes]:
@@ -146,38 +148,38 @@ async def _search(folder: Path) -> AsyncIterator[Try]:
     multicast DNS.
     """
     world = samples.council()
-    with _dialling_nobody():
+    with _refuse_connections():
         async with node_at(folder, keys=keys_of(HALL)) as node:
             await node.service.submit(samples.said(world))
 
-            async def one(data: bytes) -> str:
-                told: list[Discovered] = []
-                _tell(data, lambda peer, addresses: told.append(Discovered(peer, addresses)))
-                for found in told:
-                    node.host._connections._notices.publish(found)
+            async def try_input(data: bytes) -> str:
+                discovered: list[Discovered] = []
+                _tell(data, lambda peer, addresses: discovered.append(Discovered(peer, addresses)))
+                for event in discovered:
+                    node.host._connections._notices.publish(event)
                 await wait_all_tasks_blocked()
                 _check(node)
-                return f"{len(told)} found"
+                return f"{len(discovered)} found"
 
-            yield one
-
-
-# What programs send to the port of the local API, without its token
+            yield try_input
 
 
-def _requests() -> list[bytes]:
+# Raw requests to the port of the local API, without its token
+
+
+def _sample_http_requests() -> list[bytes]:
     host = b"Host: 127.0.0.1\r\n"
     upgrade = (
         b"Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nUpgrade: "
     )
-    two = h2.connection.H2Connection(h2.config.H2Configuration())
-    two.initiate_connection()
+    http2 = h2.connection.H2Connection(h2.config.H2Configuration())
+    http2.initiate_connection()
     for number in (1, 3):
-        asked = [(":method", "POST"), (":path", "/v1/operations"), (":scheme", "http"), (":authority", "127.0.0.1")]
-        two.send_headers(number, asked)
-        two.send_data(number, bytes(600))
-    two.reset_stream(1)
-    two.ping(b"12345678")
+        headers = [(":method", "POST"), (":path", "/v1/operations"), (":scheme", "http"), (":authority", "127.0.0.1")]
+        http2.send_headers(number, headers)
+        http2.send_data(number, bytes(600))
+    http2.reset_stream(1)
+    http2.ping(b"12345678")
     return [
         b"GET /health HTTP/1.1\r\n" + host + b"\r\n",
         b"GET /v1/node HTTP/1.1\r\n" + host + upgrade + b"websocket\r\n\r\n\x81\x05hello",
@@ -185,12 +187,12 @@ def _requests() -> list[bytes]:
         b"POST /v1/operations HTTP/1.1\r\n" + host + b"Transfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n",
         b"POST /v1/operations HTTP/1.1\r\n" + host + b"Content-Length: 5\r\nExpect: 100-continue\r\n\r\nhello",
         b"GET /\xff HTTP/1.1\r\n" + host + b"Authorization: Bearer \xff\r\n\r\n",
-        two.data_to_send(),
+        http2.data_to_send(),
     ]
 
 
 @asynccontextmanager
-async def _port(folder: Path) -> AsyncIterator[Try]:
+async def _open_port_target(folder: Path) -> AsyncIterator[Try]:
     config = Config(folder, LOOPBACK)
     give_keys(config, keys_of(HALL))
     async with trio.open_nursery() as nursery:
@@ -206,18 +208,18 @@ async def _port(folder: Path) -> AsyncIterator[Try]:
                     return program.recv(1 << 16)
             return b""
 
-        async def one(data: bytes) -> str:
+        async def try_input(data: bytes) -> str:
             answer = await ask(data)
             _check(node)
             return answer[:12].decode("latin-1")
 
-        yield one
-        assert b"200" in (await ask(_requests()[0]))[:12]
+        yield try_input
+        assert b"200" in (await ask(_sample_http_requests()[0]))[:12]
         nursery.cancel_scope.cancel()
 
 
 WHOLE = (
-    Target("member", 60, _acts, _member),
+    Target("member", 60, _sample_operations, _open_member_target),
     Target("search", 60, _answers, _search),
-    Target("port", 60, _requests, _port),
+    Target("port", 60, _sample_http_requests, _open_port_target),
 )

@@ -51,18 +51,21 @@ def answers(lines: Iterable[bytes], frame_limit: int) -> Iterator[list[str]]:
             pairs.clear()
         elif command == "initiate" and items is not None and side is None:
             side = Reconciliation(items, True, frame_limit, _ANY_SIZE)
-            yield ["msg," + _within(side.initiate(), frame_limit)]
+            yield ["msg," + _encode_within_limit(side.initiate(), frame_limit)]
         elif command == "msg" and items is not None:
             if side is None:
                 side = Reconciliation(items, False, frame_limit, _ANY_SIZE)
             step = side.receive(bytes.fromhex("".join(fields)))
-            said = ["have," + id.hex() for id in step.have] + ["need," + id.hex() for id in step.need]
-            yield [*said, "done" if step.reply is None else "msg," + _within(step.reply, frame_limit)]
+            differences = ["have," + id.hex() for id in step.have] + ["need," + id.hex() for id in step.need]
+            yield [
+                *differences,
+                "done" if step.reply is None else "msg," + _encode_within_limit(step.reply, frame_limit),
+            ]
         elif command:
             raise Misuse(f"{command!r} is no command, or not now")
 
 
-def _within(message: bytes, frame_limit: int) -> str:
+def _encode_within_limit(message: bytes, frame_limit: int) -> str:
     if frame_limit and len(message) > frame_limit:
         raise Misuse(f"frame limit exceeded: {len(message)} > {frame_limit}")
     return message.hex()

@@ -36,8 +36,8 @@ def install() -> Path:
     node, npm = shutil.which("node"), shutil.which("npm")
     if node is None or npm is None:
         raise Missing("the JavaScript reference needs Node and npm, which are not installed here")
-    done = _CACHE / PACKAGE.replace("@", "-")
-    if not done.exists():
+    target = _CACHE / PACKAGE.replace("@", "-")
+    if not target.exists():
         _CACHE.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=_CACHE) as folder:
             fresh = Path(folder, "fresh")
@@ -45,15 +45,15 @@ def install() -> Path:
             command = [npm, "install", "--ignore-scripts", "--no-audit", "--no-fund", f"--prefix={fresh}", PACKAGE]
             fetched = subprocess.run(command, capture_output=True, text=True, check=False)
             if fetched.returncode:
-                why = (fetched.stderr.strip() or "it does not say why").splitlines()[-1]
-                raise Missing(f"npm could not fetch {PACKAGE}: {why}")
+                reason = (fetched.stderr.strip() or "it does not say why").splitlines()[-1]
+                raise Missing(f"npm could not fetch {PACKAGE}: {reason}")
             try:
-                fresh.rename(done)
+                fresh.rename(target)
             except OSError:
                 # Another test process may have installed them first. If the folder is still missing, that is a fault.
-                if not done.exists():
+                if not target.exists():
                     raise
-    return done / "node_modules"
+    return target / "node_modules"
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +90,7 @@ class Reference:
         `replay` refers to the set.
         """
         keys = b"".join(encode_item_key(timestamp, id) for timestamp, id in items)
-        self._say({"load": name, "items": b64encode(keys).decode()})
+        self._send({"load": name, "items": b64encode(keys).decode()})
 
     def replay(
         self, name: str, *, initiator: bool, limit: int, messages: Sequence[bytes], by: str = "reference"
@@ -101,20 +101,20 @@ class Reference:
         limit: the largest message that it may send, in bytes. by: the implementation to use.
         """
         received = [message.hex() for message in messages]
-        self._say({"replay": name, "by": by, "initiator": initiator, "limit": limit, "messages": received})
+        self._send({"replay": name, "by": by, "initiator": initiator, "limit": limit, "messages": received})
         assert self._process.stdout is not None
         line = self._process.stdout.readline()
         if not line:
             raise RuntimeError("the reference ended; what it wrote on standard error says why")
-        said = json.loads(line)
+        result = json.loads(line)
         return Replay(
-            [None if reply is None else bytes.fromhex(reply) for reply in said["replies"]],
-            [bytes.fromhex(id) for id in said["have"]],
-            [bytes.fromhex(id) for id in said["need"]],
-            said["ms"],
+            [None if reply is None else bytes.fromhex(reply) for reply in result["replies"]],
+            [bytes.fromhex(id) for id in result["have"]],
+            [bytes.fromhex(id) for id in result["need"]],
+            result["ms"],
         )
 
-    def _say(self, command: dict[str, Any]) -> None:
+    def _send(self, command: dict[str, Any]) -> None:
         assert self._process.stdin is not None
         self._process.stdin.write(json.dumps(command).encode() + b"\n")
         self._process.stdin.flush()

@@ -37,7 +37,7 @@ questions about councils.
 """
 
 
-def asked(*, whole: bool) -> list[Question]:
+def select_questions(*, whole: bool) -> list[Question]:
     """Return the questions with which another program is checked, or without `whole` only those that are answered
     quickly.
 
@@ -55,25 +55,25 @@ def asked(*, whole: bool) -> list[Question]:
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the client in JavaScript needs it")
 @pytest.mark.parametrize("whole", [False, pytest.param(True, marks=pytest.mark.long)], ids=["quick", "whole"])
 def test_client_written_from_the_specification_conforms(whole: bool) -> None:
-    questions, out = asked(whole=whole), io.StringIO()
+    questions, out = select_questions(whole=whole), io.StringIO()
     with subprocess.Popen(["node", ANSWER], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as program:
         assert check(program, questions, out), out.getvalue()
     totals = [line.split()[-3:] for line in out.getvalue().splitlines()[1:-1]]
     assert sum(int(right) for right, *_ in totals) == len(questions)
 
 
-def test_client_that_verifies_no_signatures_is_found_out() -> None:
+def test_client_that_verifies_no_signatures_fails_the_check() -> None:
     questions = [question for question in list_questions() if question.chapter in (1, 4)]
     out = io.StringIO()
     with subprocess.Popen(
         [sys.executable, "-c", CARELESS], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as program:
         assert not check(program, questions, out)
-    said = out.getvalue()
-    assert "WRONG, chapter 4" in said
-    assert '(3: the signature is that of another operation): expected "refused", got "inserted"' in said
-    assert said.endswith("The program conforms to these chapters: none.\n")
-    [first_chapter] = [line for line in said.splitlines() if line.startswith(" 1  ")]
+    output = out.getvalue()
+    assert "WRONG, chapter 4" in output
+    assert '(3: the signature is that of another operation): expected "refused", got "inserted"' in output
+    assert output.endswith("The program conforms to these chapters: none.\n")
+    [first_chapter] = [line for line in output.splitlines() if line.startswith(" 1  ")]
     assert first_chapter.split()[-1] == str(sum(one.chapter == 1 for one in questions))  # not answered
 
 
@@ -81,9 +81,9 @@ def test_command_that_cannot_be_run_is_reported(capsys: pytest.CaptureFixture[st
     assert main([]) == 2
     assert main(["no-such-command-anywhere"]) == 2
     assert main([sys.executable, "-c", ""]) == 2
-    said = capsys.readouterr().err
-    assert "usage: " in said
-    assert "The program ended before it had answered all questions. The question was `encode`, chapter 1" in said
+    output = capsys.readouterr().err
+    assert "usage: " in output
+    assert "The program ended before it had answered all questions. The question was `encode`, chapter 1" in output
 
 
 def test_answer_that_is_not_json_is_reported_with_its_question(capsys: pytest.CaptureFixture[str]) -> None:
@@ -93,10 +93,10 @@ def test_answer_that_is_not_json_is_reported_with_its_question(capsys: pytest.Ca
 
 def test_checklist_names_the_rule_that_each_operation_breaks(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["--list", "--chapter", "4"]) == 0
-    said = capsys.readouterr().out
-    assert "chapter 4: council-refused.json\n" in said
-    assert "], refused: 3: the signature is that of another operation\n" in said
-    assert "chapter 3" not in said
-    assert "], valid: 4: a kind that no one knows is inserted\n" in said
-    assert 'requirement in 4: "its depth is correct"\n    council-refused: 4, condition 3: its depth is one' in said
-    assert "requirement in 3" not in said
+    output = capsys.readouterr().out
+    assert "chapter 4: council-refused.json\n" in output
+    assert "], refused: 3: the signature is that of another operation\n" in output
+    assert "chapter 3" not in output
+    assert "], valid: 4: a kind that no one knows is inserted\n" in output
+    assert 'requirement in 4: "its depth is correct"\n    council-refused: 4, condition 3: its depth is one' in output
+    assert "requirement in 3" not in output

@@ -38,7 +38,7 @@ CHECK = Path(__file__).parent / "client" / "check.mjs"
 pytestmark = pytest.mark.skipif(NODE is None, reason="`node` is not installed; the client in JavaScript needs it")
 
 
-def check(*arguments: str | Path) -> str:
+def run_client(*arguments: str | Path) -> str:
     """Run the JavaScript client with these arguments and return its output; fail the test if it finds a mismatch."""
     assert NODE is not None
     run = subprocess.run([NODE, CHECK, *arguments], capture_output=True, text=True, timeout=300, check=False)
@@ -46,30 +46,30 @@ def check(*arguments: str | Path) -> str:
     return run.stdout
 
 
-def export(council: Council, said: list[Envelope], file: Path, digest: bytes | None = None) -> None:
+def export(council: Council, envelopes: list[Envelope], file: Path, digest: bytes | None = None) -> None:
     """Write a council's log to a file, as `moot export` does.
 
     digest: a false digest of the council's state to put into it.
     """
-    by_id = {envelope.operation.id: envelope for envelope in said}
-    kept = [_with_larger(by_id[council.dag.ids[row]]) for row in council.dag.kept_rows()]
+    by_id = {envelope.operation.id: envelope for envelope in envelopes}
+    kept = [_split_large_attachments(by_id[council.dag.ids[row]]) for row in council.dag.kept_rows()]
     file.write_bytes(b"".join(pack_log(LogHead(council.id, len(kept), digest or council.digest()), kept)))
 
 
-def _with_larger(envelope: Envelope) -> tuple[Envelope, list[bytes]]:
+def _split_large_attachments(envelope: Envelope) -> tuple[Envelope, list[bytes]]:
     inline = select_inline_contents(envelope.contents)
     larger = [
         pack_content(index, content)
-        for index, (content, held) in enumerate(zip(envelope.contents, inline, strict=True))
-        if content is not None and held is None
+        for index, (content, inlined) in enumerate(zip(envelope.contents, inline, strict=True))
+        if content is not None and inlined is None
     ]
     return Envelope(envelope.operation, inline), larger
 
 
 @pytest.mark.long
 def test_every_vector_file_is_verified_in_javascript() -> None:
-    said = check(FOLDER).splitlines()
-    assert len(said) == len(list(FOLDER.glob("*.json")))
+    lines = run_client(FOLDER).splitlines()
+    assert len(lines) == len(list(FOLDER.glob("*.json")))
 
 
 def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
@@ -78,7 +78,7 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
     """
     for name in ("certificates.json", "papers.json"):
         shutil.copy(FOLDER / name, tmp_path)
-    check(tmp_path)
+    run_client(tmp_path)
 
 
 @pytest.mark.parametrize(
@@ -95,20 +95,20 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
 def test_exported_log_is_verified_in_javascript(
     story: Callable[[], tuple[Envelope, list[Envelope]]], tmp_path: Path
 ) -> None:
-    founding, said = story()
-    council = meet(founding, said)
+    founding, envelopes = story()
+    council = meet(founding, envelopes)
     log = tmp_path / "council.log"
-    export(council, [founding, *said], log)
-    assert f"epochs {council.head.number}," in check("--log", log)
+    export(council, [founding, *envelopes], log)
+    assert f"epochs {council.head.number}," in run_client("--log", log)
 
 
 def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
-    founding, said = withdrawals()
-    council = meet(founding, said)
+    founding, envelopes = withdrawals()
+    council = meet(founding, envelopes)
     log = tmp_path / "council.log"
-    export(council, [founding, *said], log, bytes(32))
+    export(council, [founding, *envelopes], log, bytes(32))
     with pytest.raises(AssertionError, match="state digest"):
-        check("--log", log)
+        run_client("--log", log)
 
 
 SEEDS = [
@@ -132,31 +132,31 @@ def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds
         ("folkmoot/4", RIVALS, 150),
         ("folkmoot/5", RIVALS, 150),
     ]
-    for number, (rules, among, many) in product(seeds, kinds):
-        order = Random(number)
-        numbers = [[order.randrange(256) for _ in range(3)] for _ in range(many)]
-        steps = [(order.randrange(len(among)), order.randrange(4) % 3, who, what, how) for who, what, how in numbers]
-        village = play(steps, rules, among)
+    for number, (rules, choices, length) in product(seeds, kinds):
+        rng = Random(number)
+        numbers = [[rng.randrange(256) for _ in range(3)] for _ in range(length)]
+        steps = [(rng.randrange(len(choices)), rng.randrange(4) % 3, who, what, how) for who, what, how in numbers]
+        village = play(steps, rules, choices)
         vector = told("at random", village.founding, village.pool.values())
         (tmp_path / f"council-{number}-{rules[-1]}.json").write_text(json.dumps({"version": 1, **vector}))
-    check(tmp_path)
+    run_client(tmp_path)
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
 def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     for seed in seeds:
         evening = Evening(invent(Random(seed)), "4", seed)
-        founding, *said = map(decode_envelope, evening["street"].log)
-        vector = told("at random", founding, said)
+        founding, *envelopes = map(decode_envelope, evening["street"].log)
+        vector = told("at random", founding, envelopes)
         (tmp_path / f"council-{seed}.json").write_text(json.dumps({"version": 1, **vector}))
-    check(tmp_path)
+    run_client(tmp_path)
 
 
 @pytest.mark.parametrize("seeds", [range(1), pytest.param(range(1, 8), marks=pytest.mark.long)], ids=["few", "many"])
-def test_random_counts(tmp_path: Path, seeds: range) -> None:
+def test_random_counts_have_the_same_result_in_javascript(tmp_path: Path, seeds: range) -> None:
     """Python and JavaScript count random ballots under every rule, including drawn lots, fractions, and projects
     without costs.
     """
     for number in seeds:
         (tmp_path / f"counting-{number}.json").write_text(json.dumps({"version": 1, **at_random(number)}))
-    assert "left 0" in check(tmp_path)
+    assert "left 0" in run_client(tmp_path)

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is 
 
 
 @pytest.mark.long
-def test_program_follows_comments_proposes_and_votes(tmp_path: Path) -> None:
+def test_program_can_follow_events_comment_propose_and_vote(tmp_path: Path) -> None:
     package = tmp_path / "node_modules" / "folkmoot"
     package.parent.mkdir()
     assemble(package)
@@ -45,8 +45,8 @@ def test_program_follows_comments_proposes_and_votes(tmp_path: Path) -> None:
         assert rest["voted"] == 1
         client = Client(load_config(hall.home))
         council = f"/v1/councils/{hall.council}"
-        said = client.get(f"{council}/operations/{comment}", dict)
-        assert (said["kind"], said["without_effect"]) == ("comment.write", None)
+        operation = client.get(f"{council}/operations/{comment}", dict)
+        assert (operation["kind"], operation["without_effect"]) == ("comment.write", None)
         proposal = client.get(f"{council}/proposals/{rest['proposal']}", dict)
         assert proposal["title"] == "A bench"
         assert [len(version["files"]) for version in proposal["versions"]] == [0, 1]

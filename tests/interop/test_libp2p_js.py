@@ -27,7 +27,7 @@ LIMIT = 60.0
 
 
 @cache
-def javascript() -> str:
+def find_node_with_libp2p() -> str:
     """Return the path of Node.js, with js-libp2p next to the script; skip the test if it is not available."""
     node, npm = shutil.which("node"), shutil.which("npm")
     if node is None or npm is None:
@@ -57,8 +57,8 @@ class Script:
         async for data in self.process.stdout:
             *lines, rest = (rest + data).split(b"\n")
             for line in lines:
-                news = json.loads(line)
-                self.said[news.pop("what")] = news
+                event = json.loads(line)
+                self.said[event.pop("what")] = event
                 self._changed.set()
                 self._changed = trio.Event()
 
@@ -68,12 +68,12 @@ class Script:
         return self.said[what]
 
 
-async def together(host: Host, script: Script) -> None:
+async def run_exchanges(host: Host, script: Script) -> None:
     """Run every exchange between the node's libp2p host and the js-libp2p script: ping, streams in both directions, and
     gossip.
     """
     host.handle(ECHO, echo)
-    heard = await host.subscribe(TOPIC, anything)
+    messages = await host.subscribe(TOPIC, accept_all)
     address = (await script.hears("listening"))["address"]
     assert isinstance(address, str)
     assert isinstance((await script.hears("pinged"))["milliseconds"], int | float)
@@ -84,26 +84,26 @@ async def together(host: Host, script: Script) -> None:
     await host.wait_for_subscriber(TOPIC, peer)
     await host.publish(TOPIC, b"from Python")
     assert (await script.hears("heard"))["text"] == "from Python"
-    assert await anext(heard) == (peer, b"from JavaScript")
+    assert await anext(messages) == (peer, b"from JavaScript")
     await host.disconnect(peer)
     assert await host.dial(address) == peer, "and it can be dialled"
     assert await ask(host, peer) == b"are you there?"
 
 
-async def anything(publisher: bytes, data: bytes) -> bool:
+async def accept_all(publisher: bytes, data: bytes) -> bool:
     return True
 
 
 @pytest.mark.trio
-async def test_a_node_and_js_libp2p_understand_each_other() -> None:
-    node = javascript()
+async def test_ping_streams_and_gossip_work_with_js_libp2p() -> None:
+    node = find_node_with_libp2p()
     async with hosts(settings(1, gossip=True), limit=LIMIT) as (host,), trio.open_nursery() as nursery:
         command = [node, str(PEER / "peer.mjs"), host.addresses[0]]
         process = await trio.lowlevel.open_process(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         script = Script(process)
         nursery.start_soon(script.listen)
         try:
-            await together(host, script)
+            await run_exchanges(host, script)
         finally:
             process.kill()
             with trio.CancelScope(shield=True):
@@ -117,7 +117,7 @@ async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
 
     The log arrives in several frames.
     """
-    node = javascript()
+    node = find_node_with_libp2p()
     ada, ben = people(2)
     world = World(founder=ada, charter=small_charter(visibility="public"))
     world.admit(ben, ada)
@@ -126,9 +126,9 @@ async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
             ben, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(f"{number} " * 60,)
         )
     council = world.council
-    async with home(tmp_path, ada) as held:
-        await submit(held, everything(world))
-        command = [node, str(PEER / "sync.mjs"), address(held), council.id.hex()]
+    async with home(tmp_path, ada) as server:
+        await submit(server, everything(world))
+        command = [node, str(PEER / "sync.mjs"), address(server), council.id.hex()]
         done = await trio.run_process(command, capture_stdout=True, capture_stderr=True, check=False)
     assert done.returncode == 0, done.stderr.decode()
     count = len(council)

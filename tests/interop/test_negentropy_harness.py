@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 HARNESS = Path(__file__).with_name("negentropy_harness.py")
-ONE = f"item,12345,{'ee' * 32}\n"
+ONE_ITEM = f"item,12345,{'ee' * 32}\n"
 
 
 class Harness:
@@ -33,7 +33,7 @@ class Harness:
 
 
 @contextmanager
-def running(folder: Path, frame_limit: int | None = None) -> Iterator[Harness]:
+def run_harness(folder: Path, frame_limit: int | None = None) -> Iterator[Harness]:
     """Start a harness for Negentropy from any folder; end its input when the context ends.
 
     frame_limit: the largest message that it may send, in bytes.
@@ -66,8 +66,8 @@ def ids(numbers: range) -> set[str]:
 
 
 def test_newer_peer_gets_our_version_and_can_fall_back(tmp_path: Path) -> None:
-    with running(tmp_path) as harness:
-        harness.say(ONE.strip(), "seal", "msg,62aabbccddeeff")
+    with run_harness(tmp_path) as harness:
+        harness.say(ONE_ITEM.strip(), "seal", "msg,62aabbccddeeff")
         assert harness.hear() == "msg,61"
         harness.say("msg,6100000200")
         assert harness.hear() == f"msg,6100000201{'ee' * 32}"
@@ -75,7 +75,7 @@ def test_newer_peer_gets_our_version_and_can_fall_back(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("frame_limits", [(None, None), (0, 0), (4096, 20_000)])
 def test_two_harnesses_find_the_difference(tmp_path: Path, frame_limits: tuple[int | None, int | None]) -> None:
-    with running(tmp_path, frame_limits[0]) as one, running(tmp_path, frame_limits[1]) as other:
+    with run_harness(tmp_path, frame_limits[0]) as one, run_harness(tmp_path, frame_limits[1]) as other:
         one.say(*lines(range(3000)), "", "seal", "initiate")
         other.say(*reversed(lines(range(1000, 3300))), "seal")
         found: dict[str, set[str]] = {"have": set(), "need": set()}
@@ -96,8 +96,8 @@ def test_two_harnesses_find_the_difference(tmp_path: Path, frame_limits: tuple[i
         ("item,1\n", "unpack"),
         ("item,1,ee\nseal\n", "32-byte"),
         ("item,x,ee\n", "invalid literal"),
-        (ONE + ONE + "seal\n", "duplicate"),
-        ("seal\n" + ONE, "'item'"),
+        (ONE_ITEM + ONE_ITEM + "seal\n", "duplicate"),
+        ("seal\n" + ONE_ITEM, "'item'"),
         ("seal\nseal\n", "'seal'"),
         ("initiate\n", "'initiate'"),
         ("seal\ninitiate\ninitiate\n", "'initiate'"),

@@ -30,44 +30,44 @@ def reference() -> Iterator[Reference]:
 
 
 def exchange(
-    reference: Reference, held: tuple[list[Pair], list[Pair]], limits: tuple[int, int], by: str = "reference"
+    reference: Reference, sides: tuple[list[Pair], list[Pair]], limits: tuple[int, int], by: str = "reference"
 ) -> int:
     """Let two sides with our Negentropy find their differences, and compare each message with the reference's.
 
-    held: the items of each side. limits: the largest message of each side, in bytes. by: the implementation to compare
+    sides: the items of each side. limits: the largest message of each side, in bytes. by: the implementation to compare
     with. Return the number of messages.
     """
-    initiator = Reconciliation(SortedItems(held[0]), True, limits[0])
-    responder = Reconciliation(SortedItems(held[1]), False, limits[1])
-    asked: list[bytes | None] = [initiator.initiate()]
-    answered: list[bytes] = []
+    initiator = Reconciliation(SortedItems(sides[0]), True, limits[0])
+    responder = Reconciliation(SortedItems(sides[1]), False, limits[1])
+    requests: list[bytes | None] = [initiator.initiate()]
+    replies: list[bytes] = []
     have: list[bytes] = []
     need: list[bytes] = []
-    while (message := asked[-1]) is not None:
+    while (message := requests[-1]) is not None:
         reply = responder.receive(message).reply
         assert reply is not None
-        answered.append(reply)
-        found = initiator.receive(reply)
-        have += found.have
-        need += found.need
-        asked.append(found.reply)
-    for name, pairs in zip(("ours", "theirs"), held, strict=True):
+        replies.append(reply)
+        step = initiator.receive(reply)
+        have += step.have
+        need += step.need
+        requests.append(step.reply)
+    for name, pairs in zip(("ours", "theirs"), sides, strict=True):
         reference.load(name, pairs)
-    first = reference.replay("ours", initiator=True, limit=limits[0], messages=answered, by=by)
-    assert first.replies == asked
+    first = reference.replay("ours", initiator=True, limit=limits[0], messages=replies, by=by)
+    assert first.replies == requests
     assert (first.have, first.need) == (have, need)
     if by == "reference":
-        sent = [message for message in asked if message is not None]
-        assert reference.replay("theirs", initiator=False, limit=limits[1], messages=sent).replies == answered
-    return len(asked)
+        sent = [message for message in requests if message is not None]
+        assert reference.replay("theirs", initiator=False, limit=limits[1], messages=sent).replies == replies
+    return len(requests)
 
 
-def drawn(random: Random) -> tuple[list[Pair], list[Pair]]:
+def draw_item_sets(random: Random) -> tuple[list[Pair], list[Pair]]:
     """Return random sets of items for two sides, which have most of them in common."""
     size = random.choice((0, 1, 15, 31, 32, 33, 200, 1000, 3000))
     spread = random.choice((1, 3, size + 1, LARGEST_TIMESTAMP + 1))
-    alike = bytes(random.choice((0, 0, 1, 3, 29)))
-    ids = {alike + random.randbytes(32 - len(alike)) for _ in range(size)}
+    prefix = bytes(random.choice((0, 0, 1, 3, 29)))
+    ids = {prefix + random.randbytes(32 - len(prefix)) for _ in range(size)}
     pool = sorted((random.randrange(spread), id) for id in sorted(ids))
     shares = random.choice(((1, 1), (1, 0.9), (0.9, 1), (0.99, 0.99), (0.5, 0.5), (0, 1), (1, 0)))
     ends = random.choice(((1, 1), (1, 1), (0.5, 1), (1, 0.5), (0.9, 0.3)))
@@ -83,7 +83,7 @@ def test_transcripts_are_byte_for_byte_those_of_the_reference(reference: Referen
     for seed in seeds:
         random = Random(seed)
         limits = (0, 0) if random.random() < 0.3 else (random.randint(MIN_FRAME, 8000), random.choice((0, MIN_FRAME)))
-        exchange(reference, drawn(random), limits)
+        exchange(reference, draw_item_sets(random), limits)
 
 
 @pytest.mark.parametrize("seeds", [range(3), pytest.param(range(3, 50), marks=pytest.mark.long)], ids=["few", "many"])
@@ -91,7 +91,7 @@ def test_second_implementation_accepts_our_messages(reference: Reference, seeds:
     for seed in seeds:
         random = Random(1000 + seed)
         limits = random.choice(((0, 0), (MIN_FRAME, 0), (6000, MIN_FRAME)))
-        exchange(reference, drawn(random), limits, by="nostr-tools")
+        exchange(reference, draw_item_sets(random), limits, by="nostr-tools")
 
 
 @pytest.mark.slow
@@ -104,18 +104,20 @@ def test_large_logs_are_reconciled_within_frame_limits(reference: Reference) -> 
     assert exchange(reference, (ours, theirs), (60_000, 500_000)) > 3
 
 
-def small(vector: dict[str, Any]) -> bool:
+def has_small_timestamps(vector: dict[str, Any]) -> bool:
     parts = [*vector["initiator"]["items"], *vector["responder"]["items"]]
     return all(part.get("timestamp", 0) <= LARGEST_TIMESTAMP for part in parts)
 
 
-@pytest.mark.parametrize("vector", [vector for vector in VECTORS["exchanges"] if small(vector)], ids=named)
-def test_the_vectors_hold_for_the_reference(reference: Reference, vector: dict[str, Any]) -> None:
+@pytest.mark.parametrize(
+    "vector", [vector for vector in VECTORS["exchanges"] if has_small_timestamps(vector)], ids=named
+)
+def test_reference_sends_the_same_bytes_for_the_vectors(reference: Reference, vector: dict[str, Any]) -> None:
     one, other = vector["initiator"], vector["responder"]
     exchange(reference, (made(one["items"]), made(other["items"])), (one["frame_limit"], other["frame_limit"]))
 
 
-def test_the_one_place_where_our_bytes_differ(reference: Reference) -> None:
+def test_only_the_last_fingerprint_of_a_full_frame_differs_from_the_reference(reference: Reference) -> None:
     """If the last answer exceeds the frame limit, our Negentropy sends a fingerprint where the reference sends an empty
     one.
     """

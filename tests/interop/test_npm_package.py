@@ -19,23 +19,23 @@ from tests.vectors.make import FOLDER
 pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it")
 
 
-def check(folder: Path) -> None:
+def check_package(folder: Path) -> None:
     """Run the npm package's test vectors in a folder where it is installed."""
     shutil.copy(Path(__file__).with_name("package.mjs"), folder)
     done = subprocess.run(["node", "package.mjs", FOLDER], cwd=folder, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr[-4000:]
     assert not done.stderr
-    said = json.loads(done.stdout)
-    assert DeviceOffer.parse(said["offer"]).membership == b"\x11" * 32
+    output = json.loads(done.stdout)
+    assert DeviceOffer.parse(output["offer"]).membership == b"\x11" * 32
     types = (folder / "node_modules" / "folkmoot" / "index.d.ts").read_text()
-    assert said["exports"] == sorted(re.findall(r"(?m)^export (?:function|class) (\w+)", types))
+    assert output["exports"] == sorted(re.findall(r"(?m)^export (?:function|class) (\w+)", types))
     example = re.search(
         r"```js\n// ([^\n]+)\n(.*?)```", (folder / "node_modules/folkmoot/README.md").read_text(), re.DOTALL
     )
     assert example is not None
     (folder / example[1]).write_text(example[2])
-    said = subprocess.run(["node", example[1]], cwd=folder, capture_output=True, text=True, check=True).stdout
-    assert said.startswith("bafyrei")
+    output = subprocess.run(["node", example[1]], cwd=folder, capture_output=True, text=True, check=True).stdout
+    assert output.startswith("bafyrei")
 
 
 def test_bundlers_find_all_modules(tmp_path: Path) -> None:
@@ -65,30 +65,30 @@ def test_bundlers_find_all_modules(tmp_path: Path) -> None:
 def test_signed_bytes_can_be_sent_with_fetch() -> None:
     """`fetch` rejects a plain `Uint8Array` in TypeScript 5.9 and later, since another thread could share its bytes."""
     types = (Path(scripts.npm.__file__).parent / "javascript" / "index.d.ts").read_text()
-    made = re.findall(r"(?m)^export function \w+\(.*\): (.+);$", types)
-    assert len(made) > 10
-    assert not [one for one in made if "Uint8Array" in one]
+    return_types = re.findall(r"(?m)^export function \w+\(.*\): (.+);$", types)
+    assert len(return_types) > 10
+    assert not [name for name in return_types if "Uint8Array" in name]
 
 
 def test_package_matches_the_vectors(tmp_path: Path) -> None:
     (tmp_path / "node_modules").mkdir()
     assemble(tmp_path / "node_modules" / "folkmoot")
-    check(tmp_path)
+    check_package(tmp_path)
 
 
 @pytest.mark.long
 @pytest.mark.skipif(shutil.which("npm") is None, reason="`npm` is not installed")
 def test_package_installs_from_the_packed_file(tmp_path: Path) -> None:
-    made = pack(tmp_path / "made")
+    archive = pack(tmp_path / "made")
     clean = tmp_path / "clean"
     clean.mkdir()
     (clean / "package.json").write_text('{"private": true}')
-    shown = subprocess.run(
-        ["npm", "install", "--offline", "--no-audit", "--no-fund", made],
+    result = subprocess.run(
+        ["npm", "install", "--offline", "--no-audit", "--no-fund", archive],
         cwd=clean,
         capture_output=True,
         text=True,
         check=False,
     )
-    assert shown.returncode == 0, shown.stderr
-    check(clean)
+    assert result.returncode == 0, result.stderr
+    check_package(clean)

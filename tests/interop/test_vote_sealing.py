@@ -37,19 +37,19 @@ def scripts(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
-def seal(scripts: Path, *asked: tuple[Any, dict[str, Any]]) -> list[dict[str, Any]]:
+def seal(scripts: Path, *votes: tuple[Any, dict[str, Any]]) -> list[dict[str, Any]]:
     """Let the script of the voting page encrypt votes; return what it answers for each.
 
-    asked: for each vote, the choice and the question that it answers.
+    votes: for each vote, the choice and the question that it answers.
     """
     command = [str(NODE), str(Path(__file__).with_name("sealing.mjs")), str(scripts)]
-    run = subprocess.run(command, input=json.dumps(asked), capture_output=True, text=True, timeout=300, check=False)
+    run = subprocess.run(command, input=json.dumps(votes), capture_output=True, text=True, timeout=300, check=False)
     assert run.returncode == 0, run.stderr[-4000:]
     answers: list[dict[str, Any]] = json.loads(run.stdout)
     return answers
 
 
-def question(sums: list[bytes], context: bytes) -> dict[str, Any]:
+def describe_question(sums: list[bytes], context: bytes) -> dict[str, Any]:
     """Return a ballot's question as the node describes it to the page, with yes as the first answer.
 
     sums: the public keys for which a vote is encrypted. context: the ballot and the voter for whom it is valid.
@@ -64,24 +64,24 @@ def question(sums: list[bytes], context: bytes) -> dict[str, Any]:
     }
 
 
-def test_the_voters_of_the_vectors_vote_on_a_page(scripts: Path) -> None:
-    told = json.loads((FOLDER / "secret.json").read_text())
-    sums = [bytes.fromhex(key) for key in told["sums"]]
-    voters = [bytes.fromhex(vote["context"]) for vote in told["votes"]]
-    made = seal(scripts, *[("no", question(sums, voter)) for voter in voters])
-    sealed = [bytes.fromhex(one["sealed"]) for one in made]
+def test_vote_sealed_on_a_page_is_valid_only_for_its_voter(scripts: Path) -> None:
+    vectors = json.loads((FOLDER / "secret.json").read_text())
+    sums = [bytes.fromhex(key) for key in vectors["sums"]]
+    voters = [bytes.fromhex(vote["context"]) for vote in vectors["votes"]]
+    results = seal(scripts, *[("no", describe_question(sums, voter)) for voter in voters])
+    sealed = [bytes.fromhex(result["sealed"]) for result in results]
     for voter, vote in zip(voters, sealed, strict=True):
         assert len(verify_sealed_vote(vote, sums, 1, voter)) == len(sums)
     with pytest.raises(Malformed, match="proof"):
         verify_sealed_vote(sealed[0], sums, 1, voters[1])
-    points = [vote[at : at + 32] for vote in sealed for at in range(0, 64 * len(sums), 32)]
+    points = [vote[start : start + 32] for vote in sealed for start in range(0, 64 * len(sums), 32)]
     assert len(set(points)) == len(points), "every copy has chance of its own"
 
 
 def test_page_draws_a_new_random_number_each_time(scripts: Path) -> None:
     """Encrypting a vote needs a random number. If one is used twice, anyone who has the log can read the vote."""
     sums = [multiply_base(5), multiply_base(6), multiply_base(7)]
-    asked = {**question(sums, b"me"), "sort": "approvals", "answers": [], "options": 40}
+    asked = {**describe_question(sums, b"me"), "sort": "approvals", "answers": [], "options": 40}
     one, other = (bytes.fromhex(seal(scripts, ([0], asked))[0]["sealed"]) for _ in range(2))
     assert numbers_of_its_own(one, 6)
     assert not {one[at : at + 32] for at in range(0, len(one), 32)} & {
@@ -91,17 +91,17 @@ def test_page_draws_a_new_random_number_each_time(scripts: Path) -> None:
 
 def test_sealing_time_does_not_reveal_the_answer(scripts: Path) -> None:
     """Computing the curve point for the vote `yes` would otherwise take half as long as that for `no`."""
-    asked = [(answer, question([multiply_base(5)], b"me")) for answer in ("yes", "no", "abstain") * 4]
+    asked = [(answer, describe_question([multiply_base(5)], b"me")) for answer in ("yes", "no", "abstain") * 4]
     spans = [one["spans"] for one in seal(scripts, *asked)]
     assert all(len(span) == 1 and span[0] > 0 and span[0] % 1000 == 0 for span in spans), spans
 
 
-def test_a_page_seals_to_no_key_outside_the_group(scripts: Path) -> None:
-    told = json.loads((FOLDER / "secret.json").read_text())
-    outside = [told["refused"][f"a point outside the group, e {which}"]["sealed"][:64] for which in ("even", "odd")]
+def test_page_refuses_keys_outside_the_group(scripts: Path) -> None:
+    vectors = json.loads((FOLDER / "secret.json").read_text())
+    outside = [vectors["refused"][f"a point outside the group, e {which}"]["sealed"][:64] for which in ("even", "odd")]
     neutral = (1).to_bytes(32, "little").hex()
     uncanonical = (2**255 - 19 + 3).to_bytes(32, "little").hex()
-    good = question([multiply_base(5), multiply_base(6), multiply_base(7)], b"")
+    good = describe_question([multiply_base(5), multiply_base(6), multiply_base(7)], b"")
     for bad in (*outside, neutral, uncanonical):
         (answer,) = seal(scripts, ("yes", {**good, "keys": [*good["keys"][:2], bad]}))
         assert "refused" in answer, bad
@@ -109,10 +109,10 @@ def test_a_page_seals_to_no_key_outside_the_group(scripts: Path) -> None:
 
 def test_tellers_open_choices_under_every_rule(scripts: Path) -> None:
     chance = Random("a page").randrange
-    made = [create_ballot_key(b"", chance) for _ in range(3)]
-    sums = compute_quorum_keys([key[:32] for _, key in made], 2)
+    keys = [create_ballot_key(b"", chance) for _ in range(3)]
+    sums = compute_quorum_keys([key[:32] for _, key in keys], 2)
     secrets = [
-        one + other for one, other in ((made[0][0], made[1][0]), (made[0][0], made[2][0]), (made[1][0], made[2][0]))
+        one + other for one, other in ((keys[0][0], keys[1][0]), (keys[0][0], keys[2][0]), (keys[1][0], keys[2][0]))
     ]
     three, money = ("Oak", "Elm", "Ash"), {"budget": 100, "costs": [50, 60, 70]}
     cases: list[tuple[BallotQuestion, Any]] = [
@@ -127,12 +127,12 @@ def test_tellers_open_choices_under_every_rule(scripts: Path) -> None:
         (BallotQuestion("equal-shares-cost/1", options=three, settings=money), [[1, 1]]),
         (BallotQuestion("equal-shares-points/1", options=three, settings=money), [[0, 3], [2, 255]]),
     ]
-    asked = []
-    for of, choice in cases:
-        sort, answers, options = get_choice_format(of)
-        asked.append((choice, {**question(sums, b"me"), "sort": sort, "answers": answers, "options": options}))
-    for (of, choice), answer in zip(cases, seal(scripts, *asked), strict=True):
-        form = get_choice_format(of)
+    votes = []
+    for ballot, choice in cases:
+        kind, answers, options = get_choice_format(ballot)
+        votes.append((choice, {**describe_question(sums, b"me"), "sort": kind, "answers": answers, "options": options}))
+    for (ballot, choice), answer in zip(cases, seal(scripts, *votes), strict=True):
+        form = get_choice_format(ballot)
         rows = verify_sealed_vote(bytes.fromhex(answer["sealed"]), sums, count_points(form[2]), b"me")
         for x, row in zip(secrets, rows, strict=True):
             vote = b"".join(decode_point(subtract_points(b, multiply_point(x, a))) or b"?" for a, b in row)

@@ -64,13 +64,13 @@ def buy(c: Commune, who: str, _: bytes, how: int) -> bytes:
 def give_back(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """pays a member back from the common fund"""
     entry = c.council.book.entry(on)
-    if entry is None or (found := find_movement(entry.body)) is None or found.member is None:
+    if entry is None or (movement := find_movement(entry.body)) is None or movement.member is None:
         raise No("it is nothing that somebody bought")
     if not c.council.book.counts(on):
         if all(one.id != on for one in c.council.book.asked(Membership(c.member(who) or b""))):
             raise No("somebody else has to say yes to it")
         yes(c, who, on, how)
-    return _entry(c, who, "EUR", ["place", b"till"], ["member", found.member], found.amount, on)
+    return _entry(c, who, "EUR", ["place", b"till"], ["member", movement.member], movement.amount, on)
 
 
 def take_from(c: Commune, who: str, on: bytes, how: int) -> None:
@@ -78,14 +78,13 @@ def take_from(c: Commune, who: str, on: bytes, how: int) -> None:
     entry = c.council.book.entry(on)
     if entry is None or not c.council.book.counts(on):
         return no(c, who, on, how)
-    lines = sorted(
-        [sort, name, -amount] for sort, name, amount in entry.body.lines
-    )  # what counts is put right, as in the year
+    # An entry that already counts is cancelled by an opposite entry, as on the page of the year's accounts.
+    lines = sorted([kind, name, -amount] for kind, name, amount in entry.body.lines)
     c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": entry.body.unit, "lines": lines, "on": on}, on)
     return None
 
 
-def _part(c: Commune, who: str, on: bytes) -> bytes:
+def _find_entry_to_confirm(c: Commune, who: str, on: bytes) -> bytes:
     """Return the id of the accounting entry that someone is asked to confirm. on: the entry itself, or a bill to which
     it belongs.
     """
@@ -95,13 +94,13 @@ def _part(c: Commune, who: str, on: bytes) -> bytes:
 
 def yes(c: Commune, who: str, on: bytes, _: int) -> None:
     """confirms the entry"""
-    entry = _part(c, who, on)
+    entry = _find_entry_to_confirm(c, who, on)
     c.say(who, "book.sign", {"entries": [entry]}, entry)
 
 
 def no(c: Commune, who: str, on: bytes, _: int) -> None:
     """disputes the entry"""
-    entry = _part(c, who, on)
+    entry = _find_entry_to_confirm(c, who, on)
     c.say(who, "book.sign", {"entries": [entry], "no": True}, entry)
 
 
@@ -114,20 +113,22 @@ def pay_back(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def keep_even(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """saves the suggested payments that settle all debts"""
-    some = list_settlement_payments(c.council, recordable=True)
-    if not some:
+    payments = list_settlement_payments(c.council, recordable=True)
+    if not payments:
         raise No("there are not several")
-    gives = [[parse_operation_id(one.who), parse_operation_id(one.whom), one.amount] for one in some]
-    return c.say(who, "book.even", {"day": c.day.isoformat(), "unit": some[0].unit, "gives": gives})
+    gives = [
+        [parse_operation_id(payment.who), parse_operation_id(payment.whom), payment.amount] for payment in payments
+    ]
+    return c.say(who, "book.even", {"day": c.day.isoformat(), "unit": payments[0].unit, "gives": gives})
 
 
 def repay(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """pays back their debts"""
-    mine = [one for one in list_debts(c.council) if one[0] == c.member(who)]
-    if not mine:
+    debts = [one for one in list_debts(c.council) if one[0] == c.member(who)]
+    if not debts:
         raise No("they owe nothing")
-    me, whom, unit, amount = mine[how % len(mine)]
-    kept = next(
+    me, whom, unit, amount = debts[how % len(debts)]
+    plan = next(
         (
             one.recorded_payments.id
             for one in group_debts_by_currency(c.council).values()
@@ -135,7 +136,7 @@ def repay(c: Commune, who: str, _: bytes, how: int) -> bytes:
         ),
         b"",
     )
-    return _entry(c, who, unit, ["member", me], ["member", whom], amount, kept)
+    return _entry(c, who, unit, ["member", me], ["member", whom], amount, plan)
 
 
 def settle(c: Commune, name: str, who: bytes, whom: bytes, unit: str, amount: int) -> None:
@@ -185,26 +186,28 @@ class Paying(Feature):
             yield Can(no, on or b"")
         if me in c.council.book.keepers():
             for one in c.council.book.entries():
-                found = find_movement(one.body)
-                if found is not None and found.sort == "bought" and not self._given(c, one.id):
+                movement = find_movement(one.body)
+                if movement is not None and movement.sort == "bought" and not self._is_refunded(c, one.id):
                     yield Can(give_back, one.id, 3)
 
     def open(self, c: Commune) -> Iterator[Known]:
-        for one in c.council.book.waiting():
-            if not c.council.book.said(one.id, no=True) and c.called(one.author) in c.here():
-                whose = ", ".join(c.called(line[1]) if line[0] == MEMBER_ACCOUNT else "all" for line in one.body.lines)
-                sort = "hours" if one.body.unit == "min" else "money"
-                yield Known(frozenset({one.id}), f"{sort} of {c.called(one.author)} that wait for a yes ({whose})")
+        for entry in c.council.book.waiting():
+            if not c.council.book.said(entry.id, no=True) and c.called(entry.author) in c.here():
+                names = ", ".join(
+                    c.called(line[1]) if line[0] == MEMBER_ACCOUNT else "all" for line in entry.body.lines
+                )
+                kind = "hours" if entry.body.unit == "min" else "money"
+                yield Known(frozenset({entry.id}), f"{kind} of {c.called(entry.author)} that wait for a yes ({names})")
 
     def waits(self, c: Commune, who: str) -> Iterator[Known]:
-        returned = frozenset[bytes]().union(*(stand.returned for stand in group_debts_by_currency(c.council).values()))
-        for one in c.council.book.asked(Membership(c.member(who) or b"")):
-            if one.author in c.council.head.members and one.id not in returned:
-                yield Known(frozenset({one.id}), f"whether what {c.called(one.author)} wrote down was so")
-        for one in c.council.book.waiting():
-            denied = c.council.book.said(one.id, no=True)
-            if denied and one.author == c.member(who) and one.author not in denied:
-                yield Known(frozenset({one.id}), "that somebody says that what they wrote down was not so")
+        returned = frozenset[bytes]().union(*(debts.returned for debts in group_debts_by_currency(c.council).values()))
+        for entry in c.council.book.asked(Membership(c.member(who) or b"")):
+            if entry.author in c.council.head.members and entry.id not in returned:
+                yield Known(frozenset({entry.id}), f"whether what {c.called(entry.author)} wrote down was so")
+        for entry in c.council.book.waiting():
+            denied = c.council.book.said(entry.id, no=True)
+            if denied and entry.author == c.member(who) and entry.author not in denied:
+                yield Known(frozenset({entry.id}), "that somebody says that what they wrote down was not so")
 
-    def _given(self, c: Commune, entry: bytes) -> bool:
+    def _is_refunded(self, c: Commune, entry: bytes) -> bool:
         return any(one.body.on == entry for one in c.council.book.entries())

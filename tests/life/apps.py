@@ -38,6 +38,6 @@ class UsingApps(Feature):
 
     def shows(self, c: Commune) -> Iterator[str]:
         for proposal in c.council.talk.proposals:
-            for one in list_app_entries(c.shelf, c.council, proposal):
-                if not one.erased:
-                    yield f"{one.author}: {one.title}"
+            for entry in list_app_entries(c.shelf, c.council, proposal):
+                if not entry.erased:
+                    yield f"{entry.author}: {entry.title}"

@@ -14,7 +14,7 @@ __all__ = ["KeepingArchives"]
 def archive_minutes(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """adds old minutes to an archive"""
     archive = c.say(who, "archive.open", {"title": 0}, texts=(f"Minutes {how}",))
-    _write(c, who, archive, f'{{"title":"Meeting {how}","posts":[{{"text":"We met.","by":"Zoe"}}]}}')
+    _write_page(c, who, archive, f'{{"title":"Meeting {how}","posts":[{{"text":"We met.","by":"Zoe"}}]}}')
     return archive
 
 
@@ -23,11 +23,11 @@ def clear_minutes(c: Commune, who: str, on: bytes, _: int) -> None:
     archive = c.council.archives.find(on)
     assert archive is not None
     before = archive.pages[0, 0]
-    _write(c, who, on, '{"title":""}')
+    _write_page(c, who, on, '{"title":""}')
     c.say(who, "talk.erase", {"operation": before.operation, "attachments": [before.text]}, before.operation)
 
 
-def _write(c: Commune, who: str, archive: bytes, text: str) -> None:
+def _write_page(c: Commune, who: str, archive: bytes, text: str) -> None:
     body = {"on": archive, "texts": [0], "pages": [[0, 0, "1998-05-03"]]}
     c.say(who, "archive.add", body, archive, texts=(text,))
 

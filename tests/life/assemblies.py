@@ -50,50 +50,56 @@ def gather(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 def want_assembly(c: Commune, who: str, on: bytes, _: int) -> None:
     """supports the assembly"""
-    if c.member(who) in queries.list_callers(c.council, _find(c, on)):
+    if c.member(who) in queries.list_callers(c.council, _get_assembly(c, on)):
         raise No("they do already")
     c.say(who, "ballot.support", {"proposal": on}, on)
 
 
 def call_assembly_off(c: Commune, who: str, on: bytes, _: int) -> None:
     """cancels the assembly"""
-    one = _find(c, on)
-    if one.caller != c.member(who) or one.needed > 1 or one.votes or one.cancelled or c.world.clock >= one.body.begins:
+    assembly = _get_assembly(c, on)
+    if (
+        assembly.caller != c.member(who)
+        or assembly.needed > 1
+        or assembly.votes
+        or assembly.cancelled
+        or c.world.clock >= assembly.body.begins
+    ):
         raise No("only its caller can, before it begins")
     c.say(who, "ballot.withdraw", {"ballot": on}, on)
 
 
 def name_proxy(c: Commune, who: str, on: bytes, how: int) -> None:
     """says who votes for them at the assembly"""
-    one, others = _find(c, on), [name for name in c.here() if name != who]
+    assembly, others = _get_assembly(c, on), [name for name in c.here() if name != who]
     last, to = (
-        proxies.find_replaced_proxy(one, c.member(who) or Membership(b"")),
+        proxies.find_replaced_proxy(assembly, c.member(who) or Membership(b"")),
         [*others, None][how % (len(others) + 1)],
     )
-    more = {} if last is None else {"replaces": last.id}
+    replaces = {} if last is None else {"replaces": last.id}
     body = {
         "call": on,
         "to": None if to is None else c.member(to),
         "revision": 0 if last is None else last.revision + 1,
     }
-    c.say(who, "proxy.give", {**body, **more}, on, *more.values())
+    c.say(who, "proxy.give", {**body, **replaces}, on, *replaces.values())
 
 
 def open_item(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """opens the vote on an item, for two minutes"""
-    one, notice = _find(c, on), queries.build_notice(c.council, _find(c, on))
-    items = [item for item in queries.list_items(c.shelf, c.council, one) if queries.can_open(c.council, item)]
-    if queries.get_stage(one, c.world.clock) != "on":
+    assembly, notice = _get_assembly(c, on), queries.build_notice(c.council, _get_assembly(c, on))
+    items = [item for item in queries.list_items(c.shelf, c.council, assembly) if queries.can_open(c.council, item)]
+    if queries.get_stage(assembly, c.world.clock) != "on":
         raise No("the page has no button for that")
-    if c.member(who) not in queries.list_chairs(c.council, one) or not items or not notice.ids:
+    if c.member(who) not in queries.list_chairs(c.council, assembly) or not items or not notice.ids:
         raise No("nothing can be opened")
     item = items[how % len(items)]
     people = [(name, c.member(name) or Membership(b"")) for name in c.here()]
     terms = queries.build_terms(c.council, item.item, people, 1, "None of them")
     again = {} if item.again is None else {"again": item.again}
-    end = max(c.world.clock + 2 * _MINUTE, one.body.begins + _MINUTE, item.after)
+    end = max(c.world.clock + 2 * _MINUTE, assembly.body.begins + _MINUTE, item.after)
     body = {"epoch": c.council.head.digest, "title": 0, "deadline": end, "call": on, "item": item.place}
-    title = attachment_text(c.shelf, c.council, on, one.body.titles[item.place]) or ""
+    title = attachment_text(c.shelf, c.council, on, assembly.body.titles[item.place]) or ""
     needs = (on, *notice.ids, *again.values())
     return c.say(who, "assembly.open", {**terms, **body, "noticed": [*notice.ids], **again}, *needs, texts=(title,))
 
@@ -104,30 +110,30 @@ def vote_for(c: Commune, who: str, on: bytes, how: int) -> None:
     if not isinstance(ballot, ItemBallot) or me is None or not is_open(c.shelf, c.council, ballot):
         raise No("nobody can vote")
     assembly, choice = c.council.assemblies[ballot.body.call], [0] if ballot.body.question.options else "no"
-    owners = [one for one in proxies.list_owners(c.council, assembly, me) if one in ballot.roll]
+    owners = [owner for owner in proxies.list_owners(c.council, assembly, me) if owner in ballot.roll]
     if not owners:
         raise No("nobody asked them")
     for owner in owners:
-        given, last = (
+        proxy, last = (
             proxies.find_given_proxy(c.council, assembly, owner),
             proxies.find_replaced_proxy_vote(ballot, owner, me),
         )
-        assert given is not None
-        more = {} if last is None else {"replaces": last.id}
+        assert proxy is not None
+        replaces = {} if last is None else {"replaces": last.id}
         body = {"ballot": on, "revision": 0 if last is None else last.revision + 1, "choice": choice, "for": owner}
-        c.say(who, "proxy.cast", {**body, **more}, on, given.id, *more.values())
+        c.say(who, "proxy.cast", {**body, **replaces}, on, proxy.id, *replaces.values())
 
 
-def _find(c: Commune, on: bytes) -> Assembly:
-    found = c.council.assemblies.get(on)
-    if found is None:
+def _get_assembly(c: Commune, on: bytes) -> Assembly:
+    assembly = c.council.assemblies.get(on)
+    if assembly is None:
         raise No("there is no such assembly")
-    return found
+    return assembly
 
 
 def begin_evening(c: Commune, _: str, on: bytes, __: int) -> None:
     """(the assembly begins)"""
-    c.pass_by(max(0, _find(c, on).body.begins - c.world.clock))
+    c.pass_by(max(0, _get_assembly(c, on).body.begins - c.world.clock))
 
 
 def a_vote_ends(c: Commune, _: str, __: bytes, ___: int) -> None:
@@ -136,7 +142,7 @@ def a_vote_ends(c: Commune, _: str, __: bytes, ___: int) -> None:
 
 
 class Assembling(Feature):
-    """General assemblies."""
+    """The simulated general assemblies: members call them, name proxies, and vote on the agenda."""
 
     of = ("node.features.assembly.pending",)
     usual = (
@@ -153,29 +159,31 @@ class Assembling(Feature):
             yield Can(allow_assemblies)
             return
         yield Can(gather)
-        for one in queries.list_assemblies(c.council):
-            if queries.is_over(one, c.world.clock):
+        for assembly in queries.list_assemblies(c.council):
+            if queries.is_over(assembly, c.world.clock):
                 continue
-            yield Can(name_proxy, one.id, 2)
-            yield Can(call_assembly_off, one.id)
-            if queries.needs_support(c.council, one):
-                yield Can(want_assembly, one.id, 3)
-            if queries.get_stage(one, c.world.clock) == "called":
-                yield Can(begin_evening, one.id)
-            elif c.member(who) in one.body.chairs:
-                yield Can(open_item, one.id, 4)
-            for ballot in one.votes:
+            yield Can(name_proxy, assembly.id, 2)
+            yield Can(call_assembly_off, assembly.id)
+            if queries.needs_support(c.council, assembly):
+                yield Can(want_assembly, assembly.id, 3)
+            if queries.get_stage(assembly, c.world.clock) == "called":
+                yield Can(begin_evening, assembly.id)
+            elif c.member(who) in assembly.body.chairs:
+                yield Can(open_item, assembly.id, 4)
+            for ballot in assembly.votes:
                 yield Can(vote_for, ballot)
         yield Can(a_vote_ends)
 
     def open(self, c: Commune) -> Iterator[Known]:
-        for one in queries.list_assemblies(c.council):
-            if not one.cancelled and c.world.clock < one.body.begins + DAY:
-                yield Known(frozenset({one.id, *one.votes}), f"the assembly that {c.called(one.caller)} called")
+        for assembly in queries.list_assemblies(c.council):
+            if not assembly.cancelled and c.world.clock < assembly.body.begins + DAY:
+                yield Known(
+                    frozenset({assembly.id, *assembly.votes}), f"the assembly that {c.called(assembly.caller)} called"
+                )
 
     def counted(self, c: Commune) -> Iterator[Counted]:
-        for one in queries.list_assemblies(c.council):
-            if queries.is_over(one, c.world.clock):
+        for assembly in queries.list_assemblies(c.council):
+            if queries.is_over(assembly, c.world.clock):
                 continue
-            for _, proxy in proxies.list_proxies(c.council, one):
+            for _, proxy in proxies.list_proxies(c.council, assembly):
                 yield Counted(proxy, "they vote for someone else at an assembly")

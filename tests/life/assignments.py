@@ -14,37 +14,37 @@ from tests.life.feature import Can, Deed, Feature, Known
 __all__ = ["Promising"]
 
 
-def _decided(c: Commune, on: bytes) -> bytes:
+def _get_decision(c: Commune, on: bytes) -> bytes:
     """Return the id of the version that is in force if `on` is a proposal, and `on` itself if it is a ballot. Raise
     `No` if nothing is decided.
     """
-    held = c.council.head.in_force(on) if on in c.council.talk.proposals else None
-    if held is None and on not in c.council.box.ballots:
+    in_force = c.council.head.in_force(on) if on in c.council.talk.proposals else None
+    if in_force is None and on not in c.council.box.ballots:
         raise No("nothing is decided there")
-    return on if held is None else held.version
+    return on if in_force is None else in_force.version
 
 
 def take_on(c: Commune, who: str, on: bytes, how: int) -> None:
     """takes on what was decided, within three days"""
-    decision, day = _decided(c, on), (c.day + timedelta(days=3)).isoformat()
+    decision, day = _get_decision(c, on), (c.day + timedelta(days=3)).isoformat()
     c.say(who, "talk.deed", {"on": decision, "does": True, "by": day}, decision)
 
 
 def give_up(c: Commune, who: str, on: bytes, how: int) -> None:
     """gives up a task that they had taken on"""
-    decision = _decided(c, on)
+    decision = _get_decision(c, on)
     c.say(who, "talk.deed", {"on": decision, "does": False}, decision)
 
 
 def look_again(c: Commune, who: str, on: bytes, how: int) -> None:
     """asks for a review of the decision in three days"""
-    decision, day = _decided(c, on), (c.day + timedelta(days=3)).isoformat()
+    decision, day = _get_decision(c, on), (c.day + timedelta(days=3)).isoformat()
     c.say(who, "talk.deed", {"on": decision, "again": day}, decision)
 
 
 def done(c: Commune, who: str, on: bytes, how: int) -> None:
     """reports that the decided task is done"""
-    decision = _decided(c, on)
+    decision = _get_decision(c, on)
     c.say(who, "talk.deed", {"on": decision, "stands": "done"}, decision)
 
 
@@ -74,9 +74,9 @@ class Promising(Feature):
             yield Can(call_task, subject)
         for decision in list_assigned_decisions(c.council):
             on = c.council.talk.proposal_of.get(decision, decision)
-            found = get_assignment(c.council, decision)
-            yield Can(done if c.member(who) in found.people else take_on, on, 2)
-            yield Can(give_up if c.member(who) in found.people else look_again, on)
+            assignment = get_assignment(c.council, decision)
+            yield Can(done if c.member(who) in assignment.people else take_on, on, 2)
+            yield Can(give_up if c.member(who) in assignment.people else look_again, on)
 
     def open(self, c: Commune) -> Iterator[Known]:
         for decision in list_assigned_decisions(c.council):
