@@ -162,13 +162,13 @@ def _decide(widths: Place, cores: int) -> tuple[Told, Work]:
             parts.append((second, [pool.submit(_decide_subtree, widths, council.place, parent) for council in below]))
 
         def collect(part: Future[tuple[Told, Work]]) -> Told:
-            results, work = part.result()
+            outcome, work = part.result()
             tree.work.add(work)
             bar.update(1)
-            return results
+            return outcome
 
-        result = [tree.gather(second, [collect(future) for future in futures]) for second, futures in parts]
-    return tree.gather(asked, result), tree.work
+        results = [tree.gather(second, [collect(future) for future in futures]) for second, futures in parts]
+    return tree.gather(asked, results), tree.work
 
 
 def _time_trace(result: Told) -> dict[str, Any]:

@@ -116,7 +116,7 @@ async def _measure(home: Path) -> dict[str, Any]:
         hall.hall.sign_in_links.outside = hall.hall.address.origin  # the address at which programs find the pages
         service = hall.node.service
         council = world.council = next(iter(service.councils.values()))
-        devices = {key: member for member, request in council.head.members.items() for key in request.devices}
+        devices = {key: member for member, row in council.head.members.items() for key in row.devices}
         people = [n for n in range(1000) if derive_public_key(device(n)) in devices]
         time_page = partial(_time_page, hall)
         submit = partial(_say, service, council)
@@ -124,18 +124,18 @@ async def _measure(home: Path) -> dict[str, Any]:
         now = await time_page(people[0], "")
         warmup_steps = list(_time_warmup(service, council, hall.hall.search_index))
         me, pages, whole = devices[derive_public_key(device(people[0]))], dict[str, list[float]](), list[str]()
-        for record in every(hall, council, me):
+        for request in every(hall, council, me):
             measure = (
-                partial(_time_api_request, hall, record)
-                if record.api
-                else partial(time_page, people[0], f"/{record.path}")
+                partial(_time_api_request, hall, request)
+                if request.api
+                else partial(time_page, people[0], f"/{request.path}")
             )
-            pages[record.name] = await _time_first_and_next(measure)
-            if record.whole:
-                whole.append(record.name)
-            if record.name in _PAGES.values():
+            pages[request.name] = await _time_first_and_next(measure)
+            if request.whole:
+                whole.append(request.name)
+            if request.name in _PAGES.values():
                 await _pay(submit, devices, people)
-                pages[record.name].append(await measure())
+                pages[request.name].append(await measure())
         mail = _time_daily_mail(hall, council, [devices[derive_public_key(device(n))] for n in people])
         vote = await _vote(service, council, people, time_page, submit)
     return {

@@ -53,7 +53,8 @@ def write(
 def sign(world: World, who: Person, *entries: bytes, deps: tuple[bytes, ...] | None = None, **fields: Any) -> bytes:
     """Confirm these accounting entries as `who`, or dispute them with `no=True`; return the operation's id.
 
-    deps: the operations that this one builds on, by default the latest. more: other fields of the operation.
+    deps: the operations that this one builds on, by default the latest.
+    fields: other fields of the operation.
     """
     return world.say(who, "book.sign", {"entries": list(entries), **fields}, entries, deps=deps)
 
@@ -69,8 +70,9 @@ def bill(
 ) -> bytes:
     """Record a shared bill as `who`, and return its id.
 
-    paid: the whole amount, which `by`, or else `who`, paid for everyone. deps: the operations that the entry builds on,
-    by default the latest. more: other fields of the entry.
+    paid: the whole amount, which `by`, or else `who`, paid for everyone.
+    deps: the operations that the entry builds on, by default the latest.
+    fields: other fields of the entry.
     """
     body = {"day": "2027-03-01", "unit": unit, "paid": paid, "by": membership(world, by or who), **fields}
     return world.say(who, "book.bill", body, deps=deps)
@@ -85,8 +87,8 @@ def keep(
 ) -> bytes:
     """Record, as `who`, the payments that settle all balances between members; return the operation's id.
 
-    gives: the giver, the receiver, and the amount of each payment. deps: the operations that this one builds on, by
-    default the latest.
+    gives: the giver, the receiver, and the amount of each payment.
+    deps: the operations that this one builds on, by default the latest.
     """
     payments = [[membership(world, giver), membership(world, receiver), amount] for giver, receiver, amount in gives]
     return world.say(who, "book.even", {"day": "2027-03-01", "unit": unit, "gives": payments}, deps=deps)

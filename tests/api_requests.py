@@ -193,8 +193,10 @@ class Api:
 def misfit(value: Any, schema: Mapping[str, Any], document: Mapping[str, Any], path: str = "answer") -> str:
     """Return a message that says where a value violates a JSON schema, or an empty string if the value is valid.
 
-    document: the OpenAPI description that contains the schema. place: the name of the value in the message. Supports only
-    the keywords of JSON Schema that this API's description uses.
+    document: the OpenAPI description that contains the schema.
+    path: the name of the value in the message.
+
+    Supports only the keywords of JSON Schema that this API's description uses.
     """
     if "$ref" in schema:
         return misfit(value, document["components"]["schemas"][schema["$ref"].rpartition("/")[2]], document, path)

@@ -323,7 +323,10 @@ class Evening(Computers):
         self.said = {about: id for about, id in self.said.items() if who not in about}
 
     def _admit(self, event: _Event, who: str, secret: bytes) -> None:
-        """Let the members admit someone. secret: the seed of the invitation's key."""
+        """Let the members admit someone.
+
+        secret: the seed of the invitation's key.
+        """
         person, members = self.people[who], self.present()
         invitation = self.sign(event, next(iter(self.member)), "council.invite", {"key": public_key(secret), "uses": 1})
         depth = self.council.dag.depth[self.council.dag.rows[invitation]] + 1

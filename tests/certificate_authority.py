@@ -40,7 +40,8 @@ def authority(folder: Path, phones: int = 1, seconds: int = 90 * 86_400) -> Iter
     """Run a certificate authority until the block ends, and yield the URL of its ACME directory.
 
     phones: the port at which it checks whether a web server controls a domain name; with the default, it accepts every
-    name. seconds: for how long its certificates are valid.
+        name.
+    seconds: for how long its certificates are valid.
 
     Programs that start within the block trust these certificates. Debian's `lego` does too, and proves that it controls
     a name with a record at the name server of these tests (`--dns exec`).

@@ -57,8 +57,8 @@ def _move(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _agree(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let some members agree to a recent motion, based on current operations or on old ones.
 
-    at: the copy of the council in which they do so. who, what, how: random numbers that choose the members, the motion
-    and the rest.
+    at: the copy of the council in which they do so.
+    who, what, how: random numbers that choose the members, the motion and the rest.
     """
     motion = pick(v.named["motion"][-4:], what)
     for device in v.enrolled(at)[who % 4 : who % 4 + 1 + how // 16 % 4]:
@@ -68,8 +68,8 @@ def _agree(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _regret(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let a member withdraw her recent agreement to a motion, from any of her phones.
 
-    at: the copy of the council in which she does so. who, what, how: random numbers that choose the member, the motion
-    and the phone.
+    at: the copy of the council in which she does so.
+    who, what, how: random numbers that choose the member, the motion and the phone.
     """
     candidates = [*v.named["assent"][-6:], *v.named["motion"][-2:]]
     assent = pick(candidates, what) if candidates else seed("nothing")
@@ -83,8 +83,8 @@ def _regret(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _phone(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Give a member a second phone.
 
-    at: the copy of the council in which this happens. who, what, how: random numbers that choose the member and the
-    details.
+    at: the copy of the council in which this happens.
+    who, what, how: random numbers that choose the member and the details.
     """
     found = v.member(at, who)
     if found is not None:
@@ -101,8 +101,8 @@ def _phone(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _program(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let a member authorize a program or revoke it, or let the program comment, even if it may only do something else.
 
-    at: the copy of the council in which this happens. who, what, how: random numbers that choose the member and the
-    action.
+    at: the copy of the council in which this happens.
+    who, what, how: random numbers that choose the member and the action.
     """
     found = v.member(at, who)
     if found is None:
@@ -131,7 +131,8 @@ def _program(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _switch(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let all members change the version of the council's rules. An older version is soon replaced by a newer one.
 
-    at: the copy of the council in which they do so. who, what, how: random numbers, of which some choose the version.
+    at: the copy of the council in which they do so.
+    who, what, how: random numbers, of which some choose the version.
     """
     head = v.sites[0].head
     if head.charter.in_turn and who % 3:
@@ -147,8 +148,10 @@ def _switch(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _ask(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Open an election, or a ballot about a change from `_pick_effect`.
 
-    Its votes are open or hidden, and it asks everyone, classes of members, or a committee. at: the copy of the council
-    in which it is opened. who, what, how: random numbers that choose all this.
+    Its votes are open or hidden, and it asks everyone, classes of members, or a committee.
+
+    at: the copy of the council in which it is opened.
+    who, what, how: random numbers that choose all this.
     """
     head, fields = v.sites[0].head, {}
     effect: dict[str, Any] | None = _pick_effect(v, what)
@@ -180,8 +183,8 @@ def _ask(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _vote(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let some members vote in a recent ballot, and some change their vote.
 
-    at: the copy of the council in which they vote. who, what, how: random numbers that choose the voters, the ballot
-    and the answers.
+    at: the copy of the council in which they vote.
+    who, what, how: random numbers that choose the voters, the ballot and the answers.
     """
     ballot = pick(v.named["ballot"][-3:] or [seed("nothing")], what)
     if ballot not in v.pool:

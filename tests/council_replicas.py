@@ -38,7 +38,8 @@ class Program:
 class Computer(OnTime):
     """A simulated computer with its own copy of a council.
 
-    seed: the seed of its teller's key, or None if it runs no teller. ahead: how many ms its clock is ahead.
+    seed: the seed of its teller's key, or None if it runs no teller.
+    ahead: how many ms its clock is ahead.
     """
 
     name: str
@@ -65,7 +66,8 @@ class Computer(OnTime):
     def take(self, operations: Iterable[tuple[bytes, bytes]], now: int) -> None:
         """Insert these operations, except those whose dependencies are missing on this computer.
 
-        operations: the id and the encoded envelope of each operation. now: the time in ms.
+        operations: the id and the encoded envelope of each operation.
+        now: the time in ms.
         """
         waiting = [entry for entry in operations if entry[0] not in self.times]
         program = self.program
@@ -101,8 +103,9 @@ class Computers:
     """Simulated computers: one for each teller of `world` (named `t0`, `t1` and so on), and one for each name in
     `others`.
 
-    lag: the delay of each message, in ms. secret: whether the tellers have keys for secret ballots. older: the
-    computers of tellers that run another version of the program.
+    lag: the delay of each message, in ms.
+    secret: whether the tellers have keys for secret ballots.
+    older: the computers of tellers that run another version of the program.
     """
 
     def __init__(
@@ -126,8 +129,8 @@ class Computers:
         """Add a computer that holds the same operations as the computer `like`, or those that existed before the
         simulation.
 
-        teller: the teller whose keys it gets, if any. program: the version of the program that it runs, by default this
-        one.
+        teller: the teller whose keys it gets, if any.
+        program: the version of the program that it runs, by default this one.
         """
         keys = MemoryKeys(random.Random(name).randrange) if self.secret and teller is not None else None
         computer = Computer(name, None if teller is None else teller.seed, program or Program(), keys)
@@ -180,8 +183,9 @@ class Computers:
     ) -> Envelope:
         """Return an operation signed with the seed `author`, without storing it.
 
-        It builds on the latest operations at the computer `name`, or only on `needs` if `alone`. contents: its
-        attachments.
+        It builds on the latest operations at the computer `name`, or only on `needs` if `alone`.
+
+        contents: its attachments.
         """
         council = self[name].council
         deps, depth = needs, 0
@@ -207,8 +211,9 @@ class Computers:
     ) -> bytes:
         """Write an operation as `who` at the computer `name`, and return its id.
 
-        needs: the operations to which it refers. texts, parts: its attachments, as text or bytes. device: the number of
-        the person's device that signs.
+        needs: the operations to which it refers.
+        texts, parts: its attachments, as text or bytes.
+        device: the number of the person's device that signs.
         """
         self.now += 1
         contents = (*map(attachment, texts), *(Content(b"", part) for part in parts))
@@ -220,7 +225,9 @@ class Computers:
         """Write an operation as a teller at the computer `name`, even if it is not the teller's next task; return its
         id.
 
-        teller: the seed of the teller's key. needs: the operations to which it refers. part: an attachment.
+        teller: the seed of the teller's key.
+        needs: the operations to which it refers.
+        part: an attachment.
         """
         contents = (Content(b"", part),) if part else ()
         return self.enter(name, self.draft(name, teller, kind, body, needs, contents, False))
@@ -228,7 +235,10 @@ class Computers:
     def agree(self, name: str, people: Iterable[Person], effect: dict[str, Any], *needs: bytes) -> bytes:
         """Let the first person propose a change to the council and the others agree, all at the computer `name`.
 
-        effect: the change. needs: the operations to which it refers. Return the motion's id.
+        effect: the change.
+        needs: the operations to which it refers.
+
+        Return the motion's id.
         """
         first, *others = people
         motion = self.say(name, first, "motion.move", {"effect": effect}, *needs)
@@ -240,7 +250,9 @@ class Computers:
         """Open a ballot as `who`, based on the latest signed state of the council at the computer `name`; return the
         ballot's id.
 
-        seconds: until its deadline. needs: the operations to which it refers. more: other fields of the ballot.
+        seconds: until its deadline.
+        needs: the operations to which it refers.
+        more: other fields of the ballot.
         """
         terms = {
             "epoch": self[name].council.head.digest,
@@ -250,7 +262,10 @@ class Computers:
         return self.say(name, who, "ballot.open", {"title": 0, **terms, **more}, *needs, texts=("Shall we?",))
 
     def cast(self, name: str, who: Person, ballot: bytes, choice: str, **more: Any) -> bytes:
-        """Cast a vote as `who` at the computer `name`, and return the operation's id. more: other arguments of `say`."""
+        """Cast a vote as `who` at the computer `name`, and return the operation's id.
+
+        more: other arguments of `say`.
+        """
         return self.say(name, who, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, ballot, **more)
 
     # --- time -------------------------------------------------------------------------------------

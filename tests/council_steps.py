@@ -45,8 +45,8 @@ Deed = Callable[[Village, int, int, int, int], None]
 def play(steps: Sequence[Step], rules: str = "folkmoot/1", among: Sequence[Deed] | None = None) -> Village:
     """Return a random council, a village, in which these steps were taken, one after the other.
 
-    rules: the version of the rules that its charter names at first. among: the functions from which steps are chosen,
-    instead of `STEPS`.
+    rules: the version of the rules that its charter names at first.
+    among: the functions from which steps are chosen, instead of `STEPS`.
     """
     village = Village(rules)
     for action, at, who, what, how in steps:
@@ -197,7 +197,8 @@ def _change_node(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _write_motion(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Write a random motion, and up to six members' agreements to it.
 
-    at: the copy of the council in which they are written. who, what, how: random numbers that choose the details.
+    at: the copy of the council in which they are written.
+    who, what, how: random numbers that choose the details.
     """
     effect, needs = _effect(v, at, what, how)
     _move(v, at, v.author(at, who), effect, needs, v.enrolled(at)[: who // 8 % 7], how)
@@ -216,8 +217,9 @@ def _move(
 def _decide(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Write a random motion and everyone's agreement to it, and let the tellers sign the change that follows.
 
-    All this happens in the first copy of the council, whatever `at` says. who, what, how: random numbers that choose
-    the motion.
+    All this happens in the first copy of the council, whatever `at` says.
+
+    who, what, how: random numbers that choose the motion.
     """
     effect, needs = _effect(v, 0, what, how)
     by = v.enrolled(0)
@@ -291,7 +293,8 @@ def _withdraw(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _write_invalid(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Write an operation of an unknown kind, or one that is invalid or out of place.
 
-    at: the copy of the council in which it is written. who, what, how: random numbers that choose the operation.
+    at: the copy of the council in which it is written.
+    who, what, how: random numbers that choose the operation.
     """
     kinds: list[tuple[str, dict[str, Any]]] = [
         ("garden.plan", {"beds": what % 3}),
@@ -313,7 +316,8 @@ def _write_invalid(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _open_ballot(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Open a ballot for the next few seconds, which may change the council if it is adopted.
 
-    at: the copy of the council in which it is opened. who, what, how: random numbers that choose the details.
+    at: the copy of the council in which it is opened.
+    who, what, how: random numbers that choose the details.
     """
     site = v.sites[at]
     effect, needs = _effect(v, at, what, how)
@@ -356,8 +360,9 @@ def tell(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _poll(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Run a ballot from its opening until its result takes effect, as far as the tellers allow it.
 
-    All this happens in the first copy of the council, whatever `at` says. who, what, how: random numbers that choose
-    the details.
+    All this happens in the first copy of the council, whatever `at` says.
+
+    who, what, how: random numbers that choose the details.
     """
     before = len(v.named["ballot"])
     _open_ballot(v, 0, who, what, 0)
@@ -405,7 +410,8 @@ def epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
 def _replace_tellers(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let the members replace the council's tellers, or do nothing in three of four cases.
 
-    at is not used. who, what, how: random numbers that choose who signs, the new tellers, and whether anything happens.
+    at: not used.
+    who, what, how: random numbers that choose who signs, the new tellers, and whether anything happens.
     """
     if how % 4:
         return
@@ -455,7 +461,8 @@ def _forge_epoch(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Let the tellers sign an invalid epoch (the next numbered state of the council), with more or fewer changes than
     the operations justify.
 
-    at is not used. who, what, how: random numbers that choose the details.
+    at: not used.
+    who, what, how: random numbers that choose the details.
     """
     site = v.sites[0]
     record = site.compose()
@@ -478,7 +485,8 @@ def exchange(v: Village, at: int, who: int, what: int, how: int) -> None:
     """Send one copy of the council everything that another copy holds, or only one operation and everything that it
     builds on.
 
-    at: the copy that receives. who, what, how: random numbers that choose the sender and the operation.
+    at: the copy that receives.
+    who, what, how: random numbers that choose the sender and the operation.
     """
     other = who % SITES
     news = v.here[other]

@@ -55,8 +55,9 @@ class Street:
     def vote(self, effect: dict[str, Any] | None, *needs: bytes, **question: Any) -> bytes:
         """Open a ballot as Ada, in which everyone can vote for ten minutes; return its id.
 
-        effect: what an adopted ballot changes, if anything. needs: the operations to which it refers. question: the
-        fields of the question, such as its options; by default, people answer yes or no.
+        effect: what an adopted ballot changes, if anything.
+        needs: the operations to which it refers.
+        question: the fields of the question, such as its options; by default, people answer yes or no.
         """
         more = {} if effect is None else {"effect": effect}
         ballot = open_ballot(self.world, self.duty, question or PLAIN, needs, **more)

@@ -46,7 +46,10 @@ def recounted(council: Council, envelopes: Iterable[Envelope], ballot: bytes) ->
 def asks_again(council: bytes, invitation: Invitation, who: Person, device: int, time: int) -> Envelope:
     """Return a request by which a former member asks to join again, with her old key and another device.
 
-    The request is not inserted. device: the number of the device. time: ms.
+    The request is not inserted.
+
+    device: the number of the device.
+    time: ms.
     """
     body = who.enrolment(invitation.id, device)
     deps, depth = (invitation.id,), invitation.depth + 1

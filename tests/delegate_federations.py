@@ -64,7 +64,10 @@ class Delegations(Assembly):
         return council.settled[motion][1]
 
     def open_vote(self, title: str = "A ferry?", **more: Any) -> bytes:
-        """Open a vote for yes or no; return its id. more: other fields of `ballot.open`."""
+        """Open a vote for yes or no; return its id.
+
+        more: other fields of `ballot.open`.
+        """
         return open_ballot(self.world, self.tellers, {"rule": "majority-simple/1"}, title=title, **more)
 
     def vote(self, place: int, ballot: bytes, choice: str, who: int = 0) -> None:
@@ -85,7 +88,10 @@ class Delegations(Assembly):
         assert envelope.operation.id in state.casts
 
     def instruct(self, index: int, ballot: bytes, **instruction: Any) -> None:
-        """Let a commune decide how it votes, without delivering that. instruction: `split` or `allowed`, and `why`."""
+        """Let a commune decide how it votes, without delivering that.
+
+        instruction: `split` or `allowed`, and `why`.
+        """
         self.below[index].decide({"kind": "instruct", "parent": self.id, "ballot": ballot, **instruction})
 
     def recall(self, index: int, who: int = 0) -> None:

@@ -37,7 +37,10 @@ DEVICES: Final = (5, 6, 7)
 
 @dataclass
 class Quarrel:
-    """A federation of three communes: mill, barn and weir, of which the weir lies. running: its open ballots."""
+    """A federation of three communes: mill, barn and weir, of which the weir lies.
+
+    running: its open ballots.
+    """
 
     top: Assembly = field(
         default_factory=lambda: assembly(
@@ -147,7 +150,10 @@ def _instruct(q: Quarrel, who: int, what: int, how: int) -> None:
 
 
 def _endorse(q: Quarrel, who: int, what: int, how: int) -> None:
-    """Let some or all of the communes endorse the federation's text. who, what, how: random numbers that choose which."""
+    """Let some or all of the communes endorse the federation's text.
+
+    who, what, how: random numbers that choose which.
+    """
     for index in range(3):
         if how >> index & 1:
             _instruct(q, index, 1, 0)
@@ -170,8 +176,10 @@ def _cast(q: Quarrel, who: int, what: int, how: int) -> None:
 def _sign_false_epoch(q: Quarrel, *effects: dict[str, Any], roll: bytes | None = None, twice: bool = False) -> None:
     """Let the lying commune's tellers sign an epoch (the commune's next state) with these effects.
 
-    It follows the last one that the federation accepted. roll: a false list of members to claim. twice: also sign a
-    different epoch with the same number.
+    It follows the last one that the federation accepted.
+
+    roll: a false list of members to claim.
+    twice: also sign a different epoch with the same number.
     """
     child, seat = q.top.below[WEIR].world, q.top.seats[WEIR]
     link = q.top.world.council.head.seats.get(seat)

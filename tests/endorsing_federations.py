@@ -39,7 +39,8 @@ class Assembly:
     def decide(self, effect: dict[str, Any], *needs: bytes) -> dict[str, Any]:
         """Let all people of this council agree to a change; return it as the council's tellers record it.
 
-        effect: the change. needs: the operations to which it refers.
+        effect: the change.
+        needs: the operations to which it refers.
         """
         return decide(self.world, self.people, effect, *needs)
 
@@ -69,8 +70,9 @@ class Assembly:
         """Open a ballot of this council that asks its member councils to endorse an adopted version of a text; return
         the ballot's id.
 
-        subject: the id of the version. who: the seed that signs it, by default the teller's. more: other fields of the
-        ballot.
+        subject: the id of the version.
+        who: the seed that signs it, by default the teller's.
+        more: other fields of the ballot.
         """
         world = self.world
         question = {"rule": "majority-qualified/1", "settings": dict(self.question().settings)}
@@ -83,7 +85,7 @@ class Assembly:
         return envelope.operation.id
 
     def bring(self, index: int) -> None:
-        """Deliver the new signed decisions of the council `below[place]` to this one, which applies them."""
+        """Deliver the new signed decisions of the council `below[index]` to this one, which applies them."""
         child, applied = self.below[index].world, self.world.council.head.seats[self.seats[index]].number
         epochs = shown(child, applied + 1)
         if epochs:
@@ -91,7 +93,7 @@ class Assembly:
         self.world.epoch()
 
     def tells(self, index: int, ballot: bytes) -> bytes:
-        """Let a node of the council `below[place]` report to a ballot how that council votes; return the operation's
+        """Let a node of the council `below[index]` report to a ballot how that council votes; return the operation's
         id.
         """
         node = seed("node", self.below[index].world.teller.name)

@@ -48,8 +48,9 @@ class Sitting:
         """Report to the parent's ballot how the child decided to vote and who its delegate is; return the operation's
         id.
 
-        who: the seed that signs the report. ballot, seat: other ids to name in it. dep: whether the report must build
-        on the ballot.
+        who: the seed that signs the report.
+        ballot, seat: other ids to name in it.
+        dep: whether the report must build on the ballot.
         """
         ballot = ballot or self.ballot
         body = {"ballot": ballot, "seat": seat or self.seat}
@@ -63,7 +64,8 @@ class Sitting:
         """Let the child decide how it votes in the parent's ballot, and let its node report that; return the id of the
         report.
 
-        split: the part of its votes that each answer gets. allowed: the answers from which the delegate may choose.
+        split: the part of its votes that each answer gets.
+        allowed: the answers from which the delegate may choose.
         """
         instruction = {name: value for name, value in (("split", split), ("allowed", allowed)) if value is not None}
         effect = {"kind": "instruct", "parent": self.parent.council.id, "ballot": self.ballot, **instruction}

@@ -55,7 +55,8 @@ Parts = tuple[bytes, bytes]
 def seals(record: bytes, *tellers: Teller, round: int = 0) -> bytes:
     """Return the packed signatures of these tellers under an epoch, a numbered state of their council.
 
-    record: the encoded epoch. round: the round of their agreement in which they sign.
+    record: the encoded epoch.
+    round: the round of their agreement in which they sign.
     """
     return pack_signatures(round, [(teller.key, sign_epoch(teller.seed, digest(record), round)) for teller in tellers])
 
@@ -116,7 +117,8 @@ def followed(council: Council, envelopes: list[Envelope]) -> EpochChain:
 def commune(name: str, *people: str, halls: int = 1, **charter: Any) -> tuple[World, list[Person]]:
     """Found a commune with its own people and tellers, for tests; return it with its people, the founder first.
 
-    halls: how many tellers. charter: terms of its charter.
+    halls: how many tellers.
+    charter: terms of its charter.
     """
     first, *others = people or (f"{name} Ada", f"{name} Ben", f"{name} Cyd")
     tellers = tuple(Teller(f"{name} {number}") for number in range(halls))
@@ -128,8 +130,9 @@ def parent_of(
 ) -> World:
     """Found a federation of four people, which no other council has joined yet.
 
-    visibility, more: terms of its charter. halls: how many tellers. least: the smallest number of members that the
-    charter allows.
+    visibility, more: terms of its charter.
+    halls: how many tellers.
+    least: the smallest number of members that the charter allows.
     """
     profile = {1: "1", 4: "4"}[halls]
     size = {"min": least, "max": 12, "reason": "a test"}
@@ -154,7 +157,8 @@ def decide(world: World, people: Sequence[Person], effect: dict[str, Any], *need
     """Let all these people agree to a change of their council, and let its teller sign it; return the change as it is
     recorded.
 
-    effect: the change. needs: the operations to which it refers.
+    effect: the change.
+    needs: the operations to which it refers.
     """
     motion = world.move(people[0], effect, needs)
     for other in people[1:]:
@@ -224,7 +228,8 @@ def mandate(
     """Return the decision by which `child` makes the first of these people its delegate in `parent`, and the others
     substitutes.
 
-    device: the number of the device that they use there. since, until: the time of their mandate in ms.
+    device: the number of the device that they use there.
+    since, until: the time of their mandate in ms.
     """
     delegates = [delegate(person, child.council.id, parent.council.id, device) for person in who]
     return Mandated(parent.council.id, delegates, since, until).data()
@@ -253,8 +258,10 @@ def carry_up(
     """Deliver epochs (signed states) of a member council to its parent, in an operation that must be valid; return its
     id.
 
-    author: the seed that signs it. seat: the id of the council's membership. after: the earlier operation whose epochs
-    these continue, if any. deps: the operations that it builds on, by default the latest.
+    author: the seed that signs it.
+    seat: the id of the council's membership.
+    after: the earlier operation whose epochs these continue, if any.
+    deps: the operations that it builds on, by default the latest.
     """
     body: dict[str, Any] = {"seat": seat, "epochs": 0} | ({} if after is None else {"after": after})
     needs = () if after is None else (after,)

@@ -45,8 +45,9 @@ class HostHome(Home):
         self.set_up(rooms)
 
     def set_up(self, rooms: int = 20) -> None:
-        """Write the settings of the server that hosts councils, and create its certificate. rooms: how many councils it
-        may host.
+        """Write the settings of the server that hosts councils, and create its certificate.
+
+        rooms: how many councils it may host.
         """
         lines = [
             f'gate = "{self.domain}"',
@@ -90,7 +91,8 @@ class HostHome(Home):
     def phone(self, label: str = "", who: Person | None = None, ip: str = "127.0.0.1") -> "Phone":
         """Return a phone that opens the pages of the hosted council `label`, or the server's own pages if it is empty.
 
-        who: the owner of the phone. ip: its network address.
+        who: the owner of the phone.
+        ip: its network address.
         """
         return Phone(self.port, f"{label}.{self.domain}" if label else self.domain, who, ip)
 
@@ -111,8 +113,9 @@ async def put_council(host: HostHome, label: str, world: World, people: int = 0)
 
 @dataclass
 class Phone:
-    """Someone's phone, which opens the pages of a hosted council and keeps its cookies. name: the domain of these
-    pages.
+    """Someone's phone, which opens the pages of a hosted council and keeps its cookies.
+
+    name: the domain of these pages.
     """
 
     port: int
@@ -141,7 +144,10 @@ class Phone:
         return "; ".join(f"{name}={value}" for name, value in self.cookies.items())
 
     def connect(self, protocols: Sequence[str] = ("http/1.1",)) -> ssl.SSLSocket:
-        """Open a TLS connection to the council's pages. protocols: those that the browser offers with ALPN."""
+        """Open a TLS connection to the council's pages.
+
+        protocols: those that the browser offers with ALPN.
+        """
         trust = create_unverified_context()
         trust.set_alpn_protocols(list(protocols))
         sock = socket.create_connection(("127.0.0.1", self.port), 60, (self.ip, 0))
@@ -159,8 +165,9 @@ class Phone:
     ) -> str:
         """Sign an operation on the phone and send it to the council's web server, which must accept it; return its id.
 
-        needs: the ids of operations to which it refers. texts, parts: its attachments. at: its `deps` and `depth`, if
-        they are not those of the end of the log.
+        needs: the ids of operations to which it refers.
+        texts, parts: its attachments.
+        at: its `deps` and `depth`, if they are not those of the end of the log.
         """
         assert self.who is not None
         position = self.ask(f"/c/{format_operation_id(council)}/draft", {"needs": needs})[1] | (at or {})
@@ -194,8 +201,9 @@ class Phone:
 
 
 def with_vote(founder: Person, ends: int) -> tuple[World, str]:
-    """Return a council with an open ballot, for tests of hosted councils, and the ballot's id. ends: the ballot's
-    deadline in ms.
+    """Return a council with an open ballot, for tests of hosted councils, and the ballot's id.
+
+    ends: the ballot's deadline in ms.
     """
     world = World(founder=founder, charter=small_charter(durations={"notice": 0, "discussion": 0, "grace": 1}))
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": ends}
@@ -203,7 +211,10 @@ def with_vote(founder: Person, ends: int) -> tuple[World, str]:
 
 
 def load_ballot(home: Path, world: World, ballot: str) -> Ballot:
-    """Read a ballot from the database of a hosted council whose node is not running. home: its data folder."""
+    """Read a ballot from the database of a hosted council whose node is not running.
+
+    home: its data folder.
+    """
     with closing(Store(home / "folkmoot.db")) as store:
         service = CouncilService(store, lambda: 0, bytes(32))
         service.load()

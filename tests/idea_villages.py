@@ -28,7 +28,8 @@ _REASONS = (
 def found_village(number: int, clock: int = 1_790_000_000_000, **charter: Any) -> tuple[World, list[Person]]:
     """Return a council with this many members, up to 50, and its members; the first one is the founder.
 
-    clock: when it was founded, in ms. charter: fields of its charter.
+    clock: when it was founded, in ms.
+    charter: fields of its charter.
     """
     people = [Person(f"Neighbour {index}") for index in range(number)]
     village_charter = create_charter("commune", "Long Lane", "A quiet lane.", **charter)
@@ -57,14 +58,19 @@ def ask_for_ideas(world: World, who: Person, title: str, hours: int = 30) -> byt
 
 
 def add_idea(world: World, who: Person, ask: bytes, title: str, *sources: bytes) -> bytes:
-    """Add an idea; return its id. sources: the ideas from which it was made."""
+    """Add an idea; return its id.
+
+    sources: the ideas from which it was made.
+    """
     body = {"ask": ask, "title": 0, **({"from": sorted(sources)} if sources else {})}
     return world.say(who, "topic.idea", body, (ask, *sources), texts=(title,))
 
 
 def mark_ideas(world: World, who: Person, ask: bytes, says: Mapping[bytes, str]) -> None:
-    """Record what someone thinks of ideas. ask: the id of the question to which they belong. says: the id of an idea ->
-    `yes`, `if need be` or `no`.
+    """Record what someone thinks of ideas.
+
+    ask: the id of the question to which they belong.
+    says: the id of an idea -> `yes`, `if need be` or `no`.
     """
     rows = sorted(says.items())
     for begin in range(0, len(rows), _MAX_MARKS):

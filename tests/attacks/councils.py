@@ -175,7 +175,8 @@ def leave(world: World, person: Person, **more: Any) -> bytes:
 def revoke(world: World, person: Person, device: int = 0, *, carrier: Person | None = None, **more: Any) -> bytes:
     """Revoke a device of `person`, and return the operation's id.
 
-    carrier: the member who publishes it, by default `person`. more: other fields of the operation.
+    carrier: the member who publishes it, by default `person`.
+    more: other fields of the operation.
     """
     who = membership(world, person)
     grant = sign(person.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, who, person.device(device)))

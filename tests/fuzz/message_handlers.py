@@ -222,8 +222,10 @@ def _make_stream_target(
     """Create a fuzz target that reads its input from a stream of a peer; half of the inputs come from a stranger
     instead of a member.
 
-    share: how many of ten thousand inputs it gets. protocol: the name of the stream's protocol. seeds: returns valid
-    inputs. converse: passes an input to the code under test.
+    share: how many of ten thousand inputs it gets.
+    protocol: the name of the stream's protocol.
+    seeds: returns valid inputs.
+    converse: passes an input to the code under test.
     """
 
     @asynccontextmanager

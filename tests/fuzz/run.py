@@ -27,7 +27,8 @@ _REOPEN_AFTER = 20_000  # number of inputs after which a target is opened again
 class Found:
     """The result of running a fuzz target: the number of inputs, and how often each outcome occurred.
 
-    fault: the first input that caused a fault. error: the exception that it raised.
+    fault: the first input that caused a fault.
+    error: the exception that it raised.
     """
 
     target: str
@@ -53,8 +54,9 @@ def run(
     """Try the inputs that are kept in the corpus, the target's valid samples, and then inputs made from them; stop at
     the first fault.
 
-    begin: the number of the first input; the same number gives the same inputs. tell: called now and then with the
-    result so far. kept: whether to try the corpus and the samples unchanged.
+    begin: the number of the first input; the same number gives the same inputs.
+    tell: called now and then with the result so far.
+    kept: whether to try the corpus and the samples unchanged.
     """
     result = Found(target.name)
     seeds = target.seeds()

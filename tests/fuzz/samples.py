@@ -40,13 +40,13 @@ def envelopes() -> list[bytes]:
     seen: set[object] = set()
     for name in (
         "operations",
-        *sorted(path.stem for group in ("council*", "federation*") for path in VECTORS.glob(f"{group}.json")),
+        *sorted(path.stem for pattern in ("council*", "federation*") for path in VECTORS.glob(f"{pattern}.json")),
     ):
         for number, data in enumerate(found(name, "envelope")):
-            pattern = _classify(data)
-            if pattern not in seen or number % 4 == 0:
+            category = _classify(data)
+            if category not in seen or number % 4 == 0:
                 selected[data] = None
-            seen.add(pattern)
+            seen.add(category)
     return list(selected)
 
 

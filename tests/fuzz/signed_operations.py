@@ -118,7 +118,10 @@ def _signed() -> list[bytes]:
 
 
 def _acts(who: int, envelopes: Iterable[Envelope]) -> Iterable[bytes]:
-    """Encode operations as inputs for `_OperationFuzzer.take`. who: the number of the author who signs them."""
+    """Encode operations as inputs for `_OperationFuzzer.take`.
+
+    who: the number of the author who signs them.
+    """
     for envelope in envelopes:
         operation = envelope.operation
         if operation.deps:

@@ -60,7 +60,8 @@ def install() -> Path:
 class Replay:
     """What one side of the reference did: its replies, the ids that it found, and how long it took in ms.
 
-    have: the ids that only this side has. need: those that only the other side has.
+    have: the ids that only this side has.
+    need: those that only the other side has.
     """
 
     replies: list[bytes | None]
@@ -86,8 +87,9 @@ class Reference:
         self._process.communicate()
 
     def load(self, name: str, items: Iterable[tuple[int, bytes]]) -> None:
-        """Give the reference implementation a set of items to compare, each with its timestamp and id. name: how
-        `replay` refers to the set.
+        """Give the reference implementation a set of items to compare, each with its timestamp and id.
+
+        name: how `replay` refers to the set.
         """
         keys = b"".join(encode_item_key(timestamp, id) for timestamp, id in items)
         self._send({"load": name, "items": b64encode(keys).decode()})
@@ -98,7 +100,8 @@ class Reference:
         """Let the reference reply to these messages in turn, with the set of items `name`; an initiator first sends a
         message.
 
-        limit: the largest message that it may send, in bytes. by: the implementation to use.
+        limit: the largest message that it may send, in bytes.
+        by: the implementation to use.
         """
         received = [message.hex() for message in messages]
         self._send({"replay": name, "by": by, "initiator": initiator, "limit": limit, "messages": received})

@@ -34,8 +34,11 @@ def exchange(
 ) -> int:
     """Let two sides with our Negentropy find their differences, and compare each message with the reference's.
 
-    sides: the items of each side. limits: the largest message of each side, in bytes. by: the implementation to compare
-    with. Return the number of messages.
+    sides: the items of each side.
+    limits: the largest message of each side, in bytes.
+    by: the implementation to compare with.
+
+    Return the number of messages.
     """
     initiator = Reconciliation(SortedItems(sides[0]), True, limits[0])
     responder = Reconciliation(SortedItems(sides[1]), False, limits[1])

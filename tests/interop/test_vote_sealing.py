@@ -52,7 +52,8 @@ def seal(scripts: Path, *votes: tuple[Any, dict[str, Any]]) -> list[dict[str, An
 def describe_question(sums: list[bytes], context: bytes) -> dict[str, Any]:
     """Return a ballot's question as the node describes it to the page, with yes as the first answer.
 
-    sums: the public keys for which a vote is encrypted. context: the ballot and the voter for whom it is valid.
+    sums: the public keys for which a vote is encrypted.
+    context: the ballot and the voter for whom it is valid.
     """
     answers = ["yes", "no", "abstain"]
     return {

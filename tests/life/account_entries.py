@@ -85,8 +85,9 @@ def take_from(c: Commune, who: str, on: bytes, how: int) -> None:
 
 
 def _find_entry_to_confirm(c: Commune, who: str, on: bytes) -> bytes:
-    """Return the id of the accounting entry that someone is asked to confirm. on: the entry itself, or a bill to which
-    it belongs.
+    """Return the id of the accounting entry that someone is asked to confirm.
+
+    on: the entry itself, or a bill to which it belongs.
     """
     asked = c.council.book.asked(Membership(c.member(who) or b""))
     return next((one.id for one in asked if one.body.on == on), on)
@@ -142,7 +143,9 @@ def repay(c: Commune, who: str, _: bytes, how: int) -> bytes:
 def settle(c: Commune, name: str, who: bytes, whom: bytes, unit: str, amount: int) -> None:
     """Record that a debt was paid back, as the debtor or the creditor `name` does on the page.
 
-    who: the debtor. whom: the creditor. unit: the currency or minutes.
+    who: the debtor.
+    whom: the creditor.
+    unit: the currency or minutes.
     """
     _entry(c, name, unit, ["member", who], ["member", whom], amount)
 
