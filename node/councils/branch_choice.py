@@ -134,7 +134,7 @@ def save_choice(store: Store, council: bytes, rivals: Iterable[tuple[bytes, byte
         if envelope.operation.kind != "council.epoch":
             continue
         number = int(envelope.operation.body["number"])
-        if read_epoch_claim(number, envelope.parts()[0], 0, []).digest == digest:
+        if read_epoch_claim(number, envelope.get_content("record"), 0, []).digest == digest:
             # Choices for later epochs belong to the branch that is left.
             earlier = {n: choice for n, choice in load_choices(store, council).items() if n < number}
             store.save_fact(_CHOICES_PREFIX + council.hex(), msgspec.msgpack.encode({**earlier, number: digest}))

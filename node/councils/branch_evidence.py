@@ -65,7 +65,7 @@ def _find_claim(envelope: Envelope) -> EpochClaim | None:
     if operation.kind != "council.epoch":
         return None
     try:
-        return read_epoch_claim(int(operation.body["number"]), envelope.parts()[0], 0, [])
+        return read_epoch_claim(int(operation.body["number"]), envelope.get_content("record"), 0, [])
     except (Malformed, KeyError, IndexError, ValueError, TypeError):
         return None
 

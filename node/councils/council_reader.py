@@ -87,8 +87,7 @@ class CouncilReader:
         """
         envelope = self._stored[council].find_envelope(operation)
         assert envelope is not None, "an epoch that is held has an operation that is kept"
-        record, signatures = envelope.parts()
-        return record, signatures
+        return envelope.get_content("record"), envelope.get_content("signatures")
 
     def load_envelopes(self, council: bytes, operations: Sequence[bytes], *, with_texts: bool = True) -> list[bytes]:
         """Return the encoded envelopes of those operations that are on this node, in the given order.

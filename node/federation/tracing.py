@@ -93,7 +93,7 @@ def list_delivered_traces(
     """
     for id, ballot in sorted(council.fold.brought.items()):
         try:
-            trace = read_trace(build_operation_loader(service, council)(id).parts()[0])
+            trace = read_trace(build_operation_loader(service, council)(id).get_content("trace"))
         except Malformed:
             continue  # Any member can write a trace, so it may be invalid.
         verified = verify_trace(trace)

@@ -109,9 +109,7 @@ class LogAudit:
         return refusal
 
     def _take_epoch(self, envelope: Envelope) -> Refusal | None:
-        body = envelope.operation.body
-        parts = dict(enumerate(content.data for content in envelope.contents if content is not None))
-        record, signatures = (parts.get(body.get(name, -1), b"") for name in ("record", "signatures"))
+        record, signatures = envelope.get_content("record"), envelope.get_content("signatures")
         try:
             fields = read_record(record)
         except Malformed as error:

@@ -154,13 +154,9 @@ def _matches_survey(opening: Envelope, survey: SurveyStatements) -> bool:
 
     opening: the operation that opened the ballot.
     """
-    body, title_index = opening.operation.body, opening.operation.body.get("title")
-    content = (
-        opening.contents[title_index] if type(title_index) is int and title_index < len(opening.contents) else None
-    )
+    body = opening.operation.body
     return (
         body.get("effect") is None
         and body.get("question") == build_survey_question(survey)
-        and content is not None
-        and content.data == survey.title.encode()
+        and opening.get_content("title") == survey.title.encode()
     )

@@ -303,7 +303,7 @@ def list_rival_epochs(service: CouncilService, council: Council) -> list[RivalAn
     for id, raw in service.list_rivals(council.id):
         envelope = decode_envelope(raw)
         if envelope.operation.kind == "council.epoch":
-            claim = read_epoch_claim(int(envelope.operation.body["number"]), envelope.parts()[0], 0, [])
+            claim = read_epoch_claim(int(envelope.operation.body["number"]), envelope.get_content("record"), 0, [])
             rivals.append(
                 RivalAnswer(operation=format_operation_id(id), number=claim.number, digest=claim.digest.hex())
             )

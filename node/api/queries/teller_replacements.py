@@ -73,7 +73,7 @@ def _build_answer(
 ) -> ReplacementAnswer | None:
     if not isinstance(_parse_body(offer), ReplacementOffer):
         return None
-    data = offer.parts()[0]
+    data = offer.get_content("record")
     record_digest = digest(data)
     is_effective = any(link.digest == record_digest for link in council.branch.links)
     successor = council.follows(data)

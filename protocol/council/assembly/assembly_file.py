@@ -21,7 +21,7 @@ from ..epoch.branch import BranchEpoch
 from ..epoch.reserved_subjects import ITEM_DECIDED
 from ..epoch.signatures import epoch_message, unpack_signatures
 from ..operations.assemblies import OpenItem
-from ..operations.kinds import EpochBody, parse_body
+from ..operations.kinds import parse_body
 from ..voting.certificate import (
     Certificate,
     CertificateFindings,
@@ -131,10 +131,7 @@ def build_assembly_file(
 
 def _read_epoch_parts(envelope: Envelope) -> tuple[bytes, bytes]:
     """Return the encoded record and signatures from an operation that publishes an epoch (a signed council state)."""
-    body = parse_body(envelope.operation)
-    assert isinstance(body, EpochBody)
-    parts = [content.data for content in envelope.contents if content is not None]
-    return parts[body.record], parts[body.signatures]
+    return envelope.get_content("record"), envelope.get_content("signatures")
 
 
 def is_assembly_file(data: bytes) -> bool:

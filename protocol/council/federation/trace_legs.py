@@ -163,7 +163,8 @@ def _build_leg(
                     signed_epochs = signed_epochs | {link.number - 1} - {0}
     epochs: list[tuple[bytes, bytes, bytes | None]] = []
     for number in sorted(signed_epochs | unsigned_epochs):
-        record, signatures = load(links[number].operation).parts()
+        envelope = load(links[number].operation)
+        record, signatures = envelope.get_content("record"), envelope.get_content("signatures")
         epochs.append((record, signatures if number in signed_epochs else b"", rolls.get(number)))
     return TraceLeg(
         load(council.id).bare().encode(),

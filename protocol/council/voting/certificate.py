@@ -181,7 +181,7 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         return CertificateFindings((), (), refusal)
     signature_count = len(certificate.signatures)
     signers = f"{signature_count} of the {len(certificate.tellers)} counting computers"
-    proved = [f"{'The counting computer' if len(certificate.tellers) == 1 else signers} signed this result."]
+    proved = [f"{'A counting computer' if len(certificate.tellers) == 1 else signers} signed this result."]
     if "committee" in fields:
         name, remit = fields["committee"]
         proved.append(f"The committee '{name}' decided this, not the council. Its remit: {' '.join(remit.split())}")

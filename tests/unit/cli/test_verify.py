@@ -48,7 +48,7 @@ def test_certificate_with_unknown_rules_shows_what_it_proves(tmp_path: Path, mon
         file.write_bytes(data)
         done = home.moot("certificate", "verify", str(file))
         assert done.code == 1
-        assert done.out.startswith("Proved:\n  The counting computer signed this result.\nNot proved:")
+        assert done.out.startswith("Proved:\n  A counting computer signed this result.\nNot proved:")
         assert "does not know (folkmoot/99). Install the latest version" in done.err
     file.write_bytes(msgspec.structs.replace(certificate, round=1).encode())
     shown = home.moot("certificate", "verify", str(file), "--json").json
