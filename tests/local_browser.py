@@ -1,6 +1,4 @@
-"""A simulated browser on the same computer as the node, for tests: it sends the requests of a user of that computer,
-and holds a person's keys.
-"""
+"""A simulated browser on the node's own computer, which sends a local user's requests and holds a person's keys."""
 
 import http.client
 import json
@@ -54,43 +52,45 @@ class Browser(NamedTuple):
 
     def ask(self, method: str, path: str, body: Any = None, **headers: str) -> Came:
         """Send one request to the node as the scripts of its pages do; `headers` replace the usual ones."""
-        sent = {
+        defaults = {
             "host": f"localhost:{self.port}",
             "origin": f"http://localhost:{self.port}",
             "accept": "text/html" if method == "GET" else "*/*",
         }
         data = body if isinstance(body, bytes) else None if body is None else json.dumps(body)
-        kind = "application/cbor" if isinstance(body, bytes) else "application/json"
-        with closing(http.client.HTTPConnection(self.host, self.port, timeout=60)) as line:
-            line.connect()
+        content_type = "application/cbor" if isinstance(body, bytes) else "application/json"
+        with closing(http.client.HTTPConnection(self.host, self.port, timeout=60)) as connection:
+            connection.connect()
             if self.user is not None:
-                os.fchown(line.sock.fileno(), self.user, -1)
-            named = {name.replace("_", "-"): value for name, value in headers.items()}
-            line.request(method, path, data, {**sent, "content-type": kind, **named})
-            answer = line.getresponse()
-            data = answer.read()
-            if answer.getheader("content-disposition"):
-                return Came(answer.status, data)
+                os.fchown(connection.sock.fileno(), self.user, -1)
+            overrides = {name.replace("_", "-"): value for name, value in headers.items()}
+            connection.request(method, path, data, {**defaults, "content-type": content_type, **overrides})
+            response = connection.getresponse()
+            data = response.read()
+            if response.getheader("content-disposition"):
+                return Came(response.status, data)
             text = data.decode()
-            return Came(answer.status, text if "html" in answer.getheader("content-type", "") else _read(text))
+            return Came(
+                response.status, text if "html" in response.getheader("content-type", "") else _parse_body(text)
+            )
 
     def sees(self, who: Person) -> str:
         """Sign in to the node's pages as `who`, and return the first page that she gets."""
-        asked = self.ask("POST", "/challenge", {}).said["challenge"]
-        signed = encode([f"http://localhost:{self.port}", bytes.fromhex(asked)])
+        challenge = self.ask("POST", "/challenge", {}).said["challenge"]
+        signed = encode([f"http://localhost:{self.port}", bytes.fromhex(challenge)])
         signature = sign(who.device_seed(), SESSION_DOMAIN, signed).hex()
-        with closing(http.client.HTTPConnection(self.host, self.port, timeout=60)) as line:
-            sent = {"host": f"localhost:{self.port}", "origin": f"http://localhost:{self.port}"}
-            body = json.dumps({"key": format_did_key(who.device()), "challenge": asked, "signature": signature})
-            line.request("POST", "/session", body, {**sent, "content-type": "application/json"})
-            answer = line.getresponse()
-            assert answer.status == 200, answer.read()
-            answer.read()
-            cookie = answer.getheader("set-cookie", "").partition(";")[0]
-            line.request("GET", "/", headers={**sent, "accept": "text/html", "cookie": cookie})
-            moved = line.getresponse()
-            moved.read()
-        return str(self.ask("GET", moved.getheader("location", ""), cookie=cookie).said)
+        with closing(http.client.HTTPConnection(self.host, self.port, timeout=60)) as connection:
+            headers = {"host": f"localhost:{self.port}", "origin": f"http://localhost:{self.port}"}
+            body = json.dumps({"key": format_did_key(who.device()), "challenge": challenge, "signature": signature})
+            connection.request("POST", "/session", body, {**headers, "content-type": "application/json"})
+            response = connection.getresponse()
+            assert response.status == 200, response.read()
+            response.read()
+            cookie = response.getheader("set-cookie", "").partition(";")[0]
+            connection.request("GET", "/", headers={**headers, "accept": "text/html", "cookie": cookie})
+            redirect = connection.getresponse()
+            redirect.read()
+        return str(self.ask("GET", redirect.getheader("location", ""), cookie=cookie).said)
 
     def begins(self, who: Person, name: str = "Mill Street", people: int = 6) -> Came:
         """Found a council as `who`, with the same requests as `new_council.js`; return the response to the last one."""
@@ -101,8 +101,9 @@ class Browser(NamedTuple):
 
 
 def founding(who: Person, drafted: dict[str, str]) -> bytes:
-    """Return the encoded founding operation that a browser makes from the node's draft and signs as `who`. drafted: the
-    draft, with its `nonce` and `body` in hex.
+    """Return the encoded founding operation that a browser builds from the node's draft and signs as `who`.
+
+    drafted: the draft, with its `nonce` and `body` in hex.
     """
     nonce = bytes.fromhex(drafted["nonce"])
     grant = who.enrolment(nonce)["grant"]
@@ -111,7 +112,7 @@ def founding(who: Person, drafted: dict[str, str]) -> bytes:
     return wire(Draft(b"", who.device(), 0, (), now, "council.found", body, name).signed(who.device_seed()))
 
 
-def _read(text: str) -> Any:
+def _parse_body(text: str) -> Any:
     try:
         return json.loads(text)
     except ValueError:

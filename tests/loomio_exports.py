@@ -53,8 +53,8 @@ _SENTENCES: Final = (
 class Export:
     """The records of one export.
 
-    version: the Loomio version that wrote it. odd: whether it has deleted users, empty titles, private subgroups and
-    the like.
+    version: the Loomio version that wrote it.
+    odd: whether it has deleted users, empty titles, private subgroups and the like.
     """
 
     def __init__(self, threads: int, version: Version = "2026", seed: int = 1, *, odd: bool = True) -> None:
@@ -69,7 +69,7 @@ class Export:
             parent_id=None,
             key="mill",
             description="<p>Our house</p>",
-            **self._sort("FormalGroup"),
+            **self._build_type_field("FormalGroup"),
         )
         self._add(
             "groups",
@@ -78,7 +78,7 @@ class Export:
             full_name="Mill Lane - Garden",
             parent_id=1,
             parent_members_can_see_discussions=True,
-            **self._sort("FormalGroup"),
+            **self._build_type_field("FormalGroup"),
         )
         self._add(
             "groups",
@@ -87,7 +87,7 @@ class Export:
             full_name="Mill Lane - Conflicts",
             parent_id=1,
             parent_members_can_see_discussions=False,
-            **self._sort("FormalGroup"),
+            **self._build_type_field("FormalGroup"),
         )
         for number, name in enumerate(_NAMES, 1):
             gone = odd and number == 7
@@ -121,17 +121,17 @@ class Export:
         self.lines.append({"table": table, "record": record})
         return int(record["id"])
 
-    def _sort(self, name: str) -> dict[str, str]:
+    def _build_type_field(self, name: str) -> dict[str, str]:
         return {"type": name} if self._version == "2019" else {}
 
     def _now(self) -> str:
         self._time += timedelta(minutes=self._chance.randrange(1, 90))
         return self._time.isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
-    def _who(self) -> int:
+    def _pick_author(self) -> int:
         return self._chance.randrange(1, len(_NAMES) + 1) if not self._odd or self._chance.random() > 0.02 else 999
 
-    def _write(self) -> tuple[str, str]:
+    def _generate_text(self) -> tuple[str, str]:
         """Return a text and its format."""
         lines = self._chance.choices(_SENTENCES, k=self._chance.randrange(1, 6))
         if self._chance.random() < 0.5:
@@ -140,14 +140,14 @@ class Export:
 
     def _add_thread(self) -> None:
         chance, odd = self._chance, self._odd
-        text, form = self._write()
+        text, text_format = self._generate_text()
         group = chance.choices((1, 2, 3), (8, 1, 1))[0] if odd else 1
         number = self._last + 1
         title = None if odd and chance.random() < 0.02 else f"{chance.choice(_SUBJECTS)} {number}"
         deleted = self._now() if odd and chance.random() < 0.02 else None
         topic = 500_000 + number
         place = {"topic_id": topic} if self._version == "2026" else {"group_id": group}
-        discussion = self._add("discussions", title=title, key=f"k{number}", description=text, description_format=form, author_id=self._who(), discarded_at=deleted, attachments=[], **place)  # fmt: skip
+        discussion = self._add("discussions", title=title, key=f"k{number}", description=text, description_format=text_format, author_id=self._pick_author(), discarded_at=deleted, attachments=[], **place)  # fmt: skip
         if self._version == "2026":
             self._add(
                 "topics",
@@ -157,9 +157,9 @@ class Export:
                 topicable_id=discussion,
                 discarded_at=None,
             )
-        before = [("Discussion", discussion)]
+        parents = [("Discussion", discussion)]
         for _ in range(chance.choice((0, 1, 3, 5, 8)) if not odd or chance.random() > 0.01 else 300):
-            before.append(("Comment", self._add_comment(discussion, *chance.choice(before))))
+            parents.append(("Comment", self._add_comment(discussion, *chance.choice(parents))))
         if chance.random() < 0.4:
             self._add_poll(discussion, place)
         for reader in range(1, len(_NAMES) + 1):
@@ -171,21 +171,21 @@ class Export:
                 translation_values={"title": title},
             )
 
-    def _add_comment(self, discussion: int, sort: str, parent: int) -> int:
-        text, form = self._write()
+    def _add_comment(self, discussion: int, parent_type: str, parent: int) -> int:
+        text, text_format = self._generate_text()
         files = [{"filename": "offer.pdf", "byte_size": 90_000}] if self._chance.random() < 0.05 else []
         deleted = self._now() if self._odd and self._chance.random() < 0.02 else None
-        where: dict[str, Any] = {"parent_type": sort, "parent_id": parent}
+        where: dict[str, Any] = {"parent_type": parent_type, "parent_id": parent}
         if self._version == "2019":
-            where = {"discussion_id": discussion, "parent_id": parent if sort == "Comment" else None}
+            where = {"discussion_id": discussion, "parent_id": parent if parent_type == "Comment" else None}
         elif self._version == "2024":
             where["discussion_id"] = discussion
-        return self._add("comments", body=text, body_format=form, user_id=self._who(), discarded_at=deleted, attachments=files, **where)  # fmt: skip
+        return self._add("comments", body=text, body_format=text_format, user_id=self._pick_author(), discarded_at=deleted, attachments=files, **where)  # fmt: skip
 
     def _add_poll(self, discussion: int, place: dict[str, int]) -> None:
-        text, form = self._write()
+        text, text_format = self._generate_text()
         where = place if self._version == "2026" else {**place, "discussion_id": discussion}
-        poll = self._add("polls", title=f"Shall we? {discussion}", details=text, details_format=form, author_id=self._who(), poll_type="proposal", key=f"p{discussion}", closed_at=self._now(), attachments=[], **where)  # fmt: skip
+        poll = self._add("polls", title=f"Shall we? {discussion}", details=text, details_format=text_format, author_id=self._pick_author(), poll_type="proposal", key=f"p{discussion}", closed_at=self._now(), attachments=[], **where)  # fmt: skip
         options = [
             self._add(
                 "poll_options",
@@ -198,13 +198,13 @@ class Export:
             for place, (name, score) in enumerate((("agree", 9), ("abstain", 2), ("disagree", 1)))
         ]
         for voter in range(1, 13):
-            reason, form = self._write() if voter % 4 == 0 else ("", "md")
+            reason, text_format = self._generate_text() if voter % 4 == 0 else ("", "md")
             stance = self._add(
                 "stances",
                 poll_id=poll,
                 participant_id=voter,
                 reason=reason,
-                reason_format=form,
+                reason_format=text_format,
                 latest=True,
                 cast_at=self._now(),
             )

@@ -39,11 +39,11 @@ class Broken(AssertionError):
 
 
 class NodeProcess:
-    """A node as a separate process, with its data folder and its API. It runs at a simulated network address if
-    `places` provides one, and otherwise on loopback.
+    """A node as a separate process, with its data folder and its API.
 
-    It uses the program in the folder `program`, or a `warm` one, which starts at once. With `ahead`, its wall clock is
-    this many seconds ahead of the computer's, and `leap` can change that.
+    It runs at a simulated network address if `places` provides one, and otherwise on loopback. It uses the program in
+    the folder `program`, or a `warm` one, which starts at once. With `ahead`, its wall clock is this many seconds ahead
+    of the computer's, and `leap` can change that.
     """
 
     def __init__(
@@ -71,16 +71,18 @@ class NodeProcess:
         self._token = ""
 
     def settle(self, listen: str, peers: Sequence[str] = ()) -> None:
-        """Write the node's settings file. listen: the multiaddr on which it listens.
+        """Write the node's settings file.
 
-        peers: those of the nodes that it dials.
+        listen: the multiaddr on which it listens.
+        peers: the multiaddrs of the nodes that it dials.
         """
         lines = [f'listen = ["{listen}"]', f"peers = {json.dumps(list(peers))}"]
         (self.home / "settings.toml").write_text("\n".join([*lines, "mdns = false", "api_port = 0", ""]))
 
     def leap(self, ahead: int) -> None:
-        """Set the node's wall clock this many seconds ahead of the computer's, which also works while it runs. Its
-        monotonic clock does not change.
+        """Set the node's wall clock this many seconds ahead of the computer's, even while it runs.
+
+        Its monotonic clock does not change.
         """
         part = self._clock.with_suffix(".part")
         part.write_text(f"{ahead:+d}s\n")
@@ -89,12 +91,16 @@ class NodeProcess:
     def begin(self) -> None:
         """Start the node's process; `ready` waits until it answers."""
         program = [sys.executable, "-m", "cli"] if self.warm is None else [str(self.warm.folder / "moot")]
-        words = [*program, "node", "run"]
+        command = [*program, "node", "run"]
         if self._clock.exists():
-            words = ["env", *(f"{name}={value}" for name, value in _other_clock(self._clock).items()), *words]
-        with (self.home / "stderr.txt").open("a") as complaints:
+            command = [
+                "env",
+                *(f"{name}={value}" for name, value in _build_faketime_env(self._clock).items()),
+                *command,
+            ]
+        with (self.home / "stderr.txt").open("a") as stderr:
             self._process = subprocess.Popen(
-                words if self._places is None else self._places.command(self.place, words),
+                command if self._places is None else self._places.command(self.place, command),
                 env={
                     **os.environ,
                     "MOOT_HOME": str(self.home),
@@ -103,11 +109,12 @@ class NodeProcess:
                 },
                 cwd=self.home,  # a crash would write its core dump there
                 stdout=subprocess.PIPE,
-                stderr=complaints,
+                stderr=stderr,
                 text=True,
                 start_new_session=True,
             )
-        self._pid = self._process.pid  # or that of the program that asks a warm one for it, and takes it along
+        # With `warm`, this is the id of the launcher, whose end also ends the node; `ready` replaces it.
+        self._pid = self._process.pid
 
     def ready(self) -> None:
         """Wait until the node's process has started and its API answers."""
@@ -116,13 +123,13 @@ class NodeProcess:
         if not self._process.stdout.readline():
             raise Broken(f"node {self.place} does not start: {(self.home / 'stderr.txt').read_text()[-2000:]}")
         config = load_config(self.home)
-        runs = json.loads(config.run_path.read_bytes())
-        self._port = runs["port"]
+        run_info = json.loads(config.run_path.read_bytes())
+        self._port = run_info["port"]
         if self.warm is not None:
-            self._pid = runs["pid"]
+            self._pid = run_info["pid"]
         self._token = config.token_path.read_text().strip()
 
-    def end(self, number: signal.Signals) -> int | None:
+    def end(self, signum: signal.Signals) -> int | None:
         """End the node's process and its children with a signal; return the exit code.
 
         The code is negative if a signal ended the process, and None if no process was running.
@@ -130,38 +137,38 @@ class NodeProcess:
         if self._process is None:
             return None
         with contextlib.suppress(ProcessLookupError):
-            os.killpg(self.pid, number)
+            os.killpg(self.pid, signum)
         code = self._process.wait()
         if self.warm is not None and code > 128:  # shells report signals like this
             code = 128 - code
         assert self._process.stdout is not None
         self._process.stdout.close()
-        # Remove the files that a killed node's own clock leaves behind: the next process with this number would fail
-        # because of them.
-        for left in Path("/dev/shm").glob(f"*faketime_*_{self._process.pid}"):
-            left.unlink(missing_ok=True)
+        # Remove the files that faketime leaves behind after a kill: they would break the next process with this id.
+        for path in Path("/dev/shm").glob(f"*faketime_*_{self._process.pid}"):
+            path.unlink(missing_ok=True)
         self._process = None
         return code
 
     def ask(self, method: str, path: str, body: bytes | None = None, sort: str = "application/json") -> Any:
-        """Send one request to the node's API, and return the decoded response; raise `OSError` or `HTTPException` if it
-        does not answer.
+        """Send one request to the node's API, and return the decoded response.
 
-        sort: the type of `body`.
+        Raise `OSError` or `HTTPException` if the node does not answer.
+
+        sort: the content type of `body`.
         """
         headers = {"authorization": f"Bearer {self._token}", "content-type": sort}
 
-        def speak() -> Any:
+        def send() -> Any:
             connection = http.client.HTTPConnection("127.0.0.1", self._port, timeout=60)
             with contextlib.closing(connection):
                 connection.request(method, path, body, headers)
-                answer = connection.getresponse()
-                data = answer.read()
-                if answer.status >= 500:
-                    raise Broken(f"node {self.place} answered {answer.status}: {data.decode()}")
+                response = connection.getresponse()
+                data = response.read()
+                if response.status >= 500:
+                    raise Broken(f"node {self.place} answered {response.status}: {data.decode()}")
                 return json.loads(data)
 
-        return speak() if self._places is None else self._places.at(self.place, speak)
+        return send() if self._places is None else self._places.at(self.place, send)
 
     def say(
         self,
@@ -174,12 +181,14 @@ class NodeProcess:
     ) -> OperationId:
         """Sign an operation as `who` and submit it to the node; return its id once it is accepted.
 
-        texts: its attachments. needs: the ids of operations to which it refers. Raises the exceptions of `ask`, and
-        `Broken`.
+        Raise `Broken` if it is not accepted, and the exceptions of `ask`.
+
+        texts: its attachments.
+        needs: the ids of operations to which it refers.
         """
         needs = [*needs, *([format_operation_id(council)] if texts else [])]
-        place = f"/v1/councils/{format_operation_id(council)}"
-        draft = self.ask("POST", f"{place}/draft", json.dumps({"needs": needs}).encode())
+        path = f"/v1/councils/{format_operation_id(council)}"
+        draft = self.ask("POST", f"{path}/draft", json.dumps({"needs": needs}).encode())
         deps = tuple(sorted(parse_operation_id(dep) for dep in draft["deps"]))
         contents = tuple(attachment(text) for text in texts)
         now = time.time_ns() // 1_000_000
@@ -225,21 +234,19 @@ def _named(code: int) -> str:
 
 
 @functools.cache
-def _faketime() -> str:
+def _find_faketime_library() -> str:
     """Return the path of the library that the command `faketime` loads, which gives a program another time.
 
     The command itself would hide how a process ended.
     """
-    asked = ["faketime", "-m", "-f", "+0s", "printenv", "LD_PRELOAD"]
-    return subprocess.run(asked, capture_output=True, text=True, check=True).stdout.strip()
+    command = ["faketime", "-m", "-f", "+0s", "printenv", "LD_PRELOAD"]
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
 
 
-def _other_clock(file: Path) -> dict[str, str]:
-    """Return environment variables that move a process's wall clock ahead by the time in `file`, but not its monotonic
-    clock.
-    """
+def _build_faketime_env(file: Path) -> dict[str, str]:
+    """Return environment variables that move a process's wall clock, but not its monotonic one, as `file` says."""
     return {
-        "LD_PRELOAD": _faketime(),
+        "LD_PRELOAD": _find_faketime_library(),
         "FAKETIME_TIMESTAMP_FILE": str(file),
         "FAKETIME_CACHE_DURATION": "1",
         "FAKETIME_DONT_FAKE_MONOTONIC": "1",

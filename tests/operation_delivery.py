@@ -27,8 +27,8 @@ def deliver(council: Council, envelopes: Iterable[Envelope], *, verified: bool =
     """
     outcomes: dict[bytes, InsertOutcome] = {}
     todo = list(envelopes)
-    moving = True
-    while todo and moving:
+    made_progress = True
+    while todo and made_progress:
         rest = []
         for envelope in todo:
             outcome = council.insert(envelope, verified=verified)
@@ -36,7 +36,7 @@ def deliver(council: Council, envelopes: Iterable[Envelope], *, verified: bool =
                 rest.append(envelope)
             if not isinstance(outcome, KnownOperation):
                 outcomes[envelope.operation.id] = outcome
-        moving = len(rest) < len(todo)
+        made_progress = len(rest) < len(todo)
         todo = rest
     return outcomes
 
@@ -53,9 +53,7 @@ def meet(founding: Envelope, envelopes: Iterable[Envelope] = (), *, verified: bo
 
 
 def closure(envelopes: Sequence[Envelope], tips: Iterable[bytes]) -> list[Envelope]:
-    """Return the operations with the ids `tips` and all operations that they build on, as far as `envelopes` contains
-    them.
-    """
+    """Return the operations `tips` and all that they build on, as far as `envelopes` contains them."""
     known: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in envelopes}
     seen: set[bytes] = set()
     todo = list(tips)
@@ -69,13 +67,15 @@ def closure(envelopes: Sequence[Envelope], tips: Iterable[bytes]) -> list[Envelo
 
 def kept_true(council: Council) -> None:
     """Assert that the data that a council updates step by step equals the same data computed from scratch."""
-    words = [said.body.on for said in council.beside.said.values() if isinstance(said.body, Undertake)]
-    assert council.beside.undertaken == Counter(words)
-    beside = sorted(council.beside.said.values(), key=lambda said: (said.depth, said.id))
-    assert council.beside.hides == {said.id: said for said in beside if isinstance(said.body, Hide)}
-    inside = [said for said in beside if isinstance(said.body, SayInApp)]
-    for app, after in {(said.body.on, time) for said in inside for time in (-1, said.time - 1, said.time)}:
-        later = [(said, said.body) for said in inside if said.body.on == app and said.time > after]
+    undertaken = [posting.body.on for posting in council.beside.said.values() if isinstance(posting.body, Undertake)]
+    assert council.beside.undertaken == Counter(undertaken)
+    beside = sorted(council.beside.said.values(), key=lambda posting: (posting.depth, posting.id))
+    assert council.beside.hides == {posting.id: posting for posting in beside if isinstance(posting.body, Hide)}
+    app_entries = [posting for posting in beside if isinstance(posting.body, SayInApp)]
+    for app, after in {
+        (posting.body.on, time) for posting in app_entries for time in (-1, posting.time - 1, posting.time)
+    }:
+        later = [(posting, posting.body) for posting in app_entries if posting.body.on == app and posting.time > after]
         assert council.beside.entries(app, after) == later
     for ballot in council.box.ballots.values():
         certified = ballot.certified
@@ -85,17 +85,17 @@ def kept_true(council: Council) -> None:
     assert rota_lists.list_active_shift_lists(council) == rota_lists._find_active_shift_lists(council)
     assert rota_lists.list_shifts(council) == rota_lists._collect_shifts(council)
     assert all(id in council for id in council.fold.replacing)
-    every = (
+    pairs = (
         (council.quick, QuickQuestions()),
         (council.ideas, IdeaQuestions()),
         (council.lists, Lists()),
         (council.meetings, Meetings(lambda _: ())),
         (council.orders, Orders()),
     )
-    for threads, anew in every:
-        for said in threads.said.values():
-            anew.add(said)
-        assert threads.all() == anew.all()
+    for threads, fresh in pairs:
+        for posting in threads.said.values():
+            fresh.add(posting)
+        assert threads.all() == fresh.all()
     assert [one.parts() for one in council.orders.all()] == [replace(one).parts() for one in council.orders.all()]
     remarks = council.talk.remarks
     assert sorted(council.talk.since(0)) == sorted(remarks)
@@ -109,8 +109,14 @@ def kept_true(council: Council) -> None:
 def _describe_ballot(ballot: Ballot) -> dict[str, Any]:
     """Return the data of a ballot that pages and tellers read, which must not depend on the order of operations."""
     attempts = [
-        [one.deadline, sorted(one.closes), one.values, sorted(one.agreement.valid), one.agreement.decided]
-        for one in ballot.instances
+        [
+            instance.deadline,
+            sorted(instance.closes),
+            instance.values,
+            sorted(instance.agreement.valid),
+            instance.agreement.decided,
+        ]
+        for instance in ballot.instances
     ]
     return {
         "accepts": ballot.accepts,

@@ -65,10 +65,11 @@ def ask_hours(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 
 def open_vote(c: Commune, who: str, question: object, title: str, *needs: bytes, **more: object) -> bytes:
-    """Open a ballot of two days for everyone as `who`, and return its id.
+    """Open a two-day ballot for all members as `who`, and return its id.
 
-    question: as in the operation `ballot.open`. needs: operations to which it refers. more: other fields of
-    `ballot.open`.
+    question: as in the operation `ballot.open`.
+    needs: the operations to which it refers.
+    more: other fields of `ballot.open`.
     """
     body = {
         "epoch": c.council.head.digest,
@@ -91,8 +92,8 @@ def vote(c: Commune, who: str, on: bytes, how: int) -> None:
         choice = [how % len(ballot.body.question.options)]
     try:
         draft = build_vote_draft(c.shelf, c.council, ballot, c.member(who) or b"", None)
-    except Refused as why:
-        raise No(str(why)) from why
+    except Refused as error:
+        raise No(str(error)) from error
     before = {} if draft.replaces is None else {"replaces": parse_operation_id(draft.replaces)}
     c.say(
         who, "ballot.cast", {"ballot": on, "revision": draft.revision, "choice": choice, **before}, on, *before.values()
@@ -121,10 +122,10 @@ def list_month(c: Commune, who: str, _: bytes, how: int) -> bytes:
     if ballot is None or c.member(who) is None:
         raise No("nothing is to be listed")
     first, last = next(days for one, _, days in list_hours_ballots(c.council) if one is ballot)
-    found = prepare_rota_draft(
+    draft = prepare_rota_draft(
         c.council, first, (last - first).days + 1, find_pledged_hours(c.shelf, c.council, first, last)
     )()
-    return propose_list(c, who, found)
+    return propose_list(c, who, draft)
 
 
 class Asking(Feature):
@@ -166,16 +167,24 @@ class Asking(Feature):
             # It is counted once the teller is on again.
             if ballot.refused() and end + 7 * DAY > c.world.clock:
                 yield Known(frozenset({ballot.id}), f"that the vote of {c.called(ballot.opener)} was not opened")
-            elif self._overtaken(c, ballot):
-                continue  # we have decided on another text, or other rules, since
+            elif self._is_superseded(c, ballot):
+                continue  # another text or other rules have been adopted since
             elif not ballot.refused() and end > c.world.clock and ballot.accepted():
                 yield Known(frozenset({ballot.id}), f"a vote that {c.called(ballot.opener)} opened")
-        found = [one for one in list_hours_ballots(c.council) if one[2][1] >= c.day]
-        first, last = found[-1][2] if found else (c.day, c.day)
-        due = any(count_needed_shifts(c.council, first, (last - first).days + 1).values())
-        if found and due and count_pledged_hours(c.council, found[-1][0], found[-1][1]) is not None:
-            ballot = found[-1][0]
-            if not any(body for _, body in self._lists(c) if (body.day, body.days) == self._days(found[-1][2])):
+        hours_ballots = [one for one in list_hours_ballots(c.council) if one[2][1] >= c.day]
+        first, last = hours_ballots[-1][2] if hours_ballots else (c.day, c.day)
+        has_shifts = any(count_needed_shifts(c.council, first, (last - first).days + 1).values())
+        if (
+            hours_ballots
+            and has_shifts
+            and count_pledged_hours(c.council, hours_ballots[-1][0], hours_ballots[-1][1]) is not None
+        ):
+            ballot = hours_ballots[-1][0]
+            if not any(
+                body
+                for _, body in self._list_rotas(c)
+                if (body.day, body.days) == self._get_start_and_length(hours_ballots[-1][2])
+            ):
                 what = f"the list of the hours for which {c.called(ballot.opener)} asked"
                 yield Known(frozenset({ballot.id}), what)
 
@@ -189,9 +198,9 @@ class Asking(Feature):
                     build_vote_draft(c.shelf, c.council, ballot, me or b"", None)
                     yield Known(frozenset({ballot.id}), f"a vote that {c.called(ballot.opener)} opened")
 
-    def _overtaken(self, c: Commune, ballot: Ballot) -> bool:
+    def _is_superseded(self, c: Commune, ballot: Ballot) -> bool:
         if ballot.epoch < c.council.head.replaced:
-            return True  # no one counts it, since the members replaced the tellers
+            return True  # the members replaced the tellers, so it is never counted
         effect = ballot.body.effect or {}
         if effect.get("kind") == "charter":
             return bool(effect["replaces"] != c.council.coming().charter.digest())
@@ -201,23 +210,23 @@ class Asking(Feature):
                 one.request for one in list_join_requests(c.shelf, c.council)
             }
         if effect.get("kind") == "remove":
-            here = c.council.coming().members  # they may leave while the teller is off
-            return effect["membership"] not in here or len(here) == 1
-        held = c.council.adopted(effect["proposal"]) if effect.get("kind") == "adopt" else None
-        return held is not None and held.version != effect.get("replaces")
+            members = c.council.coming().members  # they may leave while the teller is off
+            return effect["membership"] not in members or len(members) == 1
+        adopted = c.council.adopted(effect["proposal"]) if effect.get("kind") == "adopt" else None
+        return adopted is not None and adopted.version != effect.get("replaces")
 
-    def _lists(self, c: Commune) -> list[tuple[object, object]]:
+    def _list_rotas(self, c: Commune) -> list[tuple[object, object]]:
         return c.council.rota.lists()
 
-    def _days(self, days: tuple[object, object]) -> tuple[str, int]:
+    def _get_start_and_length(self, days: tuple[object, object]) -> tuple[str, int]:
         first, last = days
         return first.isoformat(), (last - first).days + 1
 
     def counted(self, c: Commune) -> Iterator[Counted]:
         for ballot, _, (first, last) in list_hours_ballots(c.council):
-            found = find_pledged_hours(c.shelf, c.council, first, last)
-            if last < c.day or found is None or find_ballot_without_list(c.council, c.day) is not ballot:
+            pledged = find_pledged_hours(c.shelf, c.council, first, last)
+            if last < c.day or pledged is None or find_ballot_without_list(c.council, c.day) is not ballot:
                 continue
-            for who, hours in found.parts.items():
+            for who, hours in pledged.parts.items():
                 if hours:
                     yield Counted(who, "their hours count for the month that is to be listed")

@@ -1,6 +1,4 @@
-"""Bank statements in simulated communes: the treasurer finds out who made each payment, corrects it, and closes the
-year.
-"""
+"""Bank statements in simulated communes: the treasurer assigns payments, corrects them, and closes the year."""
 
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
@@ -19,61 +17,59 @@ from tests.life.motions import take_back
 __all__ = ["Banking"]
 
 
-def _file(c: Commune) -> Statement:
-    """Return a bank statement with one contribution from every person who was ever a member of the simulated commune,
-    by name.
-    """
+def _build_statement(c: Commune) -> Statement:
+    """Build a bank statement with one contribution from each current or former member, under their name."""
     day = c.day.replace(day=1).isoformat()
-    return Statement([Payment(day, "EUR", 1000 + place, name, "contribution") for place, name in enumerate(c.people)])
+    return Statement([Payment(day, "EUR", 1000 + index, name, "contribution") for index, name in enumerate(c.people)])
 
 
 def read_file(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """imports a payment from the bank's file"""
     if c.member(who) not in c.council.book.keepers():
         raise No("she does not look after the money")
-    new = compare_statement(c.shelf, c.council, PeopleNames(c.shelf, c.council), _file(c), "bank").lines
+    new = compare_statement(c.shelf, c.council, PeopleNames(c.shelf, c.council), _build_statement(c), "bank").lines
     if not new:
         raise No("all of it is in the book")
-    one = new[how % len(new)]
-    found = one.guess if one.sort is None else None
-    sort, name = (one.sort, one.account) if found is None else (found.sort, found.account)
-    whose = (
+    payment = new[how % len(new)]
+    guess = payment.guess if payment.sort is None else None
+    kind, name = (payment.sort, payment.account) if guess is None else (guess.sort, guess.account)
+    account = (
         ["ours", b""]
-        if sort is None
-        else [sort, parse_operation_id(name or "") if sort == "member" else (name or "").encode()]
+        if kind is None
+        else [kind, parse_operation_id(name or "") if kind == "member" else (name or "").encode()]
     )
-    lines = sorted([["place", b"bank", -one.amount], [*whose, one.amount]])
-    body = {"day": one.day, "unit": one.unit, "lines": lines, "text": 0, "mark": bytes.fromhex(one.mark)}
-    return c.say(who, "book.entry", body, texts=(f"{one.who}\n{one.text}",))
+    lines = sorted([["place", b"bank", -payment.amount], [*account, payment.amount]])
+    body = {"day": payment.day, "unit": payment.unit, "lines": lines, "text": 0, "mark": bytes.fromhex(payment.mark)}
+    return c.say(who, "book.entry", body, texts=(f"{payment.who}\n{payment.text}",))
 
 
 def put_right(c: Commune, who: str, on: bytes, _: int) -> None:
     """corrects the payment"""
     try:
-        found = build_reversal(c.council, on)
+        reversal = build_reversal(c.council, on)
     except Refused as why:
         raise No(str(why)) from why
-    if found.undone is not None or found.undoes is not None:
+    if reversal.undone is not None or reversal.undoes is not None:
         raise No("it was put right already")
-    lines = [[sort, bytes.fromhex(name), amount] for sort, name, amount in found.lines]
-    c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": found.unit, "lines": lines, "on": on}, on)
+    lines = [[kind, bytes.fromhex(name), amount] for kind, name, amount in reversal.lines]
+    c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": reversal.unit, "lines": lines, "on": on}, on)
 
 
 def undo(c: Commune, who: str, on: bytes, how: int) -> None:
     """corrects the payment, and its owner confirms that"""
     put_right(c, who, on, how)
     for name in c.here():
-        for one in c.council.book.asked(c.member(name)):
-            if one.body.on == on:
-                c.say(name, "book.sign", {"entries": [one.id]}, one.id)
+        for entry in c.council.book.asked(c.member(name)):
+            if entry.body.on == on:
+                c.say(name, "book.sign", {"entries": [entry.id]}, entry.id)
 
 
 def close_year(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """proposes the yearly report, which closes the accounts"""
     proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, texts=("Our year", "It was good."))
-    now = build_closing(c.shelf, c.council)
-    after = {} if now.after is None else {"after": parse_operation_id(now.after)}
-    c.say(who, "book.close", {"on": proposal, "balances": bytes.fromhex(now.balances), **after}, proposal)
+    closing = build_closing(c.shelf, c.council)
+    after = {} if closing.after is None else {"after": parse_operation_id(closing.after)}
+    c.say(who, "book.close", {"on": proposal, "balances": bytes.fromhex(closing.balances), **after}, proposal)
     c.agree(who, proposal)
     return proposal
 
@@ -92,15 +88,15 @@ class Banking(Feature):
         yield Can(close_year)
         if c.member(who) in c.council.book.keepers():
             yield Can(read_file, often=2)
-            for one in c.council.book.entries():
-                if one.body.mark is not None:
-                    yield Can(put_right, one.id)
+            for entry in c.council.book.entries():
+                if entry.body.mark is not None:
+                    yield Can(put_right, entry.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
         names = PeopleNames(c.shelf, c.council)
-        yield f"{len(compare_statement(c.shelf, c.council, names, _file(c), 'bank').lines)} payments of the file are new"
+        yield f"{len(compare_statement(c.shelf, c.council, names, _build_statement(c), 'bank').lines)} payments of the file are new"
         for unit in filter(is_money, c.council.book.units()):
-            found = get_period_sums(c.shelf, c.council, names, unit, None)
-            for sort, some in (("lies", found.places), ("is ours", found.ours)):
-                yield from (f"{one.amount} {unit} {sort}: {one.name}" for one in some)
-            yield f"{found.owed} {unit} are owed to {found.owed_to}, and {found.owing} by {found.owing_by}"
+            sums = get_period_sums(c.shelf, c.council, names, unit, None)
+            for label, accounts in (("lies", sums.places), ("is ours", sums.ours)):
+                yield from (f"{account.amount} {unit} {label}: {account.name}" for account in accounts)
+            yield f"{sums.owed} {unit} are owed to {sums.owed_to}, and {sums.owing} by {sums.owing_by}"

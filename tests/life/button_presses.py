@@ -1,5 +1,6 @@
-"""Press every button that the product offers simulated members: each must do something, and must not repeat a question
-just answered.
+"""Press the buttons that the product offers to simulated members.
+
+Each button must have an effect, and the question that it answers must not be asked again.
 """
 
 from collections.abc import Iterator, Mapping
@@ -17,27 +18,27 @@ from tests.life.feature import Deed
 __all__ = ["in_vain"]
 
 
-def _so(c: Commune, who: str, on: bytes, _: int) -> None:
+def _confirm_entry(c: Commune, who: str, on: bytes, _: int) -> None:
     """confirms the entry"""
     c.say(who, "book.sign", {"entries": [on]}, on)
 
 
-def _not_so(c: Commune, who: str, on: bytes, _: int) -> None:
+def _dispute_entry(c: Commune, who: str, on: bytes, _: int) -> None:
     """disputes the entry"""
     c.say(who, "book.sign", {"entries": [on], "no": True}, on)
 
 
-def _list(c: Commune, who: str, on: bytes, how: int) -> None:
+def _propose_rota(c: Commune, who: str, on: bytes, how: int) -> None:
     """makes the list from the hours that everyone offers, or first decides for how many weeks it is"""
     if find_ballot_without_list(c.council, c.day) is not None:
         ballots.list_month(c, who, on, how)
 
 
-_CAN: Final[Mapping[str, Deed]] = {
+_ANSWER_ACTIONS: Final[Mapping[str, Deed]] = {
     "ballot.cast": ballots.vote,
     "ballot.open": ballots.ask,
     "book.bill": orders.bill,
-    "book.sign": _so,
+    "book.sign": _confirm_entry,
     "comment.write": motions.refuse,
     "meet.call": meetings.put_off,
     "meet.hold": meetings.begin,
@@ -52,7 +53,7 @@ _CAN: Final[Mapping[str, Deed]] = {
     "proposal.amend": motions.change,
     "quick.end": quick_questions.know_enough,
     "quick.say": quick_questions.reply,
-    "rota.list": _list,
+    "rota.list": _propose_rota,
     "rota.swap": rota.swap,
     "rota.take": rota.take,
     "talk.deed": assignments.done,
@@ -61,10 +62,10 @@ _CAN: Final[Mapping[str, Deed]] = {
     "topic.idea": idea_questions.suggest,
 }
 """Kind of operation with which members can answer a pending item -> the simulated action that signs it."""
-_ANSWERS: Final = frozenset({"ballot.cast", "book.bill", "book.sign", "motion.assent", "talk.hide"})
-_BACK: Final[Mapping[str, Deed]] = {
+_FINAL_ANSWERS: Final = frozenset({"ballot.cast", "book.bill", "book.sign", "motion.assent", "talk.hide"})
+_UNDO_ACTIONS: Final[Mapping[str, Deed]] = {
     "ballot.open": ballots.stop_vote,
-    "book.entry": _not_so,
+    "book.entry": _dispute_entry,
     "motion.assent": motions.disagree,
     "order.open": orders.drop,
     "proposal.open": motions.take_back,
@@ -83,43 +84,42 @@ class _Button(NamedTuple):
     """The kinds of request to this person that pressing the button answers."""
 
 
-def _buttons(c: Commune) -> Iterator[_Button]:
-    above = () if c.valley is None else c.valley.world.council
+def _list_buttons(c: Commune) -> Iterator[_Button]:
+    parent = () if c.valley is None else c.valley.world.council
     names = {c.member(name): name for name in c.staying() if name not in c.apart}
-    for one in list_pending_items(c.shelf, c.council):
-        if parse_operation_id(one.id) in above:
+    for item in list_pending_items(c.shelf, c.council):
+        if parse_operation_id(item.id) in parent:
             continue  # an answer to the council above is not an assent to a single motion
-        for deeds, some in ((_CAN, one.can), (_BACK, one.undoable)):
-            for deed in some.keys() & deeds.keys():
-                for who in some[deed] & names.keys():
-                    answers = deeds is _CAN and deed in _ANSWERS
-                    asked = frozenset(ask.kind for ask in one.requests if answers and who in ask.members)
-                    yield _Button(one, deed, deeds[deed], names[who], asked)
+        for deeds, allowed in ((_ANSWER_ACTIONS, item.can), (_UNDO_ACTIONS, item.undoable)):
+            for deed in allowed.keys() & deeds.keys():
+                for who in allowed[deed] & names.keys():
+                    is_answer = deeds is _ANSWER_ACTIONS and deed in _FINAL_ANSWERS
+                    asked = frozenset(request.kind for request in item.requests if is_answer and who in request.members)
+                    yield _Button(item, deed, deeds[deed], names[who], asked)
 
 
 def in_vain(c: Commune) -> str | None:
-    """Press one of the buttons that the commune's members are offered, and return what is wrong with it; None if
-    nothing is.
+    """Press one of the buttons that members are offered, and return what is wrong with it, or None.
 
     Each call tries another button, on a copy of the commune.
     """
-    found = sorted(_buttons(c), key=lambda one: (one.about.id, one.deed, one.who))
-    if not found or c.off:
+    buttons = sorted(_list_buttons(c), key=lambda button: (button.about.id, button.deed, button.who))
+    if not buttons or c.off:
         return None
-    one = found[len(c.world.said) * 7919 % len(found)]
-    why = tried(partial(_press, c, one))
-    return why and f"{one.who} can press a button ({one.deed}), and {why}"
+    button = buttons[len(c.world.said) * 7919 % len(buttons)]
+    problem = tried(partial(_press_button, c, button))
+    return problem and f"{button.who} can press a button ({button.deed}), and {problem}"
 
 
-def _press(c: Commune, one: _Button) -> str | None:
+def _press_button(c: Commune, button: _Button) -> str | None:
     c.apart = {}
     try:
-        one.do(c, one.who, parse_operation_id(one.about.id), 0)
-    except No as why:
-        return f"nothing comes of it: {why}"
+        button.do(c, button.who, parse_operation_id(button.about.id), 0)
+    except No as error:
+        return f"nothing comes of it: {error}"
     c.epoch()
-    me, still = c.member(one.who), frozenset[str]()
-    for other in list_pending_items(c.shelf, c.council) if one.asked else ():
-        if other.id == one.about.id:
-            still |= one.asked.intersection(ask.kind for ask in other.requests if me in ask.members)
-    return f"is asked the same again ({', '.join(sorted(still))})" if still else None
+    me, repeated = c.member(button.who), frozenset[str]()
+    for item in list_pending_items(c.shelf, c.council) if button.asked else ():
+        if item.id == button.about.id:
+            repeated |= button.asked.intersection(request.kind for request in item.requests if me in request.members)
+    return f"is asked the same again ({', '.join(sorted(repeated))})" if repeated else None

@@ -63,19 +63,19 @@ class Speaking(Feature):
             yield Can(remark, proposal.id)
             if proposal.author == c.member(who):
                 yield Can(erase_words, proposal.id)
-        for remark_, said in c.council.talk.remarks.items():
-            if said.author == c.member(who):
-                yield Can(erase_words, remark_)
-                yield Can(edit_words, remark_)
-            yield Can(fold, remark_)
-            yield Can(unfold, remark_)
+        for comment_id, comment in c.council.talk.remarks.items():
+            if comment.author == c.member(who):
+                yield Can(erase_words, comment_id)
+                yield Can(edit_words, comment_id)
+            yield Can(fold, comment_id)
+            yield Can(unfold, comment_id)
         for ballot in c.council.box.running.values():
             yield Can(touch, ballot.id)
 
     def open(self, c: Commune) -> Iterator[Known]:
-        for said, answered in list_appeals(c.council):
+        for appeal, answered in list_appeals(c.council):
             if c.council.head.members.keys() <= answered:
                 continue  # everyone has answered, and the majority decides
             yield Known(
-                frozenset({said.body.on}), "words that are folded, and whoever said them would rather have them shown"
+                frozenset({appeal.body.on}), "words that are folded, and whoever said them would rather have them shown"
             )

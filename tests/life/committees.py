@@ -33,7 +33,7 @@ def all_decide(c: Commune, who: str, _: bytes, __: int) -> bytes:
 
 def ask_some(c: Commune, who: str, _: bytes, __: int) -> bytes:
     """asks the garden committee"""
-    if c.member(who) not in _gardeners(c):
+    if c.member(who) not in _list_gardeners(c):
         raise No("she is none of them")
     return open_vote(c, who, {"rule": "majority-simple/1"}, "Roses?", committee=_GARDEN)
 
@@ -58,9 +58,9 @@ def nobody_keeps(c: Commune, who: str, _: bytes, __: int) -> bytes:
     return c.say(who, "motion.move", {"effect": {"kind": "office", "office": "treasurer", "members": []}})
 
 
-def _gardeners(c: Commune) -> tuple[bytes, ...]:
-    found = c.council.head.committees.get(_GARDEN)
-    return () if found is None else found.members
+def _list_gardeners(c: Commune) -> tuple[bytes, ...]:
+    committee = c.council.head.committees.get(_GARDEN)
+    return () if committee is None else committee.members
 
 
 class Entrusting(Feature):
@@ -75,11 +75,11 @@ class Entrusting(Feature):
     back: ClassVar[Mapping[Deed, Deed]] = {some_decide: disagree, set_aside: disagree, all_decide: disagree}
 
     def can(self, c: Commune, who: str) -> Iterator[Can]:
-        me, committee = c.member(who), _gardeners(c)
-        for one in c.council.head.members:
-            if one != me:
-                yield Can(others_decide if committee else some_decide, one)
-                yield Can(ask_out, one)
+        me, committee = c.member(who), _list_gardeners(c)
+        for member in c.council.head.members:
+            if member != me:
+                yield Can(others_decide if committee else some_decide, member)
+                yield Can(ask_out, member)
         for request in c.council.pending().requests:
             yield Can(ask_in, request)
         yield Can(nobody_keeps)
@@ -93,5 +93,5 @@ class Entrusting(Feature):
 
     def counted(self, c: Commune) -> Iterator[Counted]:
         for name, committee in c.council.head.committees.items():
-            for one in committee.members:
-                yield Counted(one, f"they decide about this for all: {name}")
+            for member in committee.members:
+                yield Counted(member, f"they decide about this for all: {name}")

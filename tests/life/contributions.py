@@ -1,6 +1,4 @@
-"""Monthly contributions in simulated communes: a round in which everyone offers an amount, and the requests that follow
-from it.
-"""
+"""Monthly contributions in simulated communes: everyone offers an amount, and the treasurer then asks for it."""
 
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
@@ -47,11 +45,16 @@ def _ask(c: Commune, who: str, unit: str, towards: str, homes: list[tuple[str, i
 
 def ask_promised(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks each household for the amount that it offered"""
-    found = list_pledges(c.shelf, c.council, PeopleNames(c.shelf, c.council), "EUR")
-    if not found:
+    pledges = list_pledges(c.shelf, c.council, PeopleNames(c.shelf, c.council), "EUR")
+    if not pledges:
         raise No("nobody said what they give")
     return _ask(
-        c, who, "EUR", get_last_contributions(c.council).towards, found[0].homes, parse_operation_id(found[0].ballot)
+        c,
+        who,
+        "EUR",
+        get_last_contributions(c.council).towards,
+        pledges[0].homes,
+        parse_operation_id(pledges[0].ballot),
     )
 
 

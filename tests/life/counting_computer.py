@@ -1,6 +1,4 @@
-"""Events around the computer that counts a simulated commune's votes: another one takes over, or it breaks and is
-restored from a backup.
-"""
+"""Events that affect a simulated commune's counting computer: it is replaced, or is restored from a backup."""
 
 from collections.abc import Iterator
 
@@ -21,10 +19,10 @@ __all__ = ["Computing"]
 
 
 HOUR = DAY // 24
-_WRONG = (-400 * DAY, 365 * DAY, -DAY, 30 * DAY, -HOUR, 3 * DAY)
+_CLOCK_ERRORS = (-400 * DAY, 365 * DAY, -DAY, 30 * DAY, -HOUR, 3 * DAY)
 """Errors, in ms, that a computer's clock can have when it starts."""
-_PHONES = 9
-"""The number of a phone that is higher than that of any phone in use."""
+_UNUSED_DEVICE = 9
+"""A device number that is higher than that of any phone in use."""
 
 
 def let_count(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -43,27 +41,27 @@ def burn(c: Commune, _: str, __: bytes, how: int) -> None:
     """(the hall's computer breaks, and is restored from a backup that lacks the latest changes)"""
     if c.valley is not None or c.apart or not c.copied:
         raise No("others have newer copies")
-    at = c.copied[-1 - how % min(4, len(c.copied))]
-    kept, lost = c.world.said[:at], c.world.said[at:]
+    log_length = c.copied[-1 - how % min(4, len(c.copied))]
+    kept, lost = c.world.said[:log_length], c.world.said[log_length:]
     council = meet(kept[0], kept[1:])
     if len({one.person.key for one in c.people.values()} & council.head.persons().keys()) < 2:
         raise No("nobody could help")
-    c.copied = [one for one in c.copied if one <= at]
-    left = [name for name in c.people if c.member(name) is None]
+    c.copied = [one for one in c.copied if one <= log_length]
+    former_members = [name for name in c.people if c.member(name) is None]
     c.world.council, c.world.said = council, kept
-    for name in set(c.people) - set(left):  # members who got new keys since have to ask for them again
+    for name in set(c.people) - set(former_members):  # members who got new keys since have to ask for them again
         person, persons = c.people[name].person, council.head.persons()
         before = [Person(name, number) for number in range(person.number) if Person(name, number).key in persons]
         if person.key not in persons and before:
-            c.people[name], c.asking[name] = Who(before[-1], _PHONES), person
-            c.people[name] = Who(before[-1], _device(c, name))
-    c.asking = {name: who for name, who in c.asking.items() if any(_asks(one, who.key) for one in kept)}
-    for name in left:  # a phone remembers that its owner has left, and reports it again
+            c.people[name], c.asking[name] = Who(before[-1], _UNUSED_DEVICE), person
+            c.people[name] = Who(before[-1], _find_latest_device(c, name))
+    c.asking = {name: who for name, who in c.asking.items() if any(_is_request_for_key(one, who.key) for one in kept)}
+    for name in former_members:  # a phone remembers that its owner has left, and reports it again
         me, person = c.member(name), c.people[name].person
-        if me is not None and any(one.operation.body.get("grant") == _leaves(c, name) for one in lost):
-            c.people[name] = Who(person, _device(c, name))
-            c.say(name, "member.leave", {"grant": _leaves(c, name)})
-    for one in lost:  # so do phones that revoked other phones
+        if me is not None and any(one.operation.body.get("grant") == _sign_leave_grant(c, name) for one in lost):
+            c.people[name] = Who(person, _find_latest_device(c, name))
+            c.say(name, "member.leave", {"grant": _sign_leave_grant(c, name)})
+    for one in lost:  # phones also repeat their revocations of other phones
         by, body = next(name for name in c.here() if has_phone(c, name)), one.operation.body
         if one.operation.kind == "device.revoke" and body["membership"] in c.council.head.members:
             c.say(by, "device.revoke", dict(body))
@@ -93,7 +91,7 @@ def wrong_start(c: Commune, _: str, __: bytes, how: int) -> None:
     """(the counting computer starts with a wrong date, which is corrected within an hour)"""
     if c.hosted is not None:
         raise No("its clock is right")
-    c.start_computer(_WRONG[how % len(_WRONG)])
+    c.start_computer(_CLOCK_ERRORS[how % len(_CLOCK_ERRORS)])
     c.pass_by(HOUR)
 
 
@@ -121,17 +119,17 @@ def sign_last(c: Commune, _: str, __: bytes, ___: int) -> None:
         assert c.council.head.digest == before, "who was online stays with the others"
 
 
-def _asks(said: Envelope, key: bytes) -> bool:
+def _is_request_for_key(envelope: Envelope, key: bytes) -> bool:
     """Whether an operation asks to join with this public key, or asks the council to give it to a member."""
-    body = said.operation.body
+    body = envelope.operation.body
     return key in (body.get("person"), dict(body.get("effect", {})).get("person"))
 
 
-def _leaves(c: Commune, name: str) -> bytes:
+def _sign_leave_grant(c: Commune, name: str) -> bytes:
     return sign(c.people[name].person.seed, LEAVE_DOMAIN, leave_message(c.council.id, c.member(name) or b""))
 
 
-def _device(c: Commune, name: str) -> int:
+def _find_latest_device(c: Commune, name: str) -> int:
     """Return the number of someone's latest phone that the council's list of members contains."""
     person, device = c.people[name]
     devices = c.council.head.members[c.member(name)].devices
@@ -139,9 +137,7 @@ def _device(c: Commune, name: str) -> int:
 
 
 class Computing(Feature):
-    """Simulated events around the computer that counts a commune's votes: it breaks, is replaced, is rarely on, or has
-    a wrong clock.
-    """
+    """Simulated events of the counting computer: it breaks, is replaced, is rarely on, or has a wrong clock."""
 
     outside = (burn, hour_a_day, evening_a_week, sleep_in_room, wrong_start, sign_for_other, sign_last)
     usual = ("Ada let_count; Ben agree 1; Cyd agree 1; Ada propose; Ben agree 4; Cyd agree 4",)

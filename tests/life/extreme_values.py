@@ -43,9 +43,7 @@ class Author:
         self.subject, self.needs, self.contents = "", set[bytes](), list[Content]()
 
     def say(self, who: str, kind: str) -> bool:
-        """Sign an operation of this kind as `who`, with up to `TRIES` attempts; return whether the council accepted
-        one.
-        """
+        """Sign an operation of this kind as `who`, in up to `TRIES` attempts; return whether one was accepted."""
         (person, device), exact = self.c.people[who], dict[str, Any]()
         if kind == "ballot.open":
             exact = {"epoch": self.c.council.head.digest, "question": {"rule": "majority-simple/1"}}
@@ -72,8 +70,9 @@ class Author:
     def sign(self, seed: bytes, kind: str, *needs: bytes, alone: bool = False, **exact: Any) -> bytes:
         """Sign one operation with the seed of a key, and return its id; raise `No` if it is refused or has no effect.
 
-        needs: operations on which it builds; if `alone`, it builds on no others. exact: fields with given values. An
-        attachment is given as its contents, and a field to leave out as None.
+        needs: the operations on which it builds.
+        alone: whether it builds on no other operations.
+        exact: fields with fixed values. Pass an attachment as its `Content`, and None to leave a field out.
         """
         self.subject, self.needs = kind.partition(".")[0], set(needs)
         self.contents = [value for value in exact.values() if isinstance(value, Content)]
@@ -89,69 +88,69 @@ class Author:
             raise No(f"{kind}: {world.council.without_effect.get(id, outcome)}")
         return id
 
-    def make(self, sort: Any, *without: str) -> Any:
-        """Return an extreme value of the type `sort`, for a field of an operation.
+    def make(self, type_info: Any, *without: str) -> Any:
+        """Return an extreme value of the type `type_info`, for a field of an operation.
 
         without: names of fields to leave out, if it is the whole body of an operation.
         """
         chance = self.chance
-        match sort:
+        match type_info:
             case inspect.Metadata():
-                return self.make(sort.type)
+                return self.make(type_info.type)
             case inspect.UnionType():
-                return self.make(chance.choice(sort.types))
+                return self.make(chance.choice(type_info.types))
             case inspect.NoneType():
                 return None
             case inspect.BoolType():
                 return chance.random() < 0.5
             case inspect.LiteralType():
-                return chance.choice(sort.values)
+                return chance.choice(type_info.values)
             case inspect.IntType():
-                return self._make_number(sort)
+                return self._make_number(type_info)
             case inspect.StrType():
-                return self._make_text(sort)
+                return self._make_text(type_info)
             case inspect.BytesType():
-                return self._make_id() if sort.min_length == 32 else b"x"
+                return self._make_id() if type_info.min_length == 32 else b"x"
             case inspect.ListType() | inspect.VarTupleType() | inspect.CollectionType():
-                least = sort.min_length or 0
-                return [self.make(sort.item_type) for _ in range(chance.randint(least, max(least, 3)))]
+                min_length = type_info.min_length or 0
+                return [self.make(type_info.item_type) for _ in range(chance.randint(min_length, max(min_length, 3)))]
             case inspect.TupleType():
-                return [self.make(one) for one in sort.item_types]
+                return [self.make(item_type) for item_type in type_info.item_types]
             case inspect.DictType():
                 return {}
             case inspect.StructType():
-                some = [one for one in sort.fields if one.name not in ("files", *without)]
-                fields = [one for one in some if one.required or chance.random() < 0.6]
-                made = {one.encode_name: self.make(one.type) for one in fields}
-                return made if sort.tag is None else made | {str(sort.tag_field): sort.tag}
+                candidates = [field for field in type_info.fields if field.name not in ("files", *without)]
+                fields = [field for field in candidates if field.required or chance.random() < 0.6]
+                body = {field.encode_name: self.make(field.type) for field in fields}
+                return body if type_info.tag is None else body | {str(type_info.tag_field): type_info.tag}
         return chance.choice((1, "x", True, {}, []))
 
-    def make_name(self, most: int) -> str:
-        """Return a text of at most `most` characters that does not consist of spaces only, for a name in an operation."""
-        return next(filter(str.strip, (self.make(inspect.StrType(max_length=most)) for _ in count())))
+    def make_name(self, max_length: int) -> str:
+        """Return a name of at most `max_length` characters that does not consist of spaces only."""
+        return next(filter(str.strip, (self.make(inspect.StrType(max_length=max_length)) for _ in count())))
 
-    def _make_number(self, sort: inspect.IntType) -> int:
-        if sort.lt == MAX_CONTENTS:  # the place of a text
+    def _make_number(self, type_info: inspect.IntType) -> int:
+        if type_info.lt == MAX_CONTENTS:  # the index of an attachment
             self.contents.append(attachment(self.chance.choice(TEXTS)))
             return len(self.contents) - 1
-        least = sort.ge if sort.ge is not None else sort.gt + 1 if sort.gt is not None else 1 - 2**53
-        most = sort.le if sort.le is not None else sort.lt - 1 if sort.lt is not None else 2**53 - 1
-        usual = (self.c.world.clock + 86_400_000, LAST_CALENDAR_TIME + 86_400_000 * 366) if most == LATEST else (1, 7)
-        return min(most, max(least, self.chance.choice((least, most, *usual))))
+        low = type_info.ge if type_info.ge is not None else type_info.gt + 1 if type_info.gt is not None else 1 - 2**53
+        high = type_info.le if type_info.le is not None else type_info.lt - 1 if type_info.lt is not None else 2**53 - 1
+        usual = (self.c.world.clock + 86_400_000, LAST_CALENDAR_TIME + 86_400_000 * 366) if high == LATEST else (1, 7)
+        return min(high, max(low, self.chance.choice((low, high, *usual))))
 
-    def _make_text(self, sort: inspect.StrType) -> str:
-        pattern = sort.pattern or ""
+    def _make_text(self, type_info: inspect.StrType) -> str:
+        pattern = type_info.pattern or ""
         if "0-9" in pattern:
             return self.chance.choice(("1000-01-01", "9999-12-31", "2026-09-22", "2028-02-29"))
         if "A-Z" in pattern:
             return self.chance.choice(("EUR", "ZZZ", "JPY", "BHD"))
-        return (self.chance.choice((*TEXTS[1:], "EUR", "min", "till", "member")) * 9)[: sort.max_length or 99]
+        return (self.chance.choice((*TEXTS[1:], "EUR", "min", "till", "member")) * 9)[: type_info.max_length or 99]
 
     def _make_id(self) -> bytes:
         if self.chance.random() < 0.25:
             return self.chance.choice(list(self.c.council.head.members))
-        said = [one.operation for one in self.c.world.said]
-        near = [one for one in said if one.kind in NAMED.get(self.subject, "").split()]
-        id = self.chance.choice(near if near and self.chance.random() < 0.8 else said).id
+        operations = [one.operation for one in self.c.world.said]
+        related = [one for one in operations if one.kind in NAMED.get(self.subject, "").split()]
+        id = self.chance.choice(related if related and self.chance.random() < 0.8 else operations).id
         self.needs.add(id)
         return id

@@ -1,5 +1,6 @@
-"""Collect the actions of simulated people from all modules in this folder. Each module has a `Feature`, an object that
-describes what people can do with one feature of the product, such as group orders.
+"""Collect the actions of simulated people from all modules in this folder.
+
+A module's `Feature` describes what people can do with one feature of the product, such as group orders.
 """
 
 from collections.abc import Iterator
@@ -28,9 +29,14 @@ FEATURES: Final[tuple[Feature, ...]] = tuple(
 
 def list_deeds() -> Iterator[tuple[str, Deed]]:
     """Yield every action of simulated members, with its name."""
-    for here in dict.fromkeys(type(feature).__module__ for feature in FEATURES):
-        for name, deed in vars(import_module(here)).items():
-            if isinstance(deed, FunctionType) and deed.__module__ == here and deed.__doc__ and not name.startswith("_"):
+    for module_name in dict.fromkeys(type(feature).__module__ for feature in FEATURES):
+        for name, deed in vars(import_module(module_name)).items():
+            if (
+                isinstance(deed, FunctionType)
+                and deed.__module__ == module_name
+                and deed.__doc__
+                and not name.startswith("_")
+            ):
                 yield name, deed
 
 

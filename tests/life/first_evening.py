@@ -17,10 +17,10 @@ def ask_usual_rules(c: Commune, who: str, _: bytes, how: int) -> bytes:
         raise No("they do so already")
     effect = {"kind": "charter", "charter": build_usual_charter(charter), "replaces": charter.digest()}
     end = c.world.clock + VOTE_HOURS * DAY // 24
-    made = open_vote(c, who, {"rule": "majority-simple/1"}, "From tomorrow", effect=effect, deadline=end)
-    c.epoch()  # the counting computer is on, or the vote waits for it
-    vote(c, who, made, 0)
-    return made
+    ballot = open_vote(c, who, {"rule": "majority-simple/1"}, "From tomorrow", effect=effect, deadline=end)
+    c.epoch()  # if the counting computer is off, the vote waits for it
+    vote(c, who, ballot, 0)
+    return ballot
 
 
 class BeginningTogether(Feature):

@@ -28,14 +28,14 @@ def got(c: Commune, who: str, on: bytes, how: int) -> bytes:
 def money_back(c: Commune, who: str, on: bytes, _: int) -> None:
     """takes back a payment that they had recorded"""
     me, names = c.member(who), PeopleNames(c.shelf, c.council)
-    found = build_money(c.shelf, c.council, names, me)
-    one = next((one for one in found.given if one.entry == format_operation_id(on)), None)
-    if one is None or on in list_corrected_entries(c.council):
+    page = build_money(c.shelf, c.council, names, me)
+    entry = next((entry for entry in page.given if entry.entry == format_operation_id(on)), None)
+    if entry is None or on in list_corrected_entries(c.council):
         raise No("it is not on the page, or taken back")
-    if one.state == "counts" and format_operation_id(me) in (one.gave.membership, one.author.membership):
-        lines = [[sort, name, -amount] for sort, name, amount in c.council.book.entry(on).body.lines]
-        c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": one.unit, "lines": lines, "on": on}, on)
-    elif one.state != "counts" and one.author.membership == format_operation_id(me):
+    if entry.state == "counts" and format_operation_id(me) in (entry.gave.membership, entry.author.membership):
+        lines = [[kind, name, -amount] for kind, name, amount in c.council.book.entry(on).body.lines]
+        c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": entry.unit, "lines": lines, "on": on}, on)
+    elif entry.state != "counts" and entry.author.membership == format_operation_id(me):
         c.say(who, "book.sign", {"entries": [on], "no": True}, on)
     else:
         raise No("the page has no button for it")
@@ -50,23 +50,26 @@ def gift(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """gives half an hour away"""
     if build_hours(c.shelf, c.council, PeopleNames(c.shelf, c.council), c.member(who)).balance < 30:
         raise No("they have none")
-    word = c.say(who, "book.gift", {})
-    return _entry(c, who, "min", ["member", on], ["member", c.member(who)], 30, word)
+    note = c.say(who, "book.gift", {})
+    return _entry(c, who, "min", ["member", on], ["member", c.member(who)], 30, note)
 
 
 def hours_back(c: Commune, who: str, on: bytes, _: int) -> None:
     """takes back hours that they had recorded"""
     me = c.member(who)
-    found, text = build_hours(c.shelf, c.council, PeopleNames(c.shelf, c.council), me).entries, format_operation_id(me)
-    one = next((one for one in found if one.entry == format_operation_id(on)), None)
-    if one is None or on in list_corrected_entries(c.council):
+    entries, my_id = (
+        build_hours(c.shelf, c.council, PeopleNames(c.shelf, c.council), me).entries,
+        format_operation_id(me),
+    )
+    entry = next((entry for entry in entries if entry.entry == format_operation_id(on)), None)
+    if entry is None or on in list_corrected_entries(c.council):
         raise No("it is not on the page, or taken back")
-    if one.waits or one.anybody:
-        if one.author.membership != text:
+    if entry.waits or entry.anybody:
+        if entry.author.membership != my_id:
             raise No("somebody else wrote it")
         c.say(who, "book.sign", {"entries": [on], "no": True}, on)
-    elif text in (one.gave.membership, one.author.membership) and one.had and not (one.on or one.undone):
-        lines = [[sort, name, -amount] for sort, name, amount in c.council.book.entry(on).body.lines]
+    elif my_id in (entry.gave.membership, entry.author.membership) and entry.had and not (entry.on or entry.undone):
+        lines = [[kind, name, -amount] for kind, name, amount in c.council.book.entry(on).body.lines]
         c.say(who, "book.entry", {"day": c.day.isoformat(), "unit": "min", "lines": lines, "on": on}, on)
     else:
         raise No("the page has no button for it")
@@ -76,9 +79,9 @@ def agreed_back(c: Commune, who: str, on: bytes, how: int) -> None:
     """takes back what they had recorded, and the other person confirms it"""
     (hours_back if c.council.book.entry(on).body.unit == "min" else money_back)(c, who, on, how)
     for name in c.here():
-        for one in c.council.book.asked(c.member(name)):
-            if one.body.on == on:
-                c.say(name, "book.sign", {"entries": [one.id]}, one.id)
+        for entry in c.council.book.asked(c.member(name)):
+            if entry.body.on == on:
+                c.say(name, "book.sign", {"entries": [entry.id]}, entry.id)
 
 
 class Handing(Feature):

@@ -33,7 +33,7 @@ def suggest(c: Commune, who: str, on: bytes, how: int) -> bytes:
 
 def merge(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """makes one idea from all the others"""
-    ideas = sorted(parse_operation_id(one.idea) for one in _stands(c, who, on).ideas)[:8]
+    ideas = sorted(parse_operation_id(idea.idea) for idea in _load_question(c, who, on).ideas)[:8]
     if len(ideas) < 2:
         raise No("there are not enough ideas")
     return c.say(who, "topic.idea", {"ask": on, "title": 0, "from": ideas}, on, *ideas, texts=("All of it",))
@@ -41,10 +41,10 @@ def merge(c: Commune, who: str, on: bytes, _: int) -> bytes:
 
 def judge_ideas(c: Commune, who: str, on: bytes, how: int) -> None:
     """says which of the new ideas they could accept"""
-    ideas = sorted(parse_operation_id(one) for one in _stands(c, who, on).to_mark)
+    ideas = sorted(parse_operation_id(one) for one in _load_question(c, who, on).to_mark)
     if not ideas:
         raise No("there is nothing new")
-    marks = [[idea, ("yes", "no", "if need be")[(place + how) % 3]] for place, idea in enumerate(ideas)]
+    marks = [[idea, ("yes", "no", "if need be")[(index + how) % 3]] for index, idea in enumerate(ideas)]
     c.say(who, "topic.mark", {"ask": on, "marks": marks}, on, *ideas)
 
 
@@ -65,7 +65,7 @@ def found_enough(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def propose_idea(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """proposes the idea that meets the least resistance"""
-    first = next((one for one in _stands(c, who, on).ideas if one.title), None)
+    first = next((one for one in _load_question(c, who, on).ideas if one.title), None)
     if first is None:
         raise No("there are no ideas")
     reasons = f"{len(first.marks.no)} said no."
@@ -77,20 +77,20 @@ def propose_idea(c: Commune, who: str, on: bytes, _: int) -> bytes:
 
 def vote_on_ideas(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """puts the ideas to a vote"""
-    options = list(dict.fromkeys(one.title for one in _stands(c, who, on).ideas if one.title))
+    options = list(dict.fromkeys(one.title for one in _load_question(c, who, on).ideas if one.title))
     if len(options) < 2:
         raise No("there are not enough ideas")
     return open_vote(c, who, {"rule": "approval/1", "options": options}, "Which one?")
 
 
-def _stands(c: Commune, who: str, on: bytes) -> IdeaQuestionAnswer:
+def _load_question(c: Commune, who: str, on: bytes) -> IdeaQuestionAnswer:
     me = c.member(who)
     if me is None or c.council.ideas.question(on) is None:
         raise No("there is no such question")
-    found = build_question(c.shelf, c.council, on, me, c.world.clock)
-    if found.back:
+    question = build_question(c.shelf, c.council, on, me, c.world.clock)
+    if question.back:
         raise No("it was withdrawn")
-    return found
+    return question
 
 
 class FindingIdeas(Feature):
@@ -106,46 +106,46 @@ class FindingIdeas(Feature):
 
     def can(self, c: Commune, who: str) -> Iterator[Can]:
         yield Can(seek)
-        for one in self._running(c):
-            yield Can(suggest, one.id, 3)
-            yield Can(judge_ideas, one.id, 4)
-            yield Can(merge, one.id)
-            yield Can(propose_idea, one.id)
-            yield Can(vote_on_ideas, one.id)
-            for idea in one.ideas.values():
+        for question in self._list_open_questions(c):
+            yield Can(suggest, question.id, 3)
+            yield Can(judge_ideas, question.id, 4)
+            yield Can(merge, question.id)
+            yield Can(propose_idea, question.id)
+            yield Can(vote_on_ideas, question.id)
+            for idea in question.ideas.values():
                 yield Can(erase_words if idea.by == c.member(who) else fold_idea, idea.id)
-            if one.by == c.member(who):
-                yield Can(found_enough, one.id)
-                yield Can(seek_no_more, one.id)
+            if question.by == c.member(who):
+                yield Can(found_enough, question.id)
+                yield Can(seek_no_more, question.id)
 
     def open(self, c: Commune) -> Iterator[Known]:
-        there = {who for who, one in c.council.head.members.items() if not one.absent}
-        for one in self._running(c):
+        present = {who for who, member in c.council.head.members.items() if not member.absent}
+        for question in self._list_open_questions(c):
             others = {
-                who: [idea for idea in read_state(c.shelf, c.council, one).entered.values() if idea.by != who]
-                for who in there
+                who: [idea for idea in read_state(c.shelf, c.council, question).entered.values() if idea.by != who]
+                for who in present
             }
-            if any(others[who] and who not in one.marks for who in there):
-                yield Known(frozenset({one.id}), f"a question of {c.called(one.by)} for ideas")
+            if any(others[who] and who not in question.marks for who in present):
+                yield Known(frozenset({question.id}), f"a question of {c.called(question.by)} for ideas")
 
-    def _running(self, c: Commune) -> Iterator[IdeaQuestion]:
+    def _list_open_questions(self, c: Commune) -> Iterator[IdeaQuestion]:
         return (one for one in c.council.ideas.all() if not one.back and one.until > c.world.clock)
 
     def counted(self, c: Commune) -> Iterator[Counted]:
-        for one in self._shown(c):
-            for who in one.missing:
+        for question in self._list_shown_questions(c):
+            for who in question.missing:
                 yield Counted(parse_operation_id(who.membership or ""), "a question for ideas waits for them")
-            for marks in (one.unchanged, *(idea.marks for idea in one.ideas)):
+            for marks in (question.unchanged, *(idea.marks for idea in question.ideas)):
                 for who in (*marks.yes, *marks.if_need_be, *marks.no):
                     yield Counted(parse_operation_id(who.membership or ""), "what they think of an idea is counted")
 
     def shows(self, c: Commune) -> Iterator[str]:
-        for one in self._shown(c):
-            yield f"{one.title} {len(one.missing)} are missing{', and it is over' if one.over else ''}"
-            for idea in one.ideas:
+        for question in self._list_shown_questions(c):
+            yield f"{question.title} {len(question.missing)} are missing{', and it is over' if question.over else ''}"
+            for idea in question.ideas:
                 yield f"an idea: {idea.title}, {len(idea.marks.yes)} like it{', folded' if idea.folding and idea.folding.folded else ''}"
 
-    def _shown(self, c: Commune) -> list[IdeaQuestionAnswer]:
+    def _list_shown_questions(self, c: Commune) -> list[IdeaQuestionAnswer]:
         me = next((c.member(name) for name in c.here()), None)
         if me is None:
             raise No("nobody is here")

@@ -1,6 +1,4 @@
-"""Find requests that the others in a simulated commune get after someone has left, although her page for leaving did
-not announce them.
-"""
+"""Find requests that others get after a simulated member leaves, and that her page for leaving did not announce."""
 
 from functools import partial
 
@@ -12,54 +10,52 @@ from tests.life.life_events import leave
 
 __all__ = ["unread"]
 
-_BOOK = frozenset({"node.pending.account_entries", "node.pending.motions"})
-"""Modules that announce to someone who leaves, for all kinds of accounts, which entries wait for confirmation, and who
-is treasurer.
-"""
+_ACCOUNTING_MODULES = frozenset({"node.pending.account_entries", "node.pending.motions"})
+"""The modules that warn a leaving member of unconfirmed entries in any account, and of her office as treasurer."""
 
 
 def unread(c: Commune, name: str) -> list[str]:
-    """Return the kinds of request that the others get because `name` leaves, and that her page for leaving does not
-    announce.
+    """Return the kinds of request that others get because `name` leaves, and that her page for leaving omits.
 
     Only the features in `node/features/` are checked: for votes and texts, the page names each agreement that is lost.
     """
-    look, me = CouncilSnapshot(c.shelf, c.council), c.member(name)
-    told = {
+    snapshot, me = CouncilSnapshot(c.shelf, c.council), c.member(name)
+    announced = {
         module
-        for module, one in load_features().items()
-        if any(hangs.who == me for hangs in one.list_responsibilities(look))
+        for module, feature in load_features().items()
+        if any(duty.who == me for duty in feature.list_responsibilities(snapshot))
     }
-    told |= {
+    announced |= {
         module
-        for module, one in load_features().items()
-        if any(me in (debt.who, debt.whom) for debt in one.list_debts(look))
+        for module, feature in load_features().items()
+        if any(me in (debt.who, debt.whom) for debt in feature.list_debts(snapshot))
     }
-    silent = set[str]()
-    for module, one in load_features().items():
+    unannounced = set[str]()
+    for module, feature in load_features().items():
         if (
             module.startswith(node_features.__name__)
-            and module not in told
-            and not (_BOOK & told and "book.entry" in one.undo_operations)
+            and module not in announced
+            and not (_ACCOUNTING_MODULES & announced and "book.entry" in feature.undo_operations)
         ):
-            silent |= one.item_kinds.keys()
-    return sorted(silent & tried(partial(_comes, c, name))) if silent else []
+            unannounced |= feature.item_kinds.keys()
+    return sorted(unannounced & tried(partial(_list_requests_after_leaving, c, name))) if unannounced else []
 
 
-def _asked(c: Commune, moment: int) -> set[tuple[str, str]]:
-    """Return the requests to members that are open at `moment` (ms), each as the id of the item and the kind of
-    request.
-    """
+def _list_requests(c: Commune, moment: int) -> set[tuple[str, str]]:
+    """Return the requests to members that are open at `moment` (ms), each as (item id, kind of request)."""
     with c.at(moment):
         return {
-            (one.id, ask.kind) for one in list_pending_items(c.shelf, c.council) for ask in one.requests if ask.members
+            (item.id, request.kind)
+            for item in list_pending_items(c.shelf, c.council)
+            for request in item.requests
+            if request.members
         }
 
 
-def _comes(c: Commune, name: str) -> set[str]:
+def _list_requests_after_leaving(c: Commune, name: str) -> set[str]:
     c.off, c.apart = False, {}
     moment = c.world.clock + DAY // 24
-    before = _asked(c, moment)
+    before = _list_requests(c, moment)
     leave(c, name, b"", 0)
     c.epoch()
-    return {sort for _, sort in _asked(c, moment) - before}
+    return {kind for _, kind in _list_requests(c, moment) - before}

@@ -47,12 +47,12 @@ def new_phone(c: Commune, who: str, _: bytes, how: int) -> None:
     if me is None:
         raise No("not here")
     person, device = c.people[who]
-    by = next((one for one in c.here() if one != who), None)
-    if by is None:
+    helper = next((one for one in c.here() if one != who), None)
+    if helper is None:
         raise No("nobody could help")
     lost = person.device(device)
     grant = sign(person.seed, REVOCATION_DOMAIN, revocation_message(c.council.id, me, lost))
-    c.say(by, "device.revoke", {"membership": me, "device": lost, "grant": grant})
+    c.say(helper, "device.revoke", {"membership": me, "device": lost, "grant": grant})
     enrol(c, who, device + 1)
 
 
@@ -77,15 +77,15 @@ def other_phone(c: Commune, who: str, _: bytes, how: int) -> None:
     if me is None:
         raise No("not here")
     (person, device), listed = c.people[who], c.council.head.members[me].devices
-    others = [one for one in (device - 1, device + 1) if one >= 0 and person.device(one) in listed]
+    others = [number for number in (device - 1, device + 1) if number >= 0 and person.device(number) in listed]
     if not others:
         raise No("there is none")
     c.people[who] = Who(person, others[0])
 
 
 def enrol(c: Commune, name: str, device: int) -> None:
-    by = next((one for one in c.here() if one != name and has_phone(c, one)), None)
-    if by is None:
+    helper = next((one for one in c.here() if one != name and has_phone(c, one)), None)
+    if helper is None:
         raise No("nobody could help")
     me, person = c.member(name), c.people[name].person
     assert me is not None, name
@@ -95,7 +95,7 @@ def enrol(c: Commune, name: str, device: int) -> None:
         "grant": sign(person.seed, ENROLMENT_DOMAIN, message),
         "possession": sign(person.device_seed(device), POSSESSION_DOMAIN, message),
     }
-    c.say(by, "device.enrol", {"membership": me, "device": new, **proofs})
+    c.say(helper, "device.enrol", {"membership": me, "device": new, **proofs})
     c.people[name] = Who(person, device)
 
 

@@ -42,21 +42,23 @@ class KeepingLists(Feature):
 
     def can(self, c: Commune, who: str) -> Iterator[Can]:
         yield Can(need)
-        for _, one in self._shown(c, c.member(who)):
-            if one.mark is not None:
-                yield Can({"taken": tick_off, "free": put_back, "gone": clear}[one.mark], parse_operation_id(one.item))
+        for _, item in self._list_shown_items(c, c.member(who)):
+            if item.mark is not None:
+                yield Can(
+                    {"taken": tick_off, "free": put_back, "gone": clear}[item.mark], parse_operation_id(item.item)
+                )
 
     def counted(self, c: Commune) -> Iterator[Counted]:
-        for to, one in self._shown(c):
-            if to in ("watering", "bringing") and one.who is not None:
-                yield Counted(parse_operation_id(one.who.membership or ""), "they promised something on a list")
+        for list_name, item in self._list_shown_items(c):
+            if list_name in ("watering", "bringing") and item.who is not None:
+                yield Counted(parse_operation_id(item.who.membership or ""), "they promised something on a list")
 
     def shows(self, c: Commune) -> Iterator[str]:
-        for to, one in self._shown(c):
-            yield f"{to}: {one.title}{'' if one.who is None else f', {one.who.name} has it'}"
+        for list_name, item in self._list_shown_items(c):
+            yield f"{list_name}: {item.title}{'' if item.who is None else f', {item.who.name} has it'}"
 
-    def _shown(self, c: Commune, me: Membership | None = None) -> Iterator[tuple[str, ListedItem]]:
+    def _list_shown_items(self, c: Commune, me: Membership | None = None) -> Iterator[tuple[str, ListedItem]]:
         reader = next(iter(c.council.head.members)) if me is None else me
-        for to in LISTS:
-            for one in list_items(c.shelf, c.council, PeopleNames(c.shelf, c.council), to, reader):
-                yield to, one
+        for list_name in LISTS:
+            for item in list_items(c.shelf, c.council, PeopleNames(c.shelf, c.council), list_name, reader):
+                yield list_name, item

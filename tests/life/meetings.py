@@ -79,11 +79,15 @@ def write_minutes(c: Commune, who: str, on: bytes, how: int) -> None:
 
 def so_it_was(c: Commune, who: str, on: bytes, _: int) -> None:
     """attended, and confirms the minutes"""
-    one = c.council.meetings.meeting(on)
-    if one.held is None:
+    meeting = c.council.meetings.meeting(on)
+    if meeting.held is None:
         raise No("nobody has ended it")
     c.say(
-        who, "meet.attest", {"on": on, "held": one.held.id, "saw": compute_minutes_digest(one.notes)}, on, one.held.id
+        who,
+        "meet.attest",
+        {"on": on, "held": meeting.held.id, "saw": compute_minutes_digest(meeting.notes)},
+        on,
+        meeting.held.id,
     )
 
 
@@ -99,39 +103,39 @@ class Gathering(Feature):
     def can(self, c: Commune, who: str) -> Iterator[Can]:
         yield Can(call_us)
         yield Can(bring_up)
-        for one in c.council.meetings.all():
-            stands = queries.get_stage(one, c.world.clock)
-            if stands in ("called", "off") and (one.by == c.member(who) or one.by not in c.council.head.members):
-                yield Can(put_off, one.id)
-                yield Can(cancel, one.id)
-            if stands == "called":
-                yield Can(begin, one.id, 3)
-                yield Can(come, one.id, 3)
-            elif stands == "missed":
-                yield Can(write_minutes, one.id)
-            elif stands == "on":
-                yield Can(note, one.id, 2)
-                yield Can(end, one.id, 2)
-            elif stands == "held":
-                yield Can(so_it_was, one.id)
+        for meeting in c.council.meetings.all():
+            stage = queries.get_stage(meeting, c.world.clock)
+            if stage in ("called", "off") and (meeting.by == c.member(who) or meeting.by not in c.council.head.members):
+                yield Can(put_off, meeting.id)
+                yield Can(cancel, meeting.id)
+            if stage == "called":
+                yield Can(begin, meeting.id, 3)
+                yield Can(come, meeting.id, 3)
+            elif stage == "missed":
+                yield Can(write_minutes, meeting.id)
+            elif stage == "on":
+                yield Can(note, meeting.id, 2)
+                yield Can(end, meeting.id, 2)
+            elif stage == "held":
+                yield Can(so_it_was, meeting.id)
 
     def open(self, c: Commune) -> Iterator[Known]:
-        for one in c.council.meetings.all():
-            if queries.get_stage(one, c.world.clock) in ("called", "on"):
-                yield Known(frozenset({one.id, one.said.id}), f"the meeting that {c.called(one.by)} called")
+        for meeting in c.council.meetings.all():
+            if queries.get_stage(meeting, c.world.clock) in ("called", "on"):
+                yield Known(frozenset({meeting.id, meeting.said.id}), f"the meeting that {c.called(meeting.by)} called")
 
     def waits(self, c: Commune, who: str) -> Iterator[Known]:
         me = c.member(who)
         if me in list_absent_members(c.council):
             return
-        for one in c.council.meetings.all():
-            is_ahead = queries.get_stage(one, c.world.clock) == "called" and one.at > c.world.clock
-            if is_ahead and me != one.said.author and me not in {said.author for said in one.replies}:
-                yield Known(frozenset({one.id, one.said.id}), "whether they come to a meeting")
+        for meeting in c.council.meetings.all():
+            is_ahead = queries.get_stage(meeting, c.world.clock) == "called" and meeting.at > c.world.clock
+            if is_ahead and me != meeting.said.author and me not in {reply.author for reply in meeting.replies}:
+                yield Known(frozenset({meeting.id, meeting.said.id}), "whether they come to a meeting")
 
     def counted(self, c: Commune) -> Iterator[Counted]:
-        for one in queries.list_upcoming_meetings(c.council, c.world.clock):
-            for who in frozenset().union(*queries.collect_replies(c.council, one)):
+        for meeting in queries.list_upcoming_meetings(c.council, c.world.clock):
+            for who in frozenset().union(*queries.collect_replies(c.council, meeting)):
                 yield Counted(who, "a meeting expects them, or asks whether they come")
 
     def shows(self, c: Commune) -> Iterator[str]:

@@ -73,18 +73,18 @@ def question(c: Commune, who: str, on: bytes, _: int) -> bytes:
 def invite(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """invites someone, who asks to join"""
     free = [name for name in NAMES if name not in c.people and name not in c.asking]
-    back = [name for name in c.people if c.member(name) is None and name not in c.asking]
-    if not free + back:
+    former = [name for name in c.people if c.member(name) is None and name not in c.asking]
+    if not free + former:
         raise No("everybody is here")
-    return c.asks((back + free[:1])[how % len(back + free[:1])], who, own=how < 6)
+    return c.asks((former + free[:1])[how % len(former + free[:1])], who, own=how < 6)
 
 
 def invite_again(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """gives another invitation to someone who is waiting to be admitted, and who asks again"""
-    waits = [name for name in c.phones if name in c.asking]
-    if not waits:
+    waiting = [name for name in c.phones if name in c.asking]
+    if not waiting:
         raise No("nobody waits")
-    return c.asks(waits[how % len(waits)], who)
+    return c.asks(waiting[how % len(waiting)], who)
 
 
 def invite_namesake(c: Commune, who: str, on: bytes, _: int) -> bytes:
@@ -107,13 +107,13 @@ def office(c: Commune, who: str, on: bytes, _: int) -> bytes:
     return c.say(who, "motion.move", {"effect": {"kind": "office", "office": "treasurer", "members": [on]}})
 
 
-def _classes(c: Commune) -> object:
+def _build_classes(c: Commune) -> object:
     """Return two classes of members that both have to agree: one member with a garden, and all others with a house."""
-    one = format_operation_id(min(c.council.head.members))
-    return {"by": "each", "of": [{"name": "Garden", "members": [one]}, {"name": "House"}]}
+    gardener = format_operation_id(min(c.council.head.members))
+    return {"by": "each", "of": [{"name": "Garden", "members": [gardener]}, {"name": "House"}]}
 
 
-_RULES = (
+_CHARTER_CHANGES = (
     ("thresholds", "adoption", ["more_than", 1, 2]),
     ("thresholds", "adoption", ["at_least", 2, 3]),
     ("thresholds", "adoption", ["at_least", 1, 2]),
@@ -122,19 +122,20 @@ _RULES = (
     ("ballots", "quorum", ["at_least", 1, 3]),
     ("size", "min", 3),
     ("size", "min", 1),
-    ("ballots", "classes", _classes),
+    ("ballots", "classes", _build_classes),
     ("ballots", "classes", None),
 )
 """Changes to the charter: a section, a field in it, and the new value."""
 
 
 def other_rules(c: Commune, how: int) -> dict[str, object]:
-    """Return the decision that a motion proposes to change one field of the charter. how: a number that selects the
-    change.
+    """Return the effect of a motion that changes one field of the charter.
+
+    how: a number that selects the change.
     """
-    data, (part, name, value) = c.council.charter.data(), _RULES[how % len(_RULES)]
-    changed = {**data[part], name: value(c) if callable(value) else value}
-    charter = {**data, part: {key: one for key, one in changed.items() if one is not None}}
+    data, (section, name, value) = c.council.charter.data(), _CHARTER_CHANGES[how % len(_CHARTER_CHANGES)]
+    changed = {**data[section], name: value(c) if callable(value) else value}
+    charter = {**data, section: {key: one for key, one in changed.items() if one is not None}}
     return {"kind": "charter", "charter": charter, "replaces": c.council.charter.digest()}
 
 
@@ -194,28 +195,28 @@ class Deciding(Feature):
         here, pending = c.here(), council.pending()
         standings = ProposalStatuses(shelf, council, PeopleNames(shelf, council))
         for proposal in council.talk.proposals.values():
-            latest = [one.id for one in proposal.latest()]
+            latest = [version.id for version in proposal.latest()]
             adopted = council.adopted(proposal.id)
             if council.withdrawn(proposal.id) or (adopted is not None and adopted.version in latest):
                 continue
-            if all(council.erased(one) for one in latest):
+            if all(council.erased(version) for version in latest):
                 continue  # no one can agree to a text that has been deleted
-            running = [one for one in council.box.running.values() if one.body.proposal == proposal.id]
+            running = [ballot for ballot in council.box.running.values() if ballot.body.proposal == proposal.id]
             if not all(ballot.refused() for ballot in running):
                 continue  # everyone is asked to vote, and need not agree to the text as well
             best = standings.tally(proposal).best
             idle = best is not None and best.idle  # one more agreement decides it, no matter from whom
-            said = self._said(c, here, latest, set() if best is None or idle else best.yes)
-            if not self._given_up(c, proposal.versions[proposal.id].author, best, latest, said):
-                yield Known(frozenset({proposal.id}), "a text", agree, said)
-        for one in councils.list_join_requests(shelf, council):
-            request = parse_operation_id(one.request)
-            counts = [council.count(pending.motions[parse_operation_id(motion)]) for motion in one.motions]
+            answered = self._list_answered(c, here, latest, set() if best is None or idle else best.yes)
+            if not self._is_abandoned(c, proposal.versions[proposal.id].author, best, latest, answered):
+                yield Known(frozenset({proposal.id}), "a text", agree, answered)
+        for applicant in councils.list_join_requests(shelf, council):
+            request = parse_operation_id(applicant.request)
+            counts = [council.count(pending.motions[parse_operation_id(motion)]) for motion in applicant.motions]
             best = max(counts, key=lambda count: len(count.yes), default=None)
             yes = frozenset() if best is None or best.idle else best.yes
-            voted = self._voted(c, {"kind": "admit", "request": request}, request)
-            said = self._said(c, here, [request], yes | voted)
-            yield Known(frozenset({request}), f"that {one.name} joins", agree, said)
+            voted = self._list_voters(c, {"kind": "admit", "request": request}, request)
+            answered = self._list_answered(c, here, [request], yes | voted)
+            yield Known(frozenset({request}), f"that {applicant.name} joins", agree, answered)
         for motion in pending.motions.values():
             count = council.count(motion)
             if (
@@ -223,56 +224,57 @@ class Deciding(Feature):
                 or find_superseded_reason(council, motion) is not None
                 or not (count.yes or self._lost(c, motion))
             ):
-                continue  # the pages ask no one about what can not follow any more, or no one wants
-            about = getattr(motion.effect, "membership", None)
-            said = self._said(
+                continue  # the pages do not ask about motions that are superseded or have no support
+            concerned = getattr(motion.effect, "membership", None)
+            answered = self._list_answered(
                 c,
                 here,
                 [motion.id],
-                (set() if count.idle else count.yes) | self._voted(c, motion.effect.data(), motion.id),
+                (set() if count.idle else count.yes) | self._list_voters(c, motion.effect.data(), motion.id),
             )
             what = f"a motion ({type(motion.effect).__name__.lower()})"
-            yield Known(frozenset({motion.id}), what, agree, said | ({c.called(about)} if about else set()))
+            yield Known(frozenset({motion.id}), what, agree, answered | ({c.called(concerned)} if concerned else set()))
 
     def _lost(self, c: Commune, motion: Motion) -> bool:
-        """Return whether a member agreed to the motion with a phone that she has lost since. The member whom the motion
-        concerns is ignored.
+        """Return whether a member agreed to the motion with a phone that she has since lost.
+
+        The member whom the motion concerns is ignored.
         """
         others = c.council.head.members.keys() - {getattr(motion.effect, "membership", None)}
         return any(who in others and id not in motion.withdrawn for id, (who, _) in motion.assents.items())
 
-    def _voted(self, c: Commune, wants: object, since: bytes) -> set[bytes]:
-        """Return the members who have voted on the same change to the council since the operation `since`, and so have
-        answered.
-
-        wants: the change.
-        """
+    def _list_voters(self, c: Commune, effect: object, since: bytes) -> set[bytes]:
+        """Return the members who have voted on a ballot with this effect after the operation `since`."""
         order = [one.operation.id for one in c.world.said]
-        votes = [one for one in c.council.box.ballots.values() if one.body.effect == wants]
-        began = order.index(since)
-        return {cast.voter for ballot in votes for id, cast in ballot.casts.items() if order.index(id) > began}
+        ballots = [one for one in c.council.box.ballots.values() if one.body.effect == effect]
+        start = order.index(since)
+        return {cast.voter for ballot in ballots for id, cast in ballot.casts.items() if order.index(id) > start}
 
-    def _given_up(self, c: Commune, author: bytes, best: Any, latest: list[bytes], said: frozenset[str]) -> bool:
-        """Return whether the author of a text has left, and all members have rejected it, so that it counts as
-        withdrawn.
+    def _is_abandoned(
+        self, c: Commune, author: bytes, best: Any, latest: list[bytes], answered: frozenset[str]
+    ) -> bool:
+        """Return whether a text counts as withdrawn, because its author has left and all members have rejected it.
 
-        best: the most popular motion to adopt it. latest: the ids of its latest version. said: the names of those who
-        have answered.
+        best: the most popular motion to adopt it.
+        latest: the ids of its latest version.
+        answered: the names of those who have answered.
         """
-        return not (best and best.yes) and c.called(author) not in c.here() and len(said) == len(c.here())
+        return not (best and best.yes) and c.called(author) not in c.here() and len(answered) == len(c.here())
 
-    def _said(self, c: Commune, here: list[str], on: list[bytes], yes: Any) -> frozenset[str]:
+    def _list_answered(self, c: Commune, here: list[str], on: list[bytes], yes: Any) -> frozenset[str]:
         """Return the names of those who agree to an item, have objected to it, or have voted on it.
 
-        here: the members to consider. on: the ids of the item. yes: the memberships of those who agree.
+        here: the members to consider.
+        on: the ids of the item.
+        yes: the memberships of those who agree.
         """
-        said = {*yes, *list_objections(c.shelf, c.council, on)}
+        answered = {*yes, *list_objections(c.shelf, c.council, on)}
         box = c.council.box
-        votes = [box.ballots[id] for one in on for id in box.adopting.get(one, ())]
-        said |= {cast.voter for ballot in votes for cast in ballot.casts.values()}
-        return frozenset(name for name in here if c.member(name) in said)
+        ballots = [box.ballots[id] for one in on for id in box.adopting.get(one, ())]
+        answered |= {cast.voter for ballot in ballots for cast in ballot.casts.values()}
+        return frozenset(name for name in here if c.member(name) in answered)
 
     def counted(self, c: Commune) -> Iterator[Counted]:
-        for name, who in c.council.head.offices.items():
-            for one in who:
-                yield Counted(one, f"they are {name}")
+        for name, holders in c.council.head.offices.items():
+            for holder in holders:
+                yield Counted(holder, f"they are {name}")

@@ -36,8 +36,8 @@ def want_none(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def send(c: Commune, who: str, on: bytes, _: int) -> None:
     """has sent the order"""
-    it = queries.get_order(c.shelf, c.council, on)
-    says = [parse_operation_id(one.said) for one in it.parts if one.wants]
+    order = queries.get_order(c.shelf, c.council, on)
+    says = [parse_operation_id(part.said) for part in order.parts if part.wants]
     c.say(who, "order.sent", {"order": on, "says": says}, on, *says)
 
 
@@ -60,24 +60,24 @@ def came(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def bill(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """records who pays how much of the order"""
-    it, me = queries.get_order(c.shelf, c.council, on), c.member(who)
-    if not it.left or me is None:
+    order, me = queries.get_order(c.shelf, c.council, on), c.member(who)
+    if not order.left or me is None:
         raise No("nothing is left")
     day = c.day.isoformat()
-    bill = c.say(who, "book.bill", {"day": day, "unit": it.money, "paid": it.whole, "by": me, "on": on}, on)
-    for one in it.left:
-        whom = parse_operation_id(one.whom)
-        lines = sorted([["member", me, one.amount], ["member", whom, -one.amount]])
-        c.say(who, "book.entry", {"day": day, "unit": it.money, "lines": lines, "on": bill}, bill)
+    bill = c.say(who, "book.bill", {"day": day, "unit": order.money, "paid": order.whole, "by": me, "on": on}, on)
+    for share in order.left:
+        whom = parse_operation_id(share.whom)
+        lines = sorted([["member", me, share.amount], ["member", whom, -share.amount]])
+        c.say(who, "book.entry", {"day": day, "unit": order.money, "lines": lines, "on": bill}, bill)
     return bill
 
 
 def bill_back(c: Commune, who: str, on: bytes, _: int) -> None:
     """withdraws the bill"""
     on = next((one.body.on or on for one in c.council.book.bills() if one.id == on), on)
-    it = queries.get_order(c.shelf, c.council, on)
-    entries = [parse_operation_id(one.entry) for one in it.parts if one.entry is not None]
-    if any(one.state == "counts" for one in it.parts) or not entries:
+    order = queries.get_order(c.shelf, c.council, on)
+    entries = [parse_operation_id(one.entry) for one in order.parts if one.entry is not None]
+    if any(one.state == "counts" for one in order.parts) or not entries:
         raise No("somebody has said yes")
     c.say(who, "book.sign", {"entries": entries, "no": True}, *entries)
 
@@ -95,38 +95,42 @@ class Ordering(Feature):
     def can(self, c: Commune, who: str) -> Iterator[Can]:
         me = c.member(who)
         yield Can(offer, often=2)
-        for one in c.council.orders.all():
-            if one.sent is None:
-                if me in one.wants:
-                    yield Can(want, one.id)
-                    yield Can(want_none, one.id)
+        for order in c.council.orders.all():
+            if order.sent is None:
+                if me in order.wants:
+                    yield Can(want, order.id)
+                    yield Can(want_none, order.id)
                 else:
-                    yield Can(join, one.id, 4)
-                if one.by == me:
-                    yield Can(drop, one.id)
-                    yield Can(prolong, one.id)
-                    if one.wants:
-                        yield Can(send, one.id, 3)
-            elif (it := queries.get_order(c.shelf, c.council, one.id)).left and me == parse_operation_id(
-                it.by.membership or ""
+                    yield Can(join, order.id, 4)
+                if order.by == me:
+                    yield Can(drop, order.id)
+                    yield Can(prolong, order.id)
+                    if order.wants:
+                        yield Can(send, order.id, 3)
+            elif (shown := queries.get_order(c.shelf, c.council, order.id)).left and me == parse_operation_id(
+                shown.by.membership or ""
             ):
-                yield Can(bill, one.id, 4)
-                if one.by == me:
-                    yield Can(came, one.id)
+                yield Can(bill, order.id, 4)
+                if order.by == me:
+                    yield Can(came, order.id)
 
     def open(self, c: Commune) -> Iterator[Known]:
-        for one in c.council.orders.all():
+        for order in c.council.orders.all():
             here = {c.member(name) for name in c.here()}
-            wanted = [said for who, said in one.wants.items() if isinstance(said.body, Wants) and said.body.wants and who in here]  # fmt: skip
-            if one.sent is None and wanted and (one.by in here or one.until > c.world.clock):
-                yield Known(frozenset({one.id}), f"the order that {c.called(one.by)} opened")
-            elif one.sent is not None and (it := queries.get_order(c.shelf, c.council, one.id)).left and not it.by_left:
-                yield Known(frozenset({one.id}), f"who pays what of what {c.called(one.by)} ordered")
+            wanted = [wish for who, wish in order.wants.items() if isinstance(wish.body, Wants) and wish.body.wants and who in here]  # fmt: skip
+            if order.sent is None and wanted and (order.by in here or order.until > c.world.clock):
+                yield Known(frozenset({order.id}), f"the order that {c.called(order.by)} opened")
+            elif (
+                order.sent is not None
+                and (shown := queries.get_order(c.shelf, c.council, order.id)).left
+                and not shown.by_left
+            ):
+                yield Known(frozenset({order.id}), f"who pays what of what {c.called(order.by)} ordered")
 
     def counted(self, c: Commune) -> Iterator[Counted]:
-        for one in c.council.orders.all():
-            it = queries.get_order(c.shelf, c.council, one.id)
-            for part in it.parts if one.sent is None else ():
+        for order in c.council.orders.all():
+            shown = queries.get_order(c.shelf, c.council, order.id)
+            for part in shown.parts if order.sent is None else ():
                 if any(part.gets):
                     yield Counted(
                         parse_operation_id(part.who.membership), f"{sum(part.gets)} kg would be ordered for them"

@@ -24,18 +24,16 @@ __all__ = ["differing"]
 
 def differing(c: Commune) -> Iterator[str]:
     """Yield a message for each difference between two pages of the simulated commune."""
-    yield from _numbers(c)
+    yield from _compare_counts(c)
     yield from _sums(c)
     names = PeopleNames(c.shelf, c.council)
     called = Counter(names.person(one).name for one in c.council.head.members)
     yield from (f"{number} who are here are called {name}" for name, number in called.items() if number > 1)
 
 
-def _numbers(c: Commune) -> Iterator[str]:
-    """Compare how many members agree to a proposal or a motion according to the page 'Now' with the number on the page
-    of that proposal or motion.
-    """
-    now = {one.id: one for one in list_pending_items(c.shelf, c.council)}
+def _compare_counts(c: Commune) -> Iterator[str]:
+    """Compare the numbers of assents and votes on the page 'Now' with those on each item's own page."""
+    pending = {one.id: one for one in list_pending_items(c.shelf, c.council)}
     standings = ProposalStatuses(c.shelf, c.council, PeopleNames(c.shelf, c.council))
     pages = {
         format_operation_id(one.id): (len(page.agree), page.needed)
@@ -43,36 +41,40 @@ def _numbers(c: Commune) -> Iterator[str]:
     }
     pages |= {one.motion: (one.yes, one.needed) for one in list_motions(c.shelf, c.council) if one.state == "open"}
     for id, (agree, needed) in pages.items():
-        one = now.get(id)
+        one = pending.get(id)
         if one is None or one.needed is None:
             continue
         # If several motions ask for the same thing, 'Now' shows the one that is closest to being decided.
-        told = one.agree or 0, one.needed
-        if told not in pages.values() or told[1] - told[0] > needed - agree:
-            yield f"{agree} of {needed} agree on the page, and {told[0]} of {told[1]} under 'Now'"
+        shown = one.agree or 0, one.needed
+        if shown not in pages.values() or shown[1] - shown[0] > needed - agree:
+            yield f"{agree} of {needed} agree on the page, and {shown[0]} of {shown[1]} under 'Now'"
     for line in list_running_ballots(c.shelf, c.council):
-        one = now.get(line.ballot)
+        one = pending.get(line.ballot)
         if one is not None and line.state == "open" and "ballot.cast" in one.can:
             asked = c.council.box.ballots[parse_operation_id(line.ballot)].roll.keys() & c.council.head.members.keys()
-            waits = {who for ask in one.requests if ask.kind in ("vote", "vote-again") for who in ask.members}
-            if line.voted != len(asked - waits):
-                yield f"{line.voted} have voted on the page, and {len(asked - waits)} are not asked under 'Now'"
+            waiting = {
+                who for request in one.requests if request.kind in ("vote", "vote-again") for who in request.members
+            }
+            if line.voted != len(asked - waiting):
+                yield f"{line.voted} have voted on the page, and {len(asked - waiting)} are not asked under 'Now'"
 
 
 def _sums(c: Commune) -> Iterator[str]:
     """Compare someone's debts and claims on the page for leaving with the pages of money, hours and the common fund."""
     names, owed = PeopleNames(c.shelf, c.council), Counter[tuple[str, str, str]]()
-    for one in list_debts(c.shelf, c.council):
+    for debt in list_debts(c.shelf, c.council):
         owed[
-            format_operation_id(one.who) if one.who else "", format_operation_id(one.whom) if one.whom else "", one.unit
-        ] += one.amount
+            format_operation_id(debt.who) if debt.who else "",
+            format_operation_id(debt.whom) if debt.whom else "",
+            debt.unit,
+        ] += debt.amount
     for name in c.here():
         me = c.member(name)
         assert me is not None
         own = format_operation_id(me)
         page = Counter[tuple[str, str, str]]()
-        for it in build_money(c.shelf, c.council, names, me).owed:
-            page[it.who.membership or "", it.whom.membership or "", it.unit] += it.amount
+        for line in build_money(c.shelf, c.council, names, me).owed:
+            page[line.who.membership or "", line.whom.membership or "", line.unit] += line.amount
         balance = build_hours(c.shelf, c.council, names, me).balance
         page["" if balance > 0 else own, own if balance > 0 else "", MINUTES] += abs(balance)
         for move in build_common_fund(c.shelf, c.council, names, me).owed:

@@ -28,27 +28,28 @@ async def the_hall(home: Path, c: Commune) -> AsyncIterator[Opened]:
 
 
 async def reached(
-    hall: Opened, c: Commune, name: str, language: str, most: int, pages: list[str] | None = None
+    hall: Opened, c: Commune, name: str, language: str, limit: int, pages: list[str] | None = None
 ) -> list[str]:
-    """Follow links from the first page of the member `name`, and return a message for each page that is missing or has
-    unfilled texts.
+    """Follow links from the home page of the member `name`; return a message for each missing or incomplete page.
 
-    hall: the server of the pages. most: the number of pages to request. pages: a list to which the pages are added.
+    hall: the server of the pages.
+    limit: the largest number of pages to request.
+    pages: a list to which the pages are appended.
     """
     who, device = c.people[name]
     first = f"/c/{format_operation_id(c.council.id)}"
-    led, todo, wrong = {first: "the address"}, [first], list[str]()
-    for _ in range(most):
+    referrers, todo, problems = {first: "the address"}, [first], list[str]()
+    for _ in range(limit):
         if not todo:
             break
-        at = todo.pop(0)
-        status, page = await hall.asks(who, f"/{at}", language, device)
+        path = todo.pop(0)
+        status, page = await hall.asks(who, f"/{path}", language, device)
         if pages is not None:
             pages.append(page)
         if status >= 400 or _UNFILLED.search(page):
-            wrong.append(f"{name} ({language}) finds {status} at {at}, to which {led[at]} leads")
+            problems.append(f"{name} ({language}) finds {status} at {path}, to which {referrers[path]} leads")
         for link in map(unescape, _LINK.findall(page)):
-            if link not in led:
-                led[link] = at
+            if link not in referrers:
+                referrers[link] = path
                 todo.append(link)
-    return wrong
+    return problems

@@ -43,22 +43,22 @@ def tell(c: Commune, who: str, on: bytes, how: int) -> None:
     me = c.member(who)
     if me is None or c.valley is None:
         raise No("not here")
-    there = c.valley.world.council
-    ballot = there.box.ballots.get(on)
+    parent = c.valley.world.council
+    ballot = parent.box.ballots.get(on)
     if ballot is None:
         raise No("the valley asks nothing that holds already")
     try:
-        found = build_instruction_plan(c.council, there, ballot, me, "no" if how % 4 == 1 else "yes", "")
-    except Refused as why:
-        raise No(str(why)) from why
-    for one in map(parse_operation_id, found.back):
+        plan = build_instruction_plan(c.council, parent, ballot, me, "no" if how % 4 == 1 else "yes", "")
+    except Refused as error:
+        raise No(str(error)) from error
+    for one in map(parse_operation_id, plan.back):
         c.say(who, "motion.withdraw", {"assent": one}, one)
-    for one in map(parse_operation_id, found.assent):
+    for one in map(parse_operation_id, plan.assent):
         c.say(who, "motion.assent", {"motion": one}, one)
-    if found.effect:
-        effect = {**found.effect, "parent": there.id, "ballot": on}
+    if plan.effect:
+        effect = {**plan.effect, "parent": parent.id, "ballot": on}
         c.say(who, "motion.move", {"effect": effect})
-    elif not found.assent:
+    elif not plan.assent:
         raise No("she says so already")
 
 
@@ -70,19 +70,21 @@ def tell_the_same(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def leave_valley(c: Commune, who: str, _: bytes, __: int) -> bytes:
     """proposes to leave the valley"""
-    return c.say(who, "motion.move", {"effect": {"kind": "part", "parent": _valley(c).council.id}})
+    return c.say(who, "motion.move", {"effect": {"kind": "part", "parent": _get_valley(c).council.id}})
 
 
 def speak_in_valley(c: Commune, who: str, _: bytes, __: int) -> bytes:
     """offers to represent us in the valley"""
-    effect = mandate(c.world, _valley(c), c.people[who].person, device=len(c.world.said))
+    effect = mandate(c.world, _get_valley(c), c.people[who].person, device=len(c.world.said))
     return c.say(who, "motion.move", {"effect": effect})
 
 
 def recall(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """proposes to recall our delegate in the valley"""
     person = c.council.head.members[on].person
-    return c.say(who, "motion.move", {"effect": {"kind": "recall", "parent": _valley(c).council.id, "person": person}})
+    return c.say(
+        who, "motion.move", {"effect": {"kind": "recall", "parent": _get_valley(c).council.id, "person": person}}
+    )
 
 
 def hand_up(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -96,62 +98,63 @@ def take_matter_back(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 
 def _move_matter(c: Commune, who: str, typed: str, *, handed: bool) -> bytes:
-    there = _valley(c).council
+    parent = _get_valley(c).council
     try:
-        draft = draft_matter_motion(c.council, there.id, there, typed, handed=handed)
-    except Refused as why:
-        raise No(str(why)) from why
+        draft = draft_matter_motion(c.council, parent.id, parent, typed, handed=handed)
+    except Refused as error:
+        raise No(str(error)) from error
     if draft.motion is not None:
         c.agree(who, parse_operation_id(draft.motion))
         return parse_operation_id(draft.motion)
-    effect = {"kind": "hand-up", "parent": there.id, "matter": draft.matter, "handed": handed}
+    effect = {"kind": "hand-up", "parent": parent.id, "matter": draft.matter, "handed": handed}
     return c.say(who, "motion.move", {"effect": effect})
 
 
 def delegate_votes(c: Commune, _: str, on: bytes, how: int) -> None:
     """(our delegate votes in the valley, with the key that the valley knows)"""
-    world = _valley(c)
+    world = _get_valley(c)
     seat, ballot = c.valley.seats[0], world.council.box.running.get(on)
     member = world.council.head.members.get(seat)
     if ballot is None or ballot.endorsing or ballot.current.deadline <= c.world.clock or member is None:
         raise No("there is no such vote for our delegate")
     keys = ((who.person, number) for who in c.people.values() for number in range(len(c.world.said) + 1))
-    found = next((one for one in keys if one[0].device(one[1]) in member.devices), None) if member.devices else None
-    if found is None:
+    key = next((one for one in keys if one[0].device(one[1]) in member.devices), None) if member.devices else None
+    if key is None:
         raise No("we have no delegate there")
     body = {"ballot": on, "revision": 0, "choice": "no" if how % 2 else "yes"}
     for earlier in ballot.latest(seat):
         body |= {"revision": earlier.revision + 1, "replaces": earlier.id}
     needs = (on, body["replaces"]) if "replaces" in body else (on,)
-    world.say(found[0], "ballot.cast", body, needs, device=found[1])
+    world.say(key[0], "ballot.cast", body, needs, device=key[1])
 
 
 def list_misreported(c: Commune) -> Iterator[str]:
-    """Yield what the pages about subjects and delegates say that differs from the commune's decisions, or from what
-    the federation's tellers would count.
+    """Yield a message for each wrong statement on the pages about subjects and delegates.
+
+    The pages are compared with the commune's decisions, and with what the federation's tellers would count.
     """
-    lasting = [(one.parent, one.matter) for one in list_matter_periods(c.council) if one.until is None]
-    if sorted(lasting) != sorted(c.council.head.matters):
+    current = [(one.parent, one.matter) for one in list_matter_periods(c.council) if one.until is None]
+    if sorted(current) != sorted(c.council.head.matters):
         yield "the subjects on the page are not those that were handed up"
     if c.valley is None:
         return
-    there = c.valley.world.council
-    for ballot in there.box.running.values():
+    parent = c.valley.world.council
+    for ballot in parent.box.running.values():
         counted = {
             cast.voter: cast.id
             for cast in ballot.choose(ballot.standpoints.named(ballot.list_votes()), ballot.roll, None)
         }
-        for vote in list_delegate_votes(there, ballot):
+        for vote in list_delegate_votes(parent, ballot):
             if vote.has_left:
                 continue
             if counted.get(vote.seat) != (None if vote.counted is None else vote.counted.id):
                 yield "the valley's page shows another vote for us than it would count"
-            arrived = there.head.seats[vote.seat].instructions.get((there.id, ballot.id))
+            arrived = parent.head.seats[vote.seat].instructions.get((parent.id, ballot.id))
             if (vote.undelivered or vote.instruction) != arrived:
                 yield "the valley's page shows another instruction than our latest"
 
 
-def _valley(c: Commune) -> World:
+def _get_valley(c: Commune) -> World:
     if c.valley is None or c.valley.world.council.id not in c.council.head.parents:
         raise No("they do not belong to it")
     return c.valley.world
@@ -194,12 +197,12 @@ class Above(Feature):
     def open(self, c: Commune) -> Iterator[Known]:
         if c.valley is None or c.valley.world.council.id not in c.council.head.parents:
             return
-        there, here = c.valley.world.council, c.here()
-        for ballot in there.box.running.values():
-            if ballot.current.deadline <= c.world.clock or own_instruction(c.council, there.id, ballot.id) is not None:
+        parent, members = c.valley.world.council, c.here()
+        for ballot in parent.box.running.values():
+            if ballot.current.deadline <= c.world.clock or own_instruction(c.council, parent.id, ballot.id) is not None:
                 continue
             yes = {who for one in list_proposed_instructions(c.council, ballot.id) if not one.idle for who in one.yes}
-            said = [name for name in here if c.member(name) in yes]
+            answered = [name for name in members if c.member(name) in yes]
             # Our delegates are asked in the valley itself, by a vote.
-            said += [name for name in here if any(list_delegate_seats(c.shelf, c.council, c.member(name)))]
-            yield Known(frozenset({ballot.id}), "what the valley asks us", tell_the_same, frozenset(said))
+            answered += [name for name in members if any(list_delegate_seats(c.shelf, c.council, c.member(name)))]
+            yield Known(frozenset({ballot.id}), "what the valley asks us", tell_the_same, frozenset(answered))

@@ -45,38 +45,38 @@ class AskingQuickly(Feature):
 
     def can(self, c: Commune, who: str) -> Iterator[Can]:
         yield Can(wonder)
-        for one in self._running(c):
-            yield Can(reply, one.id, 4)
-            if one.by == c.member(who):
-                yield Can(know_enough, one.id)
-                yield Can(wonder_again, one.id)
+        for question in self._list_unanswered(c):
+            yield Can(reply, question.id, 4)
+            if question.by == c.member(who):
+                yield Can(know_enough, question.id)
+                yield Can(wonder_again, question.id)
 
     def open(self, c: Commune) -> Iterator[Known]:
-        for one in self._running(c):
+        for one in self._list_unanswered(c):
             yield Known(frozenset({one.id}), f"a quick question of {c.called(one.by)}")
 
-    def _running(self, c: Commune) -> Iterator[QuickQuestion]:
+    def _list_unanswered(self, c: Commune) -> Iterator[QuickQuestion]:
         """Yield the open questions that at least one present member has not answered."""
-        there = {who for who, one in c.council.head.members.items() if not one.absent}
-        for one in c.council.quick.all():
-            if not one.back and one.until > c.world.clock and there - set(one.says):
-                yield one
+        present = {who for who, member in c.council.head.members.items() if not member.absent}
+        for question in c.council.quick.all():
+            if not question.back and question.until > c.world.clock and present - set(question.says):
+                yield question
 
     def counted(self, c: Commune) -> Iterator[Counted]:
-        for one in self._shown(c):
-            for who in one.missing:
+        for question in self._list_shown_questions(c):
+            for who in question.missing:
                 yield Counted(parse_operation_id(who.membership or ""), "a quick question waits for them")
-            for choice in one.choices:
+            for choice in question.choices:
                 for who in (*choice.yes, *choice.if_need_be, *choice.no):
                     yield Counted(
                         parse_operation_id(who.membership or ""), "what they said to a quick question is counted"
                     )
 
     def shows(self, c: Commune) -> Iterator[str]:
-        for one in self._shown(c):
+        for one in self._list_shown_questions(c):
             yield f"{one.title} {len(one.missing)} are missing{', and it is over' if one.over else ''}"
 
-    def _shown(self, c: Commune) -> list[object]:
+    def _list_shown_questions(self, c: Commune) -> list[object]:
         me = next((c.member(name) for name in c.here()), None)
         if me is None:
             raise No("nobody is here")

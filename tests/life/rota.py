@@ -40,14 +40,12 @@ def list_(c: Commune, who: str, _: bytes, how: int) -> bytes:
     return propose_list(c, who, prepare_rota_draft(c.council, find_next_start(c.council, c.world.clock), 7)())
 
 
-def propose_list(c: Commune, who: str, found: RotaDraft) -> bytes:
-    """Propose a rota, and agree to it as its proposer `who`; return the id of the proposal. found: the draft to
-    propose.
-    """
-    if not found.shifts or not found.people:
+def propose_list(c: Commune, who: str, draft: RotaDraft) -> bytes:
+    """Propose a draft as the rota, and agree to it as its proposer `who`; return the id of the proposal."""
+    if not draft.shifts or not draft.people:
         raise No("there is nothing to do, or nobody does it")
     proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, texts=("Rota", "As listed."))
-    c.say(who, "rota.list", found.body(proposal), proposal)
+    c.say(who, "rota.list", draft.body(proposal), proposal)
     c.agree(who, proposal)
     return proposal
 
@@ -55,12 +53,14 @@ def propose_list(c: Commune, who: str, found: RotaDraft) -> bytes:
 def swap(c: Commune, who: str, _: bytes, how: int) -> None:
     """asks for someone to take over their shift"""
     mine = [
-        one for one in list_shifts(c.council) if one.day >= c.day and one.who == c.member(who) and one.offer is None
+        shift
+        for shift in list_shifts(c.council)
+        if shift.day >= c.day and shift.who == c.member(who) and shift.offer is None
     ]
     if not mine:
         raise No("they do nothing")
-    one = mine[how % len(mine)]
-    c.say(who, "rota.swap", {"list": one.of, "shift": one.number}, one.of)
+    shift = mine[how % len(mine)]
+    c.say(who, "rota.swap", {"list": shift.of, "shift": shift.number}, shift.of)
 
 
 def swap_back(c: Commune, who: str, _: bytes, how: int) -> None:
@@ -74,14 +74,16 @@ def swap_back(c: Commune, who: str, _: bytes, how: int) -> None:
 def take(c: Commune, who: str, _: bytes, how: int) -> None:
     """takes over the shift"""
     free = [
-        one
-        for one in list_shifts(c.council)
-        if one.day >= c.day and (one.offer or one.who not in c.council.head.members)
+        shift
+        for shift in list_shifts(c.council)
+        if shift.day >= c.day and (shift.offer or shift.who not in c.council.head.members)
     ]
     if not free:
         raise No("nobody is looked for")
-    one = free[how % len(free)]
-    offer = one.offer.id if one.offer else c.say(who, "rota.swap", {"list": one.of, "shift": one.number}, one.of)
+    shift = free[how % len(free)]
+    offer = (
+        shift.offer.id if shift.offer else c.say(who, "rota.swap", {"list": shift.of, "shift": shift.number}, shift.of)
+    )
     c.say(who, "rota.take", {"swap": offer}, offer)
 
 
@@ -90,9 +92,9 @@ def write_hours(c: Commune, who: str, _: bytes, how: int) -> bytes:
     mine = list_done_tasks(c.shelf, c.council, c.member(who) or b"", c.day)
     if not mine:
         raise No("they did nothing that is not written down")
-    one = mine[how % len(mine)]
-    lines = [["member", c.member(who), one.minutes], ["ours", b"", -one.minutes]]
-    return c.say(who, "book.entry", {"day": one.day, "unit": "min", "lines": lines, "text": 0}, texts=(one.task,))
+    done = mine[how % len(mine)]
+    lines = [["member", c.member(who), done.minutes], ["ours", b"", -done.minutes]]
+    return c.say(who, "book.entry", {"day": done.day, "unit": "min", "lines": lines, "text": 0}, texts=(done.task,))
 
 
 class Working(Feature):
@@ -129,14 +131,14 @@ class Working(Feature):
         for one in free:
             whose = "nobody" if one.who is None else c.called(one.who)
             when = "this evening" if one.day == c.day else "soon"
-            others = {other.of for other in free} | {other.offer.id for other in free if other.offer}
-            yield Known(frozenset(others), f"that {whose} cooks {when}")
+            ids = {other.of for other in free} | {other.offer.id for other in free if other.offer}
+            yield Known(frozenset(ids), f"that {whose} cooks {when}")
         lists = [body for _, body in list_proposed_lists(c.council)]
-        for place, body in enumerate(lists):
-            again = any((one.day, one.days) == (body.day, body.days) for one in lists[place + 1 :])
-            over = date.fromisoformat(body.day) + timedelta(days=body.days) <= c.day
-            due = any(count_needed_shifts(c.council, date.fromisoformat(body.day), body.days).values())
-            if due and not again and not over and any(who not in members for who, _ in body.people):
+        for index, body in enumerate(lists):
+            is_replaced = any((one.day, one.days) == (body.day, body.days) for one in lists[index + 1 :])
+            is_over = date.fromisoformat(body.day) + timedelta(days=body.days) <= c.day
+            has_shifts = any(count_needed_shifts(c.council, date.fromisoformat(body.day), body.days).values())
+            if has_shifts and not is_replaced and not is_over and any(who not in members for who, _ in body.people):
                 on = c.council.talk.proposal_of[body.on]
                 yield Known(frozenset({on}), "a list that is proposed and has tasks for who has left")
 

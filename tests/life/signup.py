@@ -79,9 +79,9 @@ class SigningUp(Feature):
                 yield from (Can(change, id) for change in (change_places, toggle, cancel_places))
 
     def open(self, c: Commune) -> Iterator[Known]:
-        for id, said in c.council.signups.said.items():
-            if isinstance(said.body, SignupOffer) and said.body.day >= c.day.isoformat():
-                yield Known(frozenset({id}), f"a sign-up list of {c.called(said.author)}")
+        for id, posting in c.council.signups.said.items():
+            if isinstance(posting.body, SignupOffer) and posting.body.day >= c.day.isoformat():
+                yield Known(frozenset({id}), f"a sign-up list of {c.called(posting.author)}")
 
     def waits(self, c: Commune, who: str) -> Iterator[Known]:
         for offer in _list_offers(c):
@@ -104,7 +104,7 @@ def _list_offers(c: Commune) -> list[Offer]:
 
 
 def _get_offer(c: Commune, id: bytes) -> Offer:
-    found = next((one for one in _list_offers(c) if one.source.id == id), None)
-    if found is None:
+    offer = next((one for one in _list_offers(c) if one.source.id == id), None)
+    if offer is None:
         raise No("it is over")
-    return found
+    return offer

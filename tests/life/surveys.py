@@ -22,9 +22,7 @@ def survey_no_more(c: Commune, who: str, on: bytes, _: int) -> None:
 
 
 class AskingCommunes(Feature):
-    """The simulated surveys, with which a council asks the communes that are its members. It has none, so no one
-    answers.
-    """
+    """The simulated surveys of member communes. The simulated council has none, so no one answers."""
 
     of = ("node.features.survey.queries",)
     usual = ("Ada survey; Ada survey_no_more 1",)

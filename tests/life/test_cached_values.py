@@ -44,13 +44,13 @@ from tests.operation_delivery import kept_true, meet
 from tests.vectors.make import FOLDER
 
 
-def shown(service: Any, council: Council) -> dict[Any, Any]:
+def compute_page_values(service: Any, council: Council) -> dict[Any, Any]:
     """Return the values that pages compute from a council's whole history.
 
     service: the node's service, or a stand-in.
     """
     names = PeopleNames(service, council)
-    found: dict[Any, Any] = {
+    values: dict[Any, Any] = {
         "decided": list_decisions(service, council),
         "latest": list_decisions(service, council, most=3),
         "running": ballots.list_running_ballots(service, council),
@@ -69,29 +69,32 @@ def shown(service: Any, council: Council) -> dict[Any, Any]:
     }
     owed = [one._replace(words=one.words()) for one in list_debts(service, council)]
     for me in council.head.members:
-        found[me] = [view(service, council, names, me) for view in (build_hours, build_money, build_common_fund)]
-        found[me, "signed"] = build_signed_operations(service, council, me)
-        found[me, "owes"] = [one._replace(words=one.words()) for one in list_debts(service, council, me)]
-        assert found[me, "owes"] == [one for one in owed if me in (one.who, one.whom)]
-        found[me, "waits"] = [list_inbox_items(service, council, me, seen) for seen in (0, service.clock() - DAY)]
-    return found
+        values[me] = [view(service, council, names, me) for view in (build_hours, build_money, build_common_fund)]
+        values[me, "signed"] = build_signed_operations(service, council, me)
+        values[me, "owes"] = [one._replace(words=one.words()) for one in list_debts(service, council, me)]
+        assert values[me, "owes"] == [one for one in owed if me in (one.who, one.whom)]
+        values[me, "waits"] = [list_inbox_items(service, council, me, seen) for seen in (0, service.clock() - DAY)]
+    return values
 
 
-def looked_up(council: Council, kinds: Council) -> dict[str, Any]:
-    """Return the values that the program has cached about a council, by the names of the functions that compute them.
+def read_cached_values(council: Council, reference: Council) -> dict[str, Any]:
+    """Return the cached values of a council, by the names of the functions that compute them.
 
-    kinds: a council for which the program has cached sums of the accounts; the sums of the same functions are returned.
+    reference: a council whose cached sums of the accounts select which sums are returned.
     """
     features.feature_modules("queries")
-    found = {one.__qualname__: one(council) for one in (*cache._CACHED_FUNCTIONS, *of_book._SUMS.get(kinds, ()))}
-    entries = {
-        one.__qualname__: of_book._get_entry_values(council, one).get_values(council, one)
-        for one in of_book._CACHED_FUNCTIONS
+    values = {
+        function.__qualname__: function(council)
+        for function in (*cache._CACHED_FUNCTIONS, *of_book._SUMS.get(reference, ()))
     }
-    return found | entries
+    entries = {
+        function.__qualname__: of_book._get_entry_values(council, function).get_values(council, function)
+        for function in of_book._CACHED_FUNCTIONS
+    }
+    return values | entries
 
 
-def waits(service: Any, council: Council) -> list[Any]:
+def list_all_pending(service: Any, council: Council) -> list[Any]:
     """Return all pending items of a council, and those that the page "Now" shows to each member."""
     return [
         list_pending_items(service, council),
@@ -99,16 +102,18 @@ def waits(service: Any, council: Council) -> list[Any]:
     ]
 
 
-def holds_its_time(c: Commune, chance: Random) -> None:
+def check_cache_expiry(c: Commune, chance: Random) -> None:
     """Check that cached values expire in time while no one writes anything, and are not reused for other languages.
 
     chance: decides how much time passes in the simulated commune.
     """
     shelf, before = c.shelf, c.world.clock
     for _ in range(2):
-        for say in (None, load_language("de")):
-            asked = [one if say is None else Spoken(one, say) for one in (shelf, Shelf(c.world))]
-            assert waits(asked[0], c.council) == waits(asked[1], c.council)
+        for language in (None, load_language("de")):
+            services = [
+                service if language is None else Spoken(service, language) for service in (shelf, Shelf(c.world))
+            ]
+            assert list_all_pending(services[0], c.council) == list_all_pending(services[1], c.council)
         c.world.clock += chance.choice((DAY // 24, DAY // 3, DAY, 3 * DAY))
     c.world.clock = before
 
@@ -120,17 +125,19 @@ def test_cached_values_equal_newly_computed_ones(seed: int, monkeypatch: pytest.
     for number in range(1, 30 if seed else 15):
         if _do(c, _choose(c, number, chance)):
             kept_true(c.council)
-            holds_its_time(c, later)
-            asked = list(pending_proposals._list_items(CouncilSnapshot(c.shelf, c.council)))
-            with monkeypatch.context() as slowly:
-                slowly.setattr(pending_proposals._QuietProposals, "build_item", lambda *_: None)
-                assert asked == list(pending_proposals._list_items(CouncilSnapshot(c.shelf, c.council)))
-            anew = c.copy()
-            assert shown(c.shelf, c.council) == shown(anew.shelf, anew.council)
-            assert looked_up(c.council, c.council) == looked_up(anew.council, c.council)
-            for text in c.council.talk.proposals:
-                told = [msgspec.json.decode(one) for one in get_app_changes(c.shelf, c.council, text).entries or ()]
-                assert told == msgspec.to_builtins(list_app_entries(anew.shelf, anew.council, text))
+            check_cache_expiry(c, later)
+            items = list(pending_proposals._list_items(CouncilSnapshot(c.shelf, c.council)))
+            with monkeypatch.context() as patch:
+                patch.setattr(pending_proposals._QuietProposals, "build_item", lambda *_: None)
+                assert items == list(pending_proposals._list_items(CouncilSnapshot(c.shelf, c.council)))
+            fresh = c.copy()
+            assert compute_page_values(c.shelf, c.council) == compute_page_values(fresh.shelf, fresh.council)
+            assert read_cached_values(c.council, c.council) == read_cached_values(fresh.council, c.council)
+            for proposal in c.council.talk.proposals:
+                entries = [
+                    msgspec.json.decode(one) for one in get_app_changes(c.shelf, c.council, proposal).entries or ()
+                ]
+                assert entries == msgspec.to_builtins(list_app_entries(fresh.shelf, fresh.council, proposal))
 
 
 LOGS = {path.name: path for path in sorted(FOLDER.glob("*.json")) if path.name.startswith(("council", "federation"))}
@@ -138,31 +145,33 @@ LOGS = {path.name: path for path in sorted(FOLDER.glob("*.json")) if path.name.s
 QUICK = {"council-beside.json", "council-book.json", "council-ideas.json", "council-meetings.json", "council-orders.json", "council-quick.json", "council-rota.json", "council-surveys.json"}  # fmt: skip
 
 
-@pytest.mark.parametrize("log", [pytest.param(one, marks=() if one in QUICK else pytest.mark.long) for one in LOGS])
+@pytest.mark.parametrize(
+    "log", [pytest.param(envelope, marks=() if envelope in QUICK else pytest.mark.long) for envelope in LOGS]
+)
 def test_cached_values_are_right_after_every_kind_of_operation(log: str) -> None:
     chance = Random(log)
     founding, *todo = [
         decode_envelope(bytes.fromhex(step["envelope"])) for step in json.loads(LOGS[log].read_text())["steps"]
     ]
-    council, heard, kinds = meet(founding), [founding], set[str]()
-    clock = max(one.operation.time for one in todo if one.operation.time < 2 * founding.operation.time)
+    council, inserted, kinds = meet(founding), [founding], set[str]()
+    clock = max(envelope.operation.time for envelope in todo if envelope.operation.time < 2 * founding.operation.time)
     chance.shuffle(todo)
     while todo:
         rest = []
-        for one in todo:
-            if isinstance(council.insert(one, verified=True), WaitingOperation):
-                rest.append(one)
+        for envelope in todo:
+            if isinstance(council.insert(envelope, verified=True), WaitingOperation):
+                rest.append(envelope)
                 continue
-            heard.append(one)
-            if one.operation.kind in kinds:
+            inserted.append(envelope)
+            if envelope.operation.kind in kinds:
                 continue
-            kinds.add(one.operation.kind)
+            kinds.add(envelope.operation.kind)
             kept_true(council)
-            anew = meet(founding, heard[1:])
-            there = [(SimpleNamespace(council=here, said=heard, clock=clock), here) for here in (council, anew)]
-            now, afresh = (shown(Shelf(world), here) for world, here in there)
-            assert now == afresh
-            assert looked_up(council, council) == looked_up(anew, council)
+            fresh = meet(founding, inserted[1:])
+            pairs = [(SimpleNamespace(council=here, said=inserted, clock=clock), here) for here in (council, fresh)]
+            cached, recomputed = (compute_page_values(Shelf(world), here) for world, here in pairs)
+            assert cached == recomputed
+            assert read_cached_values(council, council) == read_cached_values(fresh, council)
         if len(rest) == len(todo):
             break  # they wait for operations that do not exist
         todo = rest
@@ -183,17 +192,17 @@ async def test_no_page_shows_outdated_content(tmp_path: Path) -> None:
         for page in PAGES:
             await hall.page(who, page)
         for number, step in enumerate([*steps[4:], None]):
-            said, say = len(c.world.said), "en" if step else "de"
+            log_length, language = len(c.world.said), "en" if step else "de"
             assert step is None or _do(c, step)
-            if len(c.world.said) > said:
+            if len(c.world.said) > log_length:
                 await hall.hears()
             async with the_hall(tmp_path / str(number), c) as another:
                 for page in PAGES:
-                    assert _words(await hall.page(who, page, say)) == _words(await another.page(who, page, say)), page
+                    assert _strip_start_time(await hall.page(who, page, language)) == _strip_start_time(
+                        await another.page(who, page, language)
+                    ), page
 
 
-def _words(page: str) -> str:
-    """Return the page without the value that identifies the time at which its node started, to compare pages of two
-    nodes.
-    """
+def _strip_start_time(page: str) -> str:
+    """Remove the node's start time from a page, so that the pages of two nodes can be compared."""
     return re.sub(r'data-moment="\w+"', "", page)

@@ -80,30 +80,30 @@ class Liar(TellerTasks):
 
     def poll(self, now: int) -> TellerAction | None:
         """Return the teller's next action, with the false time if it closes a ballot."""
-        found = super().poll(now)
-        if found is not None and found.kind == "teller.close":
-            found.body.update(at=LATEST, attended=found.body["ballot"] != self.missed)
-        return found
+        action = super().poll(now)
+        if action is not None and action.kind == "teller.close":
+            action.body.update(at=LATEST, attended=action.body["ballot"] != self.missed)
+        return action
 
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=2, long=10))
 async def test_pages_open_whatever_a_member_signs(seed: int, tmp_path: Path) -> None:
     c = after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
-    taken = {kind for kind in KINDS if author.say("Ben", kind)}
-    assert len(taken) > 0.7 * len(KINDS)
+    accepted = {kind for kind in KINDS if author.say("Ben", kind)}
+    assert len(accepted) > 0.7 * len(KINDS)
     async with the_hall(tmp_path, c) as hall:
         assert not await reached(hall, c, "Cyd", "en", 60)
         assert not hall.node.arrival_counts.faults.latest
 
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=1, long=5))
-async def test_council_goes_on_for_a_week_after_a_member_signed_at_extreme_times(seed: int, tmp_path: Path) -> None:
+async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed: int, tmp_path: Path) -> None:
     c = after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
     for time in SIGNING_TIMES:
-        taken = {kind for kind in KINDS if author.say_at(time, "Ben", kind)}
-        assert len(taken) > 0.6 * len(KINDS)
+        accepted = {kind for kind in KINDS if author.say_at(time, "Ben", kind)}
+        assert len(accepted) > 0.6 * len(KINDS)
     ballot = c.say("Ada", "ballot.open", {"epoch": c.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0, "deadline": c.world.clock + DAY}, texts=("Soup?",))  # fmt: skip
     for motion in c.council.pending().motions:
         for who in ("Ada", "Cyd", "Dov"):
@@ -134,7 +134,7 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
     invitation, eve = world.invite(ada), Person("Eve")
     proofs = eve.enrolment(invitation.id) | eve.listing(invitation.id)
     request = author.sign(invitation.seed, "council.request", invitation.id, alone=True, **proofs)
-    office, committee, remit, name, purpose = (author.make_name(most) for most in (80, 80, 1000, 80, 2000))
+    office, committee, remit, name, purpose = (author.make_name(limit) for limit in (80, 80, 1000, 80, 2000))
     decide(world, people, {"kind": "admit", "request": request}, (request,))
     decide(world, people, {"kind": "office", "office": office, "members": [member]})
     decide(world, people, {"kind": "form", "committee": committee, "remit": remit, "members": [member]})
@@ -179,44 +179,50 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
     leave(world, dov)
     tell(world, [teller], 0)
 
-    said = {one.operation.kind for one in world.said}
-    assert OPERATION_KINDS.keys() - KINDS - said == BETWEEN_COUNCILS | IN_GROUPS | ASSEMBLY_KINDS.keys()
+    kinds = {one.operation.kind for one in world.said}
+    assert OPERATION_KINDS.keys() - KINDS - kinds == BETWEEN_COUNCILS | IN_GROUPS | ASSEMBLY_KINDS.keys()
     async with the_hall(tmp_path, c) as pages:
         assert not await reached(pages, c, "Cyd", "en", 100)
         assert not pages.node.arrival_counts.faults.latest
 
 
 @pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=7))
-async def test_pages_open_whatever_councils_tell_each_other(seed: int, tmp_path: Path) -> None:
+async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path: Path) -> None:
     """The signed operations are about membership in a federation, delegates, and how a commune votes there."""
     c, chance = after("Ada asks", above=True), Random(seed)
     assert c.valley is not None
     world, valley, (seat,), people = c.world, c.valley.world, c.valley.seats, [who.person for who in c.people.values()]
     above, node = Commune(valley, {"Ada": Who(valley.founder)}), derive_seed("node", world.teller.name)
-    here, there = Author(c, chance), Author(above, chance)
+    commune_author, valley_author = Author(c, chance), Author(above, chance)
     (ballot,), parent = valley.council.box.running, {"parent": valley.council.id}
 
     effects = [
-        charter_change(world, name=here.make_name(80), purpose=here.make_name(2000)),
-        {"kind": "instruct", "ballot": ballot, "split": [[1, 1, "yes"]], "why": here.make_name(280), **parent},
-        {"kind": "hand-up", "matter": here.make_name(80), "handed": True, **parent},
+        charter_change(world, name=commune_author.make_name(80), purpose=commune_author.make_name(2000)),
+        {
+            "kind": "instruct",
+            "ballot": ballot,
+            "split": [[1, 1, "yes"]],
+            "why": commune_author.make_name(280),
+            **parent,
+        },
+        {"kind": "hand-up", "matter": commune_author.make_name(80), "handed": True, **parent},
         mandate(world, valley, people[2], since=0, until=LATEST),
     ]
     for effect in effects:
         decide(world, people, effect)
     tell(world, [TellerTasks(world.council, world.teller.seed, OnTime())], 0)
     news = shown(world, valley.council.head.seats[seat].number + 1)
-    there.sign(node, "seat.carry", seat=seat, epochs=Content(b"", pack(news)), after=None)
+    valley_author.sign(node, "seat.carry", seat=seat, epochs=Content(b"", pack(news)), after=None)
     valley.epoch()
     assert valley.council.head.seats[seat].number == world.council.head.number
-    there.sign(node, "seat.tell", ballot, ballot=ballot, seat=seat)
+    valley_author.sign(node, "seat.tell", ballot, ballot=ballot, seat=seat)
 
-    other, others = founded("Gul", founder=Person("Finn"), name=there.make_name(80))
+    other, others = founded("Gul", founder=Person("Finn"), name=valley_author.make_name(80))
     decide(other, others, {"kind": "join", **parent})
     other.epoch()
     founding, epochs = application(other)["contents"]
-    there.sign(valley.founder.device_seed(), "seat.apply", founding=founding, epochs=epochs)
-    here.sign(world.teller.seed, "trace.bring", ballot=ballot, trace=Content(b"", b"no trace"))
+    valley_author.sign(valley.founder.device_seed(), "seat.apply", founding=founding, epochs=epochs)
+    commune_author.sign(world.teller.seed, "trace.bring", ballot=ballot, trace=Content(b"", b"no trace"))
     async with the_hall(tmp_path, c) as pages:
         assert not await reached(pages, c, "Cyd", "en", 100)
         assert not await reached(pages, above, "Ada", "en", 100)

@@ -9,21 +9,19 @@ from tests.life.feature_registry import FEATURES, list_deeds
 from tests.life.stories import _do, read, usual_start
 
 
-def test_stories_can_name_each_deed() -> None:
-    places = defaultdict[str, list[str]](list)
+def test_simulated_actions_have_unique_names() -> None:
+    modules_by_name = defaultdict[str, list[str]](list)
     for name, deed in list_deeds():
-        places[name].append(deed.__module__)
-    assert {name: modules for name, modules in places.items() if len(modules) > 1} == {}
+        modules_by_name[name].append(deed.__module__)
+    assert {name: modules for name, modules in modules_by_name.items() if len(modules) > 1} == {}
 
 
 def test_every_feature_and_all_its_operations_occur_in_a_story() -> None:
-    """If this fails for a new feature of the product, add a file that simulates it to this folder, as `README.md`
-    explains.
-    """
-    known = {of for feature in FEATURES if feature.usual for of in feature.of}
-    ways = {f"{node_features.__name__}.{one.parent.name}" for one in node_features.feature_files("__init__.py")}
-    assert ways <= {".".join(of.split(".")[:3]) for of in known}, "a way of living together that nobody lives"
-    assert load_features().keys() <= known, "something is open there, and nobody plays it"
+    """If this fails for a new feature, add a file that simulates it to this folder, as `README.md` explains."""
+    simulated = {of for feature in FEATURES if feature.usual for of in feature.of}
+    packages = {f"{node_features.__name__}.{one.parent.name}" for one in node_features.feature_files("__init__.py")}
+    assert packages <= {".".join(of.split(".")[:3]) for of in simulated}, "a way of living together that nobody lives"
+    assert load_features().keys() <= simulated, "something is open there, and nobody plays it"
     signed = set[str]()
     for story in chain.from_iterable(feature.usual for feature in FEATURES):
         c = usual_start(story).begin()

@@ -80,8 +80,8 @@ async def test_special_characters_at_the_start_of_a_text_are_shown(tmp_path: Pat
 
 
 @pytest.mark.parametrize("seed", repetitions(range(12), quick=1, long=3))
-async def test_every_link_leads_to_a_page_after_random_lives(seed: int, tmp_path: Path) -> None:
+async def test_every_link_leads_to_a_page_after_a_random_simulation(seed: int, tmp_path: Path) -> None:
     c, languages = lived(seed, 50), list_languages()
     async with the_hall(tmp_path, c) as hall:
-        for place, name in enumerate(c.here()[:3]):
-            assert await reached(hall, c, name, languages[(seed + place) % len(languages)], 60) == []
+        for index, name in enumerate(c.here()[:3]):
+            assert await reached(hall, c, name, languages[(seed + index) % len(languages)], 60) == []

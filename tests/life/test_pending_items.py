@@ -1,6 +1,4 @@
-"""Tests of the requests to members at the end of a simulated story. Each story has a fault that users found where two
-features meet.
-"""
+"""Tests of the requests to members at the end of simulated stories in which two features interact."""
 
 from collections import Counter
 
@@ -144,14 +142,16 @@ def test_an_ended_mandate_has_the_right_reason(steps: str, why: str) -> None:
 
 def test_members_are_notified_when_their_delegate_is_away() -> None:
     c = after("Ada asks; Ben away", above=True)
-    (asked,) = c.now("Ada")
-    assert "our delegate there is away" in status.describe_pending_item(asked, Reader(c.world.clock)).words
+    (item,) = c.now("Ada")
+    assert "our delegate there is away" in status.describe_pending_item(item, Reader(c.world.clock)).words
     me, above = c.member("Ben"), [c.valley.world.council]
-    (told,) = list_absence_consequences(c.council, PeopleNames(c.shelf, c.council), me, above)
-    assert told.words.startswith("You represent us in The valley. While you are away, our vote there will be missing")
+    (warning,) = list_absence_consequences(c.council, PeopleNames(c.shelf, c.council), me, above)
+    assert warning.words.startswith(
+        "You represent us in The valley. While you are away, our vote there will be missing"
+    )
 
 
-def test_a_text_that_was_voted_down_says_so() -> None:
+def test_status_of_a_rejected_text_reports_the_vote() -> None:
     c = after("Ada propose; Ben ask_text 1; Ada vote 2 1; Ben vote 2 1; Cyd vote 2 1; Dov vote 2 1; Ada a_day - 2")
     proposal = c.council.talk.proposals[c.made[1]]
     shown = build_proposal_line(
@@ -166,34 +166,34 @@ def test_a_member_who_rejoins_keeps_her_vote() -> None:
     c = after("Ada ask; Ben vote 1; Ben leave; Ada invite; Ada agree 4; Cyd agree 4; Cyd vote 1")
     assert c.now("Ben") == []
     c.pass_by(3 * DAY)
-    came = build_result_line(c.council, PeopleNames(c.shelf, c.council), c.council.box.ballots[c.made[1]])
-    assert (came.voted, came.people, came.answers["yes"]) == (2, 4, "2")
+    result = build_result_line(c.council, PeopleNames(c.shelf, c.council), c.council.box.ballots[c.made[1]])
+    assert (result.voted, result.people, result.answers["yes"]) == (2, 4, "2")
 
 
 def test_minutes_can_be_written_if_the_hall_was_off_during_the_meeting() -> None:
     c = after("Ada call_us; Ben off; Ben a_day - 1; Ben on; Cyd write_minutes 1")
-    (one,) = c.council.meetings.all()
-    assert get_stage(one, c.world.clock) == "held"
+    (meeting,) = c.council.meetings.all()
+    assert get_stage(meeting, c.world.clock) == "held"
     assert [turn.kind for name in c.here() for turn in c.now(name)] == [], "nobody is asked any more whether they met"
 
 
 def test_texts_decided_before_a_meeting_leave_its_agenda() -> None:
-    def talks(story: str) -> list[str]:
+    def list_agenda_kinds(story: str) -> list[str]:
         c = after(story)
         return [one.sort for one in build_agenda(c.shelf, c.council, c.world.clock, Reader(c.world.clock))]
 
     story = "Ada call_us - 2; Ben propose; Cyd bring_up; Ada a_day; Ada agree 2"
-    assert talks(story) == ["text", "point"]
-    assert talks(f"{story}; Cyd agree 2") == ["point"]
+    assert list_agenda_kinds(story) == ["text", "point"]
+    assert list_agenda_kinds(f"{story}; Cyd agree 2") == ["point"]
 
 
 def test_the_rota_respects_offered_hours_after_members_left() -> None:
     c = after(
         "Ada task; Ada ask_hours; Ada vote 2; Ben vote 2; Cyd vote 2; Dov vote 2; Cyd leave; Dov leave; Ada a_day - 2; Ada list_month; Ben agree 10"
     )
-    does = Counter(one.who for one in list_shifts(c.council))
-    # An evening takes two hours, and each of them gives six at most.
-    assert does == {c.member("Ada"): 3, c.member("Ben"): 3, None: 1}
+    shift_counts = Counter(one.who for one in list_shifts(c.council))
+    # A shift takes two hours, and each member offered at most six.
+    assert shift_counts == {c.member("Ada"): 3, c.member("Ben"): 3, None: 1}
 
 
 def test_a_vote_with_an_empty_class_can_be_shown() -> None:

@@ -1,6 +1,4 @@
-"""Tests with simulated members who leave and rejoin with the same 24 recovery words: what the others agreed on stays as
-it is.
-"""
+"""Tests with simulated members who leave and rejoin with the same recovery words: earlier agreements are kept."""
 
 from node.api.queries.ballot_results import build_ballot_result
 from node.features.money.debts_queries import list_debts
@@ -16,20 +14,20 @@ ELECTED = "Ada ask_whom; Ada vote 1 1; Ben vote 1 1; Cyd vote 1 1; Dov vote 1 1;
 """The steps of simulated people in which everyone votes for Ben as treasurer."""
 
 
-def debts(c: Commune) -> set[tuple[str, str, int]]:
+def list_named_debts(c: Commune) -> set[tuple[str, str, int]]:
     return {(c.called(who), c.called(whom), amount) for who, whom, _, amount in list_debts(c.council)}
 
 
 def test_saved_payments_stay_when_a_member_rejoins() -> None:
-    before = debts(after(PAID, 5))
+    before = list_named_debts(after(PAID, 5))
     assert before == {("Ben", "Cyd", 1200), ("Dov", "Ada", 1200)}
-    assert debts(after(f"{PAID}; {BACK.format(7)}", 5)) == before
+    assert list_named_debts(after(f"{PAID}; {BACK.format(7)}", 5)) == before
 
 
 def test_a_settled_debt_does_not_return_when_another_member_rejoins() -> None:
     paid = f"{PAID}; Ben repay; Cyd yes 6"
-    assert debts(after(paid, 5)) == {("Dov", "Ada", 1200)}
-    assert debts(after(f"{paid}; {BACK.format(9)}", 5)) == {("Dov", "Ada", 1200)}
+    assert list_named_debts(after(paid, 5)) == {("Dov", "Ada", 1200)}
+    assert list_named_debts(after(f"{paid}; {BACK.format(9)}", 5)) == {("Dov", "Ada", 1200)}
 
 
 def test_an_election_says_that_the_elected_member_left_and_rejoined() -> None:

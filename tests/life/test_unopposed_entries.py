@@ -1,6 +1,4 @@
-"""Tests: accounting entries count after three days unless someone objects, whatever happens to the people concerned in
-the meantime.
-"""
+"""Tests: an accounting entry counts after three days without objection, whatever happens in the meantime."""
 
 import pytest
 

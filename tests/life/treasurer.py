@@ -1,6 +1,4 @@
-"""The tasks of a treasurer in simulated communes: count the common fund, set money apart, keep deposits, ask for
-contributions.
-"""
+"""A treasurer's tasks in simulated communes: count the fund, reserve money, keep deposits, request contributions."""
 
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
@@ -25,12 +23,12 @@ def _keeps(c: Commune, who: str) -> None:
 def count_till(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """counts the money in the common fund"""
     _keeps(c, who)
-    stands = build_common_fund(c.shelf, c.council, PeopleNames(c.shelf, c.council), c.member(who), 0).stands
-    more = 1000 * (1 + how) - next((one.there for one in stands if one.unit == "EUR"), 0)
-    if not more:
+    funds = build_common_fund(c.shelf, c.council, PeopleNames(c.shelf, c.council), c.member(who), 0).stands
+    difference = 1000 * (1 + how) - next((one.there for one in funds if one.unit == "EUR"), 0)
+    if not difference:
         raise No("it is as it is written")
-    up, down = (["ours", b""], _TILL) if more > 0 else (_TILL, ["ours", b""])
-    return _entry(c, who, "EUR", up, down, abs(more), heading="count")
+    up, down = (["ours", b""], _TILL) if difference > 0 else (_TILL, ["ours", b""])
+    return _entry(c, who, "EUR", up, down, abs(difference), heading="count")
 
 
 def put_in(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -102,13 +100,13 @@ class Minding(Feature):
             for one in (count_till, buy_directly, set_apart, hold, give_deposit, ask_homes):
                 yield Can(one)
             for one in c.council.book.entries():
-                if any(sort not in ("member", "home") for sort, *_ in one.body.lines) and one.body.unit != "min":
+                if any(kind not in ("member", "home") for kind, *_ in one.body.lines) and one.body.unit != "min":
                     yield Can(till_back, one.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
         me = next((c.member(name) for name in c.here()), None)
         if me is not None:
-            for one in build_common_fund(c.shelf, c.council, PeopleNames(c.shelf, c.council), me, 0).stands:
-                yield f"{one.there} {one.unit} in the till, {one.on_way} on its way"
-                yield from (f"for {pot.name} {pot.apart} apart, {pot.spent} spent" for pot in one.pots)
-                yield from (f"{kept.amount} held for {kept.name}" for kept in one.held)
+            for fund in build_common_fund(c.shelf, c.council, PeopleNames(c.shelf, c.council), me, 0).stands:
+                yield f"{fund.there} {fund.unit} in the till, {fund.on_way} on its way"
+                yield from (f"for {pot.name} {pot.apart} apart, {pot.spent} spent" for pot in fund.pots)
+                yield from (f"{kept.amount} held for {kept.name}" for kept in fund.held)

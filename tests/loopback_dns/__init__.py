@@ -1,3 +1,1 @@
-"""Name resolution for tests in which people reach a node through a gateway, a public server that forwards their
-connections.
-"""
+"""Name resolution for tests that reach a node through a gateway, a public server that forwards connections."""

@@ -1,8 +1,8 @@
 """Resolve `*.test` to this computer, and no other name, in every Python process that has this folder first in its path.
 
-No program that a test starts can therefore reach a real certificate authority. The file that the environment variable
-NAMES names can give other loopback addresses: a line with only an address is for all names, and a line with a name and
-an address is for that name.
+No program that a test starts can therefore reach a real certificate authority. The environment variable NAMES can
+point to a file with other loopback addresses: a line with only an address applies to all names, and a line with a name
+and an address applies to that name.
 """
 
 import os
@@ -11,10 +11,10 @@ from ipaddress import ip_address
 from pathlib import Path
 from typing import Any
 
-_asked = socket.getaddrinfo
+_real_getaddrinfo = socket.getaddrinfo
 
 
-def _here(host: Any, *more: Any, **named: Any) -> Any:
+def _resolve_locally(host: Any, *args: Any, **kwargs: Any) -> Any:
     name = host.decode() if isinstance(host, bytes) else host
     if name is not None and name != "localhost":
         try:
@@ -23,10 +23,10 @@ def _here(host: Any, *more: Any, **named: Any) -> Any:
         except ValueError:
             if not name.endswith(".test"):
                 raise socket.gaierror(socket.EAI_NONAME, f"{name} leads nowhere in a test") from None
-            place = Path(os.environ.get("NAMES", "/nowhere"))
-            said = [line.split() for line in place.read_text().splitlines()] if place.exists() else []
-            host = next((line[-1] for line in said if line[:-1] in ([], [name])), "127.0.0.1")
-    return _asked(host, *more, **named)
+            path = Path(os.environ.get("NAMES", "/nowhere"))
+            lines = [line.split() for line in path.read_text().splitlines()] if path.exists() else []
+            host = next((line[-1] for line in lines if line[:-1] in ([], [name])), "127.0.0.1")
+    return _real_getaddrinfo(host, *args, **kwargs)
 
 
-socket.getaddrinfo = _here
+socket.getaddrinfo = _resolve_locally

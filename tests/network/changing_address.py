@@ -1,8 +1,7 @@
-"""Run two nodes, one of which gets a new network address: `python -m tests.network.changing_address`, in a network
-namespace.
+"""Run two nodes, one of which gets a new network address.
 
-This needs a process of its own: trio keeps threads for later, which would stay in that namespace, and the next test
-would start its programs there.
+Start it in a network namespace with `python -m tests.network.changing_address`. It needs a process of its own: trio
+keeps idle threads, which would stay in that namespace, and the next test would start its programs there.
 """
 
 import subprocess

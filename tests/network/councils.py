@@ -83,7 +83,8 @@ async def say(
 ) -> bytes:
     """Write an operation as `who` through a node, as her own program would: draft, sign, submit. Return its id.
 
-    needs: the operations to which it refers. texts, files: its attachments.
+    needs: the operations to which it refers.
+    texts, files: its attachments.
     """
     draft = node.service.get_heads(council, needs)
     contents = (*(attachment(text) for text in texts), *files)
@@ -100,19 +101,19 @@ async def say(
 async def hold_the_same(council: bytes, *nodes: Node, operations: int | None = None) -> None:
     """Wait until all nodes hold the same operations of a council. operations: how many these must be, if given."""
 
-    def same() -> bool:
-        here = [node.service.councils.get(council) for node in nodes]
-        first = here[0]
+    def is_in_sync() -> bool:
+        copies = [node.service.councils.get(council) for node in nodes]
+        first = copies[0]
         if first is None or (operations is not None and len(first) != operations):
             return False
-        kept = [council.items.ids(0, len(council)) for council in here if council is not None]
-        return len(kept) == len(nodes) and all(ids == kept[0] for ids in kept)
+        id_lists = [council.items.ids(0, len(council)) for council in copies if council is not None]
+        return len(id_lists) == len(nodes) and all(ids == id_lists[0] for ids in id_lists)
 
     async with trio.open_nursery() as nursery:
         done = trio.Event()
 
         async def watch(node: Node) -> None:
-            await settled(node, same)
+            await settled(node, is_in_sync)
             done.set()
 
         for node in nodes:

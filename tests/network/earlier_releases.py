@@ -1,6 +1,4 @@
-"""Install earlier versions of the program from this repository's history, for tests in which people use them with
-commands.
-"""
+"""Install earlier versions of the program from this repository's history, and run their commands in tests."""
 
 import io
 import os
@@ -26,9 +24,7 @@ FIRST, SECOND = LAST
 
 
 def program_of(commit: str, folder: Path) -> Path:
-    """Extract the program of a commit into `folder`, and return that; skip the test if the history does not reach back
-    to it.
-    """
+    """Extract the program of a commit into `folder`, and return the folder; skip the test if the commit is missing."""
     packed = subprocess.run(
         ["git", "archive", commit, "cli.py", "node", "protocol"], cwd=ROOT, capture_output=True, check=False
     )
@@ -50,15 +46,15 @@ class Household:
 
     def moot(self, *words: str, sign: bool = False) -> Done:
         """Run `moot words` on this person's computer. sign: whether the command signs something."""
-        handed, reader = [], None
+        fd_option, reader = [], None
         if sign:
             reader, writer = os.pipe()
             os.write(writer, f"{PASSPHRASE}\n".encode())
             os.close(writer)
-            handed = ["--passphrase-fd", str(reader)]
+            fd_option = ["--passphrase-fd", str(reader)]
         try:
             done = subprocess.run(
-                [sys.executable, "-m", "cli", *words, *handed],
+                [sys.executable, "-m", "cli", *words, *fd_option],
                 env={**os.environ, "MOOT_HOME": str(self.home.path), "PYTHONPATH": str(self.program)},
                 cwd=self.home.path,
                 pass_fds=[] if reader is None else [reader],

@@ -41,7 +41,9 @@ async def halls(folder: Path, above: Assembly) -> AsyncIterator[tuple[Node, list
 async def ask(hall: Node, above: Assembly, subject: bytes) -> bytes:
     """Open a ballot in the federation that asks the communes to endorse a text; return its id.
 
-    hall: the node of the federation's teller. above: the federation. subject: the id of the text's version.
+    hall: the node of the federation's teller.
+    above: the federation.
+    subject: the id of the text's version.
     """
     question = above.question()
     terms: dict[str, Any] = {"question": {"rule": question.rule, "settings": dict(question.settings)}, "title": 0}
@@ -50,10 +52,12 @@ async def ask(hall: Node, above: Assembly, subject: bytes) -> bytes:
 
 
 async def answer(node: Node, child: Assembly, above: Assembly, ballot: bytes, said: str, why: str = "") -> None:
-    """Let the people of a commune decide its answer to a ballot of the federation, once its node has received the
-    ballot.
+    """Let a commune decide its answer to a ballot of the federation, once its node has received the ballot.
 
-    child: the commune. above: the federation. said: the answer. why: a reason to publish, if any.
+    child: the commune.
+    above: the federation.
+    said: the answer.
+    why: a reason to publish, if any.
     """
     await settled(node, lambda: ballot in council_at(node, above.id).box.ballots)
     effect = {"kind": "instruct", "parent": above.id, "ballot": ballot, "split": [[1, 1, said]]}

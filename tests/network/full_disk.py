@@ -19,30 +19,31 @@ from tests.network.read_only_disk import worn
 from tests.warm_moot import Warm, warm
 
 
-def full(place: Path, moot: Warm) -> dict[str, Any]:
-    """Mount a disk of 4 MB on `place`, run a node there, and fill the disk.
+def run_on_full_disk(mount_point: Path, moot: Warm) -> dict[str, Any]:
+    """Mount a disk of 4 MB on `mount_point`, run a node there, and fill the disk.
 
-    moot: the command to use. Return what the node acknowledged, how it ended, and what its database contains once there
-    is space again.
+    Return what the node acknowledged, how it ended, and what its database contains once there is space again.
+
+    moot: the command to use.
     """
-    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m,mode=700", "none", str(place)], check=True)
-    home = Home(place / "home")
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m,mode=700", "none", str(mount_point)], check=True)
+    home = Home(mount_point / "home")
     home.person("ana")
-    ballast = place / "ballast"
+    ballast = mount_point / "ballast"
     with started(home, moot) as node:
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
-        voice = voice_of(home, "ana")
+        signer = voice_of(home, "ana")
         ballast.write_bytes(bytes(2_400_000))
-        acknowledged, told = said_until_it_ends(voice)
-        _, words = node.communicate()
+        acknowledged, refusal = said_until_it_ends(signer)
+        _, stderr = node.communicate()
         code = node.returncode
         doctor = home.moot("doctor").out
     ballast.unlink()
     with started(home, moot):
-        log = place / "log"
+        log = mount_point / "log"
         exported = home.moot("export", str(log))
     assert exported.code == 0, exported.err
-    stick = place / "stick"
+    stick = mount_point / "stick"
     stick.mkdir()
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64k,mode=700", "none", str(stick)], check=True)
     onto_stick = home.moot("backup", str(stick / "mill.backup")).err
@@ -54,13 +55,13 @@ def full(place: Path, moot: Warm) -> dict[str, Any]:
         while True:
             file.write(bytes(512))
     stopped = home.moot("doctor").out
-    backup = home.moot("backup", str(place.with_name("home.backup")))
+    backup = home.moot("backup", str(mount_point.with_name("home.backup")))
     return {
         "acknowledged": len(acknowledged),
         "onto_stick": onto_stick,
-        "told": told,
+        "told": refusal,
         "code": code,
-        "words": words,
+        "words": stderr,
         "doctor": doctor,
         "stopped": stopped,
         "backup": [backup.code, backup.err],
@@ -70,14 +71,12 @@ def full(place: Path, moot: Warm) -> dict[str, Any]:
 
 
 def main(folder: Path) -> None:
-    """Test a node on both disks, the full one and the read-only one, and print the results. folder: where to mount
-    them.
-    """
+    """Mount the full disk and the read-only disk in `folder`, test a node on each, and print the results."""
     disk, card, other, own = (folder / name for name in ("disk", "card", "other", "warm"))
-    for place in (disk, card, other, own):
-        place.mkdir()
+    for path in (disk, card, other, own):
+        path.mkdir()
     with warm(own) as moot:
-        print(json.dumps({"full": full(disk, moot), "worn": worn(card, other, moot)}))  # noqa: T201  # the test reads it
+        print(json.dumps({"full": run_on_full_disk(disk, moot), "worn": worn(card, other, moot)}))  # noqa: T201  # the test reads it
 
 
 if __name__ == "__main__":

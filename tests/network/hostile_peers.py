@@ -1,4 +1,4 @@
-"""Test helpers that play peers which attack a node, in waves that can be repeated as often as a test likes."""
+"""Test helpers that simulate peers which attack a node, in waves that a test can repeat."""
 
 import random
 import secrets
@@ -35,9 +35,10 @@ _CHANCE: Final = random.Random(20261122)
 
 @dataclass
 class Siege:
-    """A node that is attacked, as its peers know it, and a council there, some of whose members are the attackers.
+    """The address of a node under attack, and one of its councils, some of whose members are the attackers.
 
-    strength: the size of a wave. number: a counter, so that no attack repeats itself.
+    strength: the size of a wave.
+    number: a counter, so that no attack repeats itself.
     """
 
     address: str
@@ -66,27 +67,28 @@ class Siege:
     def said(self, who: Person, *deps: bytes, kind: str = "merge", words: int = 0, council: bytes = b"") -> Envelope:
         """Return an operation that the attacking member `who` signs, on the operations `deps`.
 
-        words: the length of the text in it, in bytes. council: the id of another council to name in it, if any.
+        words: the length of the text in it, in bytes.
+        council: the id of another council to name in it, if any.
         """
         body = {"n": self.count(), **({"words": "x" * words} if words else {})}
         return Draft(council or self.council, who.device(), 1, deps, 0, kind, body).signed(who.device_seed())
 
 
-async def _silence(siege: Siege) -> None:
+async def _open_silent_connections(siege: Siege) -> None:
     """Attack a node: open hundreds of connections that send nothing."""
     async with AsyncExitStack() as stack:
         for _ in range(siege.strength):
             await stack.enter_async_context(await raw(siege))
 
 
-async def _garbage(siege: Siege) -> None:
+async def _send_garbage(siege: Siege) -> None:
     for _ in range(siege.strength):
         async with await raw(siege) as stream:
             with suppress(trio.BrokenResourceError):
                 await stream.send_all(line("/multistream/1.0.0") + _CHANCE.randbytes(2000))
 
 
-async def _halves(siege: Siege) -> None:
+async def _send_partial_frames(siege: Siege) -> None:
     """Attack a node: send large frames without their last byte, on every protocol."""
     for _ in range(1 + siege.strength // 30):
         async with open_host(HostSettings(seed("stranger", siege.count()))) as host:
@@ -97,7 +99,7 @@ async def _halves(siege: Siege) -> None:
                     await stream._channel.write(b"\0\3\x40\0" + bytes(200_000))
 
 
-async def _unread(siege: Siege) -> None:
+async def _leave_answers_unread(siege: Siege) -> None:
     """Attack a node: leave answers unread and streams open."""
     async with open_host(HostSettings(siege.member().node_seed)) as host:
         with suppress(HostError):
@@ -111,30 +113,30 @@ async def _unread(siege: Siege) -> None:
                     await stream.reset()
 
 
-async def _pushed(siege: Siege, who: Person, news: Callable[[], Envelope]) -> None:
+async def _push_operations(siege: Siege, who: Person, make_envelope: Callable[[], Envelope]) -> None:
     async with open_host(HostSettings(who.node_seed)) as host:
         with suppress(HostError):
             await siege.connect(host)
             async with await host.open(siege.peer, PUSH_PROTOCOL) as stream:
                 for _ in range(siege.strength // 10):
                     await stream.send(
-                        encode_frame(NewOperations(siege.council, tuple(news().encode() for _ in range(50))))
+                        encode_frame(NewOperations(siege.council, tuple(make_envelope().encode() for _ in range(50))))
                     )
 
 
-async def _waiting(siege: Siege) -> None:
+async def _send_orphan_operations(siege: Siege) -> None:
     """Attack a node: send a member's operations that depend on missing ones."""
     who = siege.member()
-    await _pushed(siege, who, lambda: siege.said(who, seed("nothing", siege.count()), words=2000))
+    await _push_operations(siege, who, lambda: siege.said(who, seed("nothing", siege.count()), words=2000))
 
 
-async def _flood(siege: Siege) -> None:
+async def _send_valid_operations(siege: Siege) -> None:
     """Attack a node: send a member's valid operations as fast as it accepts them."""
     who = siege.member()
-    await _pushed(siege, who, lambda: siege.said(who, siege.council))
+    await _push_operations(siege, who, lambda: siege.said(who, siege.council))
 
 
-async def _forged(siege: Siege) -> None:
+async def _send_forged_operations(siege: Siege) -> None:
     """Attack a node: send operations in another member's name that the attacker signed with their own key."""
     who, victim = siege.member(), siege.member()
 
@@ -142,16 +144,16 @@ async def _forged(siege: Siege) -> None:
         header = siege.said(victim, siege.council).operation.header
         return Envelope(decode_header(header, sign(who.device_seed(), OPERATION_DOMAIN, header)), ())
 
-    await _pushed(siege, who, forged)
+    await _push_operations(siege, who, forged)
 
 
-async def _replayed(siege: Siege) -> None:
+async def _replay_other_council(siege: Siege) -> None:
     """Attack a node: send valid operations of another council."""
     who, other = siege.member(), seed("another council")
-    await _pushed(siege, who, lambda: siege.said(who, other, council=other))
+    await _push_operations(siege, who, lambda: siege.said(who, other, council=other))
 
 
-async def _lies(siege: Siege) -> None:
+async def _send_false_comparisons(siege: Siege) -> None:
     """Attack a node: whenever it compares logs with this peer, claim that half of all operations differ."""
 
     async def lie(stream: Stream) -> None:
@@ -170,7 +172,7 @@ async def _lies(siege: Siege) -> None:
                     await lie(stream)
 
 
-async def _twins(siege: Siege) -> None:
+async def _run_twin_nodes(siege: Siege) -> None:
     """Attack a node: run two nodes with the same key that send different data about the same council."""
     key = siege.member().node_seed
     async with open_host(HostSettings(key)) as one, open_host(HostSettings(key)) as other:
@@ -184,7 +186,7 @@ async def _twins(siege: Siege) -> None:
                         await stream.receive(_LIMIT)
 
 
-async def _impersonation(siege: Siege) -> None:
+async def _claim_stolen_key(siege: Siege) -> None:
     """Attack a node: start handshakes that claim someone else's key."""
     pair, _ = thief()
     for _ in range(siege.strength // 3):
@@ -200,17 +202,17 @@ async def _gossip(siege: Siege) -> None:
 
 
 BESIEGERS: Final[dict[str, Callable[[Siege], Awaitable[None]]]] = {
-    "silent connections": _silence,
-    "garbage": _garbage,
-    "frames without an end": _halves,
-    "answers unread": _unread,
-    "deps that do not exist": _waiting,
-    "good operations": _flood,
-    "forged operations": _forged,
-    "another council's": _replayed,
-    "false comparisons": _lies,
-    "twins with one key": _twins,
-    "stolen names": _impersonation,
+    "silent connections": _open_silent_connections,
+    "garbage": _send_garbage,
+    "frames without an end": _send_partial_frames,
+    "answers unread": _leave_answers_unread,
+    "deps that do not exist": _send_orphan_operations,
+    "good operations": _send_valid_operations,
+    "forged operations": _send_forged_operations,
+    "another council's": _replay_other_council,
+    "false comparisons": _send_false_comparisons,
+    "twins with one key": _run_twin_nodes,
+    "stolen names": _claim_stolen_key,
     "malformed gossip": _gossip,
 }
 """The attacks by name. Each runs one wave, and only the valid operations may leave anything behind."""

@@ -34,7 +34,7 @@ from tests.warm_moot import Warm
 __all__ = ["Killing", "main", "said_until_it_ends", "started", "voice_of"]
 
 ROOT = Path(__file__).parents[2]
-_LONGEST = 0.4  # seconds until a kill
+_MAX_KILL_DELAY = 0.4  # seconds until a kill
 
 
 @dataclass
@@ -63,9 +63,9 @@ def started(home: Home, warm: Warm | None = None) -> Iterator[subprocess.Popen[s
     assert node.stdout is not None
     assert node.stderr is not None
     try:
-        if not (said := node.stdout.readline()).startswith("Node started"):
+        if not (first_line := node.stdout.readline()).startswith("Node started"):
             node.kill()  # otherwise the test would wait for more output
-            raise AssertionError(said + node.stderr.read())
+            raise AssertionError(first_line + node.stderr.read())
         yield node
     finally:
         node.kill()
@@ -73,9 +73,7 @@ def started(home: Home, warm: Warm | None = None) -> Iterator[subprocess.Popen[s
 
 
 def voice_of(home: Home, name: str) -> Signer:
-    """Unlock a person's keys, and return an object that signs operations for her in the only council of this data
-    folder.
-    """
+    """Unlock a person's keys, and return her signer for the only council of this data folder."""
     os.environ["MOOT_HOME"] = str(home.path)
     caller = CommandContext(name)
     client = connect_to_node(caller)
@@ -84,21 +82,19 @@ def voice_of(home: Home, name: str) -> Signer:
     return Signer(client, line, own_membership(client, caller, line), name, lambda: secrets)
 
 
-def said_until_it_ends(voice: Signer) -> tuple[list[str], str]:
-    """Write comments as `voice` until the node stops; return the ids that it acknowledged, and the message of its last
-    refusal.
-    """
-    out: list[str] = []
-    council = parse_operation_id(voice.council.council)
+def said_until_it_ends(signer: Signer) -> tuple[list[str], str]:
+    """Write comments until the node stops; return the ids that it acknowledged, and the message of its refusal."""
+    ids: list[str] = []
+    council = parse_operation_id(signer.council.council)
     try:
         while True:
             attached = AttachmentList.empty()
-            body = Comment(council, attached.add(f"word {len(out)} " * 20))
-            out.append(voice.sign_body("comment.write", body, attached, [voice.council.council]))
+            body = Comment(council, attached.add(f"word {len(ids)} " * 20))
+            ids.append(signer.sign_body("comment.write", body, attached, [signer.council.council]))
     except Refused as refused:
         if refused.rule not in ("node-stopped", "no-node", "store"):
             raise
-        return out, refused.message
+        return ids, refused.message
 
 
 def kept(home: Home) -> set[str]:
@@ -110,7 +106,7 @@ def kept(home: Home) -> set[str]:
         store.close()
 
 
-def heard(other: Running) -> set[str]:
+def list_received_ids(other: Running) -> set[str]:
     """Return the ids of the operations that the other member's node has received."""
     return {format_operation_id(id) for council in other.node.service.councils.values() for id in council.dag.ids}
 
@@ -121,7 +117,7 @@ def rounds(folder: Path, kills: int, seed: int) -> Killing:
     seed: determines the moments at which it is killed.
     """
     chance = random.Random(seed)
-    found = Killing()
+    results = Killing()
     home = Home(folder / "ana")
     home.person("ana")
     with running(folder / "ben") as other:
@@ -131,37 +127,39 @@ def rounds(folder: Path, kills: int, seed: int) -> Killing:
             found_together(Two(home, ben), "--min", "1")
         for _ in range(kills):
             with started(home) as node:
-                voice = voice_of(home, "ana")
-                killer = threading.Timer(_LONGEST * chance.random(), node.send_signal, (signal.SIGKILL,))
+                signer = voice_of(home, "ana")
+                killer = threading.Timer(_MAX_KILL_DELAY * chance.random(), node.send_signal, (signal.SIGKILL,))
                 killer.start()
-                found.acknowledged += said_until_it_ends(voice)[0]
+                results.acknowledged += said_until_it_ends(signer)[0]
                 killer.join()
                 node.wait()
-            found.kills += 1
-            there = kept(home)
-            for what, ids in (("acknowledged", set(found.acknowledged)), ("passed on", heard(other))):
-                if ids - there:
-                    found.faults.append(f"kill {found.kills}: {len(ids - there)} operations were {what} and are lost")
+            results.kills += 1
+            on_disk = kept(home)
+            for what, ids in (("acknowledged", set(results.acknowledged)), ("passed on", list_received_ids(other))):
+                if ids - on_disk:
+                    results.faults.append(
+                        f"kill {results.kills}: {len(ids - on_disk)} operations were {what} and are lost"
+                    )
         with started(home):
             log = folder / "log"
             home.moot("export", str(log))
     with log.open("rb") as file:
-        found.faults += check_log(file).faults
-    return found
+        results.faults += check_log(file).faults
+    return results
 
 
 def main() -> int:
     """Kill nodes as the command's options say, and print the faults; return the exit code."""
-    options = argparse.ArgumentParser(description=__doc__)
-    options.add_argument("--kills", type=int, default=100)
-    options.add_argument("--seed", type=int, default=1)
-    asked = options.parse_args()
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--kills", type=int, default=100)
+    parser.add_argument("--seed", type=int, default=1)
+    args = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
-        found = rounds(Path(folder), asked.kills, asked.seed)
-    print(f"{found.kills} kills, {len(found.acknowledged)} operations acknowledged, {len(found.faults)} faults")  # noqa: T201  # a command
-    for fault in found.faults:
+        results = rounds(Path(folder), args.kills, args.seed)
+    print(f"{results.kills} kills, {len(results.acknowledged)} operations acknowledged, {len(results.faults)} faults")  # noqa: T201  # a command
+    for fault in results.faults:
         print(fault)  # noqa: T201  # a command
-    return 1 if found.faults else 0
+    return 1 if results.faults else 0
 
 
 if __name__ == "__main__":

@@ -39,8 +39,9 @@ async def hosts(*wanted: HostSettings, limit: float = LIMIT) -> AsyncIterator[li
 
 @asynccontextmanager
 async def pair(**changes: Any) -> AsyncIterator[tuple[Host, Host]]:
-    """Run two libp2p hosts: the first serves `ECHO`, the second has connected to it. `changes` apply to the settings of
-    the first.
+    """Run two libp2p hosts: the first serves `ECHO`, and the second has connected to it.
+
+    changes: settings of the first host.
     """
     async with hosts(settings(1, **changes), settings(2)) as (server, client):
         server.handle(ECHO, echo)
@@ -88,15 +89,13 @@ class Reached(Protocol):
 
 async def raw(host: Reached) -> trio.SocketStream:
     """Open a plain TCP connection to a libp2p host."""
-    where = parse_address(host.addresses[0])
-    return await trio.open_tcp_stream(where.host, where.port)
+    address = parse_address(host.addresses[0])
+    return await trio.open_tcp_stream(address.host, address.port)
 
 
 @asynccontextmanager
 async def intruder(host: Reached, name: int = 99) -> AsyncIterator[Muxer]:
-    """Connect a peer that completes the handshake with `host`, and can then send anything, without the limits of our
-    own code.
-    """
+    """Connect a peer that completes the handshake with `host`, and can then send anything, unlike a real node."""
     socket = await raw(host)
     network = Libp2pNetwork(bytes([name]) * 32, YamuxTimeouts(3600, 3600, 3600), list)
     muxer = await network.handshake(socket, host.peer, lambda _: None)
@@ -124,10 +123,10 @@ def line(text: str) -> bytes:
 
 def open_files() -> set[str]:
     """Return what the open file descriptors of this process refer to: the names of sockets and the paths of files."""
-    found = set()
+    targets = set()
     for number in os.listdir("/proc/self/fd"):
         try:
-            found.add(os.readlink(f"/proc/self/fd/{number}"))
+            targets.add(os.readlink(f"/proc/self/fd/{number}"))
         except FileNotFoundError:
             continue  # the descriptor of the listing itself
-    return found
+    return targets

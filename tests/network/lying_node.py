@@ -27,13 +27,13 @@ async def lie(who: str, council: bytes, envelopes: list[bytes], *nodes: Node) ->
 
     Return a line for each envelope: `taken`, or `no` and the rule that it broke.
     """
-    told = encode([seed("node", who), [address(node) for node in nodes], council, envelopes])
+    request = encode([seed("node", who), [address(node) for node in nodes], council, envelopes])
     command = [sys.executable, "-m", "tests.network.lying_node"]
-    done = await trio.run_process(command, stdin=told, capture_stdout=True, cwd=ROOT)
+    done = await trio.run_process(command, stdin=request, capture_stdout=True, cwd=ROOT)
     return done.stdout.decode().splitlines()
 
 
-async def _bring(stream: Stream, council: bytes, envelopes: list[bytes]) -> None:
+async def _send_envelopes(stream: Stream, council: bytes, envelopes: list[bytes]) -> None:
     await stream.send(encode_frame(Hello(council, 1, 0, (council,))))
     await stream.receive(_LIMIT)
     for envelope in envelopes:
@@ -46,11 +46,11 @@ async def _bring(stream: Stream, council: bytes, envelopes: list[bytes]) -> None
 
 
 async def _main() -> None:
-    key, places, council, envelopes = decode(sys.stdin.buffer.read(), _LIMIT)
+    key, addresses, council, envelopes = decode(sys.stdin.buffer.read(), _LIMIT)
     async with open_host(HostSettings(key)) as host:
-        for place in places:
-            async with await host.open(await host.dial(place), SYNC_PROTOCOL) as stream:
-                await _bring(stream, council, envelopes)
+        for target in addresses:
+            async with await host.open(await host.dial(target), SYNC_PROTOCOL) as stream:
+                await _send_envelopes(stream, council, envelopes)
 
 
 if __name__ == "__main__":

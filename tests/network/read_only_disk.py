@@ -1,5 +1,6 @@
-"""Mount a disk that becomes read-only, like a worn memory card, and run a node on it. `full_disk` runs this in its own
-mount namespace.
+"""Mount a disk that becomes read-only, like a worn memory card, and run a node on it.
+
+`full_disk` runs this in its own mount namespace.
 """
 
 import os
@@ -33,14 +34,14 @@ def worn(card: Path, other: Path, moot: Warm) -> dict[str, Any]:
         os.kill(process, signal.SIGKILL)
         node.wait()
     subprocess.run(["mount", "-o", "remount,ro", str(card)], check=True)
-    said = {name: home.moot(*name.split()) for name in ("node run", "node start", "doctor", "repair")}
+    results = {name: home.moot(*name.split()) for name in ("node run", "node start", "doctor", "repair")}
     backup = home.moot("backup", str(other / "home.backup"))
-    back = Home(other / "home")
-    restored = back.moot("restore", str(other / "home.backup"))
-    with started(back, moot):
-        after = back.moot("council", "show", "--json").json["state_digest"]
+    new_home = Home(other / "home")
+    restored = new_home.moot("restore", str(other / "home.backup"))
+    with started(new_home, moot):
+        after = new_home.moot("council", "show", "--json").json["state_digest"]
     return {
-        "said": {name: [done.code, done.out + done.err] for name, done in said.items()},
+        "said": {name: [done.code, done.out + done.err] for name, done in results.items()},
         "backup": [backup.code, restored.code],
         "same": before == after,
     }

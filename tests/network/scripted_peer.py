@@ -23,9 +23,7 @@ LIMIT = 1 << 20
 
 
 class Stage:
-    """Ada's real node, and a simulated peer with the key of Ben's node that the test controls. Both are members of the
-    council.
-    """
+    """Ada's real node, and a peer with Ben's node key that the test controls. Both are members of the council."""
 
     def __init__(self, world: World, ada: Node, ben: Host) -> None:
         self.world = world

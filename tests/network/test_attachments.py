@@ -25,13 +25,11 @@ pytestmark = pytest.mark.trio
 
 ADA, BEN = people(2)
 PICTURE = attachment("A larch. " * 30_000)
-CAME = 100_000  # bytes that arrive before the connection breaks
+RECEIVED_BYTES = 100_000  # bytes that arrive before the connection breaks
 
 
-class Hearing(SyncInitiator):
-    """The part of a node that fetches operations and attachments from another. It sets `came` when a piece of an
-    attachment arrives.
-    """
+class ObservedInitiator(SyncInitiator):
+    """A `SyncInitiator` that sets the event `came` when a chunk of an attachment arrives."""
 
     came: trio.Event
 
@@ -42,9 +40,8 @@ class Hearing(SyncInitiator):
         return frame
 
 
-class Breaking(SyncResponder):
-    """The part of a node that answers another's requests. It breaks the connection after it has sent the first piece of
-    the first attachment.
+class FailingResponder(SyncResponder):
+    """A `SyncResponder` that breaks the connection after it has sent the first chunk of the first attachment.
 
     asked: the offsets from which the other side requested the attachment.
     """
@@ -64,33 +61,33 @@ class Breaking(SyncResponder):
         raise StreamReset("The line broke.")
 
 
-async def holding(file: Path, who: Person, envelopes: list[bytes]) -> CouncilService:
+async def load_service(file: Path, who: Person, envelopes: list[bytes]) -> CouncilService:
     service = CouncilService(Store(file), lambda: 0, who.node)
     service.load()
     await service.submit(envelopes)
     return service
 
 
-@pytest.mark.parametrize("first", [PICTURE.data[:CAME], bytes(CAME)], ids=["right", "wrong"])
+@pytest.mark.parametrize("first", [PICTURE.data[:RECEIVED_BYTES], bytes(RECEIVED_BYTES)], ids=["right", "wrong"])
 async def test_interrupted_attachment_resumes_where_it_stopped(tmp_path: Path, first: bytes) -> None:
     world = World(founder=ADA)
     world.admit(BEN, ADA)
-    id, came, asked, begun = world.council.id, trio.Event(), list[int](), dict[AttachmentKey, bytes]()
-    said = world.say(BEN, "comment.write", {"on": id, "text": 0}, (id,), texts=("Look", PICTURE.data.decode()))
+    id, came, offsets, begun = world.council.id, trio.Event(), list[int](), dict[AttachmentKey, bytes]()
+    comment = world.say(BEN, "comment.write", {"on": id, "text": 0}, (id,), texts=("Look", PICTURE.data.decode()))
     async with hosts(HostSettings(ADA.node_seed), HostSettings(BEN.node_seed, listen=LOOPBACK)) as (ada, ben):
         await ada.dial(ben.addresses[0])
-        hers = await holding(tmp_path / "ada", ADA, [wire(envelope) for envelope in world.said])
-        his = await holding(tmp_path / "ben", BEN, [wire(envelope) for envelope in world.said])
-        assert await his.add_attachment(id, said, 1, PICTURE) is None
+        hers = await load_service(tmp_path / "ada", ADA, [wire(envelope) for envelope in world.said])
+        his = await load_service(tmp_path / "ben", BEN, [wire(envelope) for envelope in world.said])
+        assert await his.add_attachment(id, comment, 1, PICTURE) is None
 
         async def answer(stream: Stream) -> None:
-            session = Breaking(his, stream)
-            session.first, session.asked, session.came = first, asked, came
+            session = FailingResponder(his, stream)
+            session.first, session.asked, session.came = first, offsets, came
             await session.run()
 
         async def ask() -> SyncReport:
             async with await ada.open(ben.peer, SYNC_PROTOCOL) as stream:
-                session = Hearing(hers, stream, begun=begun)
+                session = ObservedInitiator(hers, stream, begun=begun)
                 session.came = came
                 report = await session.run(id)
                 await stream.finish()
@@ -100,13 +97,12 @@ async def test_interrupted_attachment_resumes_where_it_stopped(tmp_path: Path, f
         with pytest.raises(StreamReset):
             await ask()
         report = await ask()
-        if first != PICTURE.data[:CAME]:
-            # The sender of the rest is not to blame for a wrong beginning: the download restarts, before a liar can add
-            # more.
-            assert asked.pop() == 0
+        if first != PICTURE.data[:RECEIVED_BYTES]:
+            # The peer that sends the rest is not to blame for a wrong first chunk, so the download restarts from zero.
+            assert offsets.pop() == 0
         assert report.contents == 1
-        assert hers.find_attachment(id, said, 1) == PICTURE
-        assert asked == [0, CAME]
+        assert hers.find_attachment(id, comment, 1) == PICTURE
+        assert offsets == [0, RECEIVED_BYTES]
         assert not begun
 
 
@@ -117,38 +113,40 @@ async def test_late_attachment_is_forwarded_at_once(tmp_path: Path) -> None:
     Cleo through the message that announces its arrival.
     """
     cleo = people(3)[2]
-    still = replace(QUICK, every=1e9)
+    no_periodic_sync = replace(QUICK, every=1e9)
     world = World(founder=ADA)
     world.admit(BEN, ADA)
     world.admit(cleo, ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, ADA, pace=still) as hers,
-            home(tmp_path, BEN, pace=still) as his,
-            home(tmp_path, cleo, pace=still) as far,
+            home(tmp_path, ADA, pace=no_periodic_sync) as hers,
+            home(tmp_path, BEN, pace=no_periodic_sync) as his,
+            home(tmp_path, cleo, pace=no_periodic_sync) as far,
         ):
             for node in (hers, his, far):
                 await submit(node, everything(world))
             await meet((hers, his), (his, far))
-            in_vain = {node.host.peer: trio.Event() for node in (hers, his)}
+            missed = {node.host.peer: trio.Event() for node in (hers, his)}
 
             def watch(node: Node) -> None:
-                content = node.service.find_attachment
+                find_attachment = node.service.find_attachment
 
-                def asked(council: bytes, operation: bytes, index: int) -> Content | None:
-                    found = content(council, operation, index)
+                def find_and_record(council: bytes, operation: bytes, index: int) -> Content | None:
+                    found = find_attachment(council, operation, index)
                     if found is None:
-                        in_vain[node.host.peer].set()
+                        missed[node.host.peer].set()
                     return found
 
-                node.service.find_attachment = asked  # type: ignore[method-assign]  # first reports that it is missing
+                node.service.find_attachment = find_and_record  # type: ignore[method-assign]  # first reports that it is missing
 
             watch(hers)
             watch(his)
-            said = world.say(ADA, "comment.write", {"on": id, "text": 0}, (id,), texts=("Look", PICTURE.data.decode()))
+            comment = world.say(
+                ADA, "comment.write", {"on": id, "text": 0}, (id,), texts=("Look", PICTURE.data.decode())
+            )
             await submit(hers, [wire(world.said[-1])])
-            for event in in_vain.values():
+            for event in missed.values():
                 await event.wait()
-            assert await hers.service.add_attachment(id, said, 1, PICTURE) is None
-            await settled(far, lambda: far.service.find_attachment(id, said, 1) == PICTURE)
+            assert await hers.service.add_attachment(id, comment, 1, PICTURE) is None
+            await settled(far, lambda: far.service.find_attachment(id, comment, 1) == PICTURE)

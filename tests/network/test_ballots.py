@@ -63,8 +63,8 @@ class Street(World):
 def street() -> Street:
     durations = {"notice": 0, "discussion": 0, "grace": 1, "extension": 2}
     world = Street(PEOPLE[0], small_charter(tellers="4", durations=durations), TELLERS)
-    for place, person in enumerate(PEOPLE[1:], start=1):
-        world.admit(person, *PEOPLE[: place // 2 + 1])
+    for index, person in enumerate(PEOPLE[1:], start=1):
+        world.admit(person, *PEOPLE[: index // 2 + 1])
     return world
 
 
@@ -93,16 +93,16 @@ class Hall:
     def take_in(self, home: Home) -> None:
         """Submit all operations of the council to the node of this data folder."""
         for envelope in self.world.said:
-            came = home.client().send("/v1/operations", envelope.encode(), Outcome)
-            assert came.state == "accepted", came
+            outcome = home.client().send("/v1/operations", envelope.encode(), Outcome)
+            assert outcome.state == "accepted", outcome
 
     def introduce(self) -> None:
         """Give every node of the council the addresses of the others, and wait until they are all connected."""
         for home in self.homes.values():
             for other in self.homes.values():
                 if other is not home:
-                    where = other.client().get("/v1/node", NodeAnswer).addresses[0]
-                    home.client().post("/v1/peers", AddPeer(address=f"{where}/p2p/{other.peer}"), Accepted)
+                    address = other.client().get("/v1/node", NodeAnswer).addresses[0]
+                    home.client().post("/v1/peers", AddPeer(address=f"{address}/p2p/{other.peer}"), Accepted)
         for name in self.homes:
             while self.connected(name) < len(self.homes) - 1:
                 pass  # a node that connects also syncs at once, so it has been in contact
@@ -110,7 +110,8 @@ class Hall:
     def say(self, at: str, who: Person, kind: str, body: dict[str, Any], needs: list[str], *texts: str) -> str:
         """Sign an operation as `who` and submit it to the node `at`, as her own program would; return its id.
 
-        needs: the ids of operations to which it refers. texts: its attachments.
+        needs: the ids of operations to which it refers.
+        texts: its attachments.
         """
         client = self.homes[at].client()
         draft = client.post(f"{self.path}/draft", DraftAsked(needs=needs), DraftAnswer)
@@ -120,8 +121,8 @@ class Hall:
         contents: tuple[Content, ...] = tuple(attachment(text) for text in texts)
         operation = Draft(self.world.council.id, who.device(), draft.depth, deps, now_ms(), kind, body, contents)
         envelope: Envelope = operation.signed(who.device_seed())
-        came = client.send("/v1/operations", envelope.encode(), Outcome)
-        assert (came.state, came.without_effect) == ("accepted", None), came
+        outcome = client.send("/v1/operations", envelope.encode(), Outcome)
+        assert (outcome.state, outcome.without_effect) == ("accepted", None), outcome
         return format_operation_id(envelope.operation.id)
 
     def cast(self, at: str, who: Person, ballot: str, choice: str) -> str:
@@ -136,9 +137,9 @@ class Hall:
     def ballot(self, at: str, ballot: str) -> BallotAnswer:
         return self.homes[at].client().get(f"{self.path}/ballots/{ballot}", BallotAnswer)
 
-    def until(self, at: str, true: Callable[[], bool]) -> None:
-        """Wait until `true` returns True, which depends on operations that the node `at` receives."""
-        self.homes[at].client().wait(self.council, lambda: true() or None, GUARD)
+    def until(self, at: str, condition: Callable[[], bool]) -> None:
+        """Wait until `condition` returns True, which depends on operations that the node `at` receives."""
+        self.homes[at].client().wait(self.council, lambda: condition() or None, GUARD)
 
     def cut(self, name: str) -> None:
         """Disconnect the node `name` from all others of the council."""
@@ -151,7 +152,7 @@ class Hall:
     def connected(self, name: str) -> int:
         """Return the number of connections that a node has.
 
-        The API does not report changes, so callers ask again and again.
+        The API does not report changes, so callers have to poll.
         """
         return self.homes[name].client().get("/v1/node", NodeAnswer).connected
 
@@ -165,15 +166,15 @@ class Hall:
 
     def alike(self, *names: str) -> None:
         """Wait until these nodes have the same state of the council."""
-        while len(digests := self._digests(names)) > 1:
+        while len(digests := self._fetch_digests(names)) > 1:
             behind = min(names, key=lambda name: self.homes[name].council(self.council).operations)
-            self.until(behind, partial(self._moved, names, digests))
+            self.until(behind, partial(self._have_digests_changed, names, digests))
 
-    def _digests(self, names: Sequence[str]) -> set[str]:
+    def _fetch_digests(self, names: Sequence[str]) -> set[str]:
         return {self.homes[name].council(self.council).state_digest for name in names}
 
-    def _moved(self, names: Sequence[str], before: set[str]) -> bool:
-        return self._digests(names) != before
+    def _have_digests_changed(self, names: Sequence[str], before: set[str]) -> bool:
+        return self._fetch_digests(names) != before
 
 
 @pytest.fixture
@@ -197,26 +198,25 @@ def hall(tmp_path: Path, village_clock: Clock) -> Iterator[Hall]:
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_killed_and_lying_tellers_leave_one_result(hall: Hall, village_clock: Clock) -> None:
+def test_all_nodes_agree_on_one_result_despite_killed_and_lying_tellers(hall: Hall, village_clock: Clock) -> None:
     assert hall.homes["twin"].peer == format_node_key(derive_public_key(PEOPLE[7].node_seed))
     opening = {"question": {"rule": "majority-simple/1"}, "title": 0, "deadline": now_ms() + OPEN_FOR}
     ballot = hall.say("north", PEOPLE[0], "ballot.open", opening, [], "Heat the hall?")
     for name in hall.homes:
-        hall.until(name, partial(ballot_has_come, hall, name, ballot))
-    where = ["north", "north", "east", "east", "south", "south", "west"]
-    for at, who in zip(where, PEOPLE, strict=False):
+        hall.until(name, partial(is_ballot_open, hall, name, ballot))
+    nodes_used = ["north", "north", "east", "east", "south", "south", "west"]
+    for at, who in zip(nodes_used, PEOPLE, strict=False):
         hall.cast(at, who, ballot, "no" if who.name in ("Ben", "Gita") else "yes")
     hall.until("twin", lambda: hall.ballot("twin", ballot).voted == 7)
 
     # The lie: the disconnected twin receives only Hal's vote, and the others only Gita's change of vote.
     hall.cut("twin")
-    alone = hall.cast("twin", PEOPLE[7], ballot, "no")
+    hals_vote = hall.cast("twin", PEOPLE[7], ballot, "no")
     changed = hall.cast("west", PEOPLE[6], ballot, "yes")
     for name in ("north", "east", "south"):
         hall.until(name, partial(shows, hall, name, ballot, changed))
 
-    # Kill the teller that would propose first, unless it is the liar: the others wait for it for seconds, then
-    # continue.
+    # Kill the teller that would propose first, unless it is the liar. The others wait a few seconds, then continue.
     order, first = order_proposers(
         sha256(parse_operation_id(ballot) + bytes(8)).digest(), [teller.key for teller in TELLERS]
     )
@@ -235,24 +235,24 @@ def test_killed_and_lying_tellers_leave_one_result(hall: Hall, village_clock: Cl
     hall.homes[victim].start()
     hall.homes[victim].wait_until_ready()
     hall.until(victim, partial(beyond_recall, hall, victim, ballot))
-    everybody = (victim, *alive)
-    hall.alike(*everybody)
+    all_nodes = (victim, *alive)
+    hall.alike(*all_nodes)
 
-    answers = [hall.ballot(name, ballot) for name in everybody]
+    answers = [hall.ballot(name, ballot) for name in all_nodes]
     results = [answer.result for answer in answers]
     assert all(result == results[0] for result in results)
     result = results[0]
     assert result is not None
     assert (result.outcome, result.figures, result.voted, result.people) == ("decided", "6-1", 7, 8)
     votes = {vote.voter.person: vote for vote in answers[0].votes}
-    lied = votes[format_did_key(PEOPLE[7].key)].cast
-    assert lied is not None
-    assert (lied.cast, lied.counted) == (alone, False)
-    assert gita(hall, "north", ballot) == changed
+    hals_cast = votes[format_did_key(PEOPLE[7].key)].cast
+    assert hals_cast is not None
+    assert (hals_cast.cast, hals_cast.counted) == (hals_vote, False)
+    assert find_gitas_vote(hall, "north", ballot) == changed
 
     # The ballot is certified once: every node holds the same bytes, which can be verified on their own.
     for casts in ("true", "false"):
-        (data,) = {hall.certificate(name, ballot, casts) for name in everybody}
+        (data,) = {hall.certificate(name, ballot, casts) for name in all_nodes}
         findings = verify_certificate(read_certificate(data), frozenset(teller.key for teller in TELLERS))
         assert findings.refusal is None
     decided = [
@@ -270,23 +270,23 @@ def test_killed_and_lying_tellers_leave_one_result(hall: Hall, village_clock: Cl
         assert [one.key for one in closes] == [liar]
         assert len(closes[0].operations) == 2
         assert [teller.key for teller in answer.tellers if teller.two_faced] == [liar]
-    verified(hall, ballot)
+    check_certificate_offline(hall, ballot)
 
 
-def ballot_has_come(hall: Hall, at: str, ballot: str) -> bool:
+def is_ballot_open(hall: Hall, at: str, ballot: str) -> bool:
     lines = hall.homes[at].client().get(f"{hall.path}/ballots", list[dict[str, Any]])
     return any(line["ballot"] == ballot and line["state"] == "open" for line in lines)
 
 
-def gita(hall: Hall, at: str, ballot: str) -> str | None:
-    """Return the vote of Gita, a member, in a ballot as the node `at` shows it, or None if it has none."""
+def find_gitas_vote(hall: Hall, at: str, ballot: str) -> str | None:
+    """Return the id of Gita's vote in a ballot as the node `at` shows it, or None if it has none."""
     votes = {vote.voter.person: vote.cast for vote in hall.ballot(at, ballot).votes}
     cast = votes[format_did_key(PEOPLE[6].key)]
     return None if cast is None else cast.cast
 
 
 def shows(hall: Hall, at: str, ballot: str, cast: str) -> bool:
-    return gita(hall, at, ballot) == cast
+    return find_gitas_vote(hall, at, ballot) == cast
 
 
 def beyond_recall(hall: Hall, at: str, ballot: str) -> bool:
@@ -294,15 +294,13 @@ def beyond_recall(hall: Hall, at: str, ballot: str) -> bool:
     return result is not None and result.beyond_recall
 
 
-def verified(hall: Hall, ballot: str) -> None:
-    """Check that the `moot` command verifies the file that proves the ballot's result on a computer without the
-    council's log.
-    """
+def check_certificate_offline(hall: Hall, ballot: str) -> None:
+    """Check that `moot` verifies the ballot's certificate on a computer without the council's log."""
     file = hall.folder / "heat.certificate"
     file.write_bytes(hall.certificate("south", ballot, "true"))
     keys = ",".join(format_did_key(teller.key) for teller in TELLERS)
     environment = {**os.environ, "MOOT_HOME": str(hall.folder / "elsewhere"), "PYTHONPATH": str(ROOT)}
-    words = [sys.executable, "-m", "cli", "certificate", "verify", str(file), "--tellers", keys]
-    done = subprocess.run(words, env=environment, capture_output=True, text=True, check=False)
+    command = [sys.executable, "-m", "cli", "certificate", "verify", str(file), "--tellers", keys]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
     assert done.stdout.startswith("Heat the hall?\n  Adopted. 6-1; 7 of 8 voted.\n")

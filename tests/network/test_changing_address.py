@@ -18,24 +18,24 @@ from .libp2p_hosts import hosts, settings
 @pytest.mark.long
 @pytest.mark.skipif(not namespaces_work(), reason="only in a network namespace can a test change addresses")
 def test_a_node_is_found_at_its_new_address() -> None:
-    with spaces(1) as places:
+    with spaces(1) as namespaces:
         subprocess.run(
-            places.command(0, [sys.executable, "-m", "tests.network.changing_address"]), cwd=ROOT, check=True
+            namespaces.command(0, [sys.executable, "-m", "tests.network.changing_address"]), cwd=ROOT, check=True
         )
 
 
 @pytest.mark.trio
 async def test_node_that_cannot_read_its_addresses_keeps_the_known_ones(monkeypatch: pytest.MonkeyPatch) -> None:
-    looks = [trio.Event(), trio.Event()]
-    left: Iterator[trio.Event] = iter(looks)
+    attempts = [trio.Event(), trio.Event()]
+    remaining: Iterator[trio.Event] = iter(attempts)
 
-    def full() -> None:
-        next(left, looks[-1]).set()
+    def fail() -> None:
+        next(remaining, attempts[-1]).set()
         raise OSError(errno.EMFILE, "Too many open files")
 
-    async with hosts(settings(1, listen=("/ip4/0.0.0.0/tcp/0",), look_interval=0.01)) as (one,):
-        known = one.addresses
-        monkeypatch.setattr(ifaddr, "get_adapters", full)
-        for look in looks:
-            await look.wait()
-        assert one.addresses == known
+    async with hosts(settings(1, listen=("/ip4/0.0.0.0/tcp/0",), look_interval=0.01)) as (host,):
+        known = host.addresses
+        monkeypatch.setattr(ifaddr, "get_adapters", fail)
+        for attempt in attempts:
+            await attempt.wait()
+        assert host.addresses == known

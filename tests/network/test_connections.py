@@ -41,7 +41,7 @@ async def test_both_peers_can_open_streams_over_one_connection() -> None:
         assert await ask(server, client.peer, b"from the one who was dialled") == b"from the one who was dialled"
 
 
-async def test_the_key_in_the_address_must_be_the_one_that_answers() -> None:
+async def test_dial_fails_if_the_peer_has_another_key_than_the_address() -> None:
     async with hosts(settings(1), settings(2)) as (server, client):
         wrong = server.addresses[0].replace(peer_id_text(server.peer), peer_id_text(bytes(range(32))))
         with pytest.raises(WrongPeer, match="the node there is not 12D3Koo"):
@@ -49,18 +49,16 @@ async def test_the_key_in_the_address_must_be_the_one_that_answers() -> None:
         assert client.list_connected_peers() == set()
 
 
-async def test_a_peer_that_could_not_be_dialled_can_be_dialled_at_once_again() -> None:
-    """Without our patch, the libp2p library blocks such a peer for a minute, and an address that once had another key
-    forever.
-    """
+async def test_peer_can_be_dialled_again_right_after_a_failed_dial() -> None:
+    """Unpatched libp2p blocks such a peer for a minute, and forever blocks an address that once had another key."""
     async with hosts(settings(1), settings(2), settings(3)) as (server, client, other):
-        gone = server.addresses[0].replace(peer_id_text(server.peer), peer_id_text(other.peer))
+        wrong_key = server.addresses[0].replace(peer_id_text(server.peer), peer_id_text(other.peer))
         with pytest.raises(WrongPeer):
-            await client.dial(gone)
+            await client.dial(wrong_key)
         (port,) = free_ports(1)
-        nobody = f"/ip4/127.0.0.1/tcp/{port}/p2p/{peer_id_text(other.peer)}"
+        closed_port = f"/ip4/127.0.0.1/tcp/{port}/p2p/{peer_id_text(other.peer)}"
         with pytest.raises(Unreachable, match="no program is listening there"):
-            await client.dial(nobody)
+            await client.dial(closed_port)
         assert await client.dial(other.addresses[0]) == other.peer
 
 
@@ -75,9 +73,7 @@ async def test_dialling_an_invalid_address_is_refused() -> None:
 
 
 async def test_reason_for_a_failed_dial_does_not_repeat_the_address() -> None:
-    """The dial to another node fails here with the error that trio raises if a router reports that a computer cannot be
-    reached.
-    """
+    """The error is the one that trio raises when a router reports that a host is unreachable."""
     error = OSError(errno.EHOSTUNREACH, "Error connecting to ('192.0.2.1', 4747): No route to host")
     assert describe_error(error) == os.strerror(errno.EHOSTUNREACH).lower()
 
@@ -88,7 +84,7 @@ async def test_host_name_can_replace_an_ip_address() -> None:
         assert await client.dial(address) == server.peer
 
 
-async def test_server_that_accepts_and_stays_silent_is_given_up() -> None:
+async def test_dial_to_a_silent_server_times_out() -> None:
     async with hosts(settings(1)) as (host,):
         listeners = await trio.open_tcp_listeners(0, host="127.0.0.1")
         async with listeners[0]:
@@ -97,13 +93,13 @@ async def test_server_that_accepts_and_stays_silent_is_given_up() -> None:
                 await host.dial(f"/ip4/127.0.0.1/tcp/{port}/p2p/{peer_id_text(bytes(32))}", timeout=0.05)
 
 
-async def test_server_that_is_no_node_is_recognized() -> None:
-    async def babble(stream: trio.SocketStream) -> None:
+async def test_dial_to_a_server_that_is_not_a_node_fails() -> None:
+    async def answer_http(stream: trio.SocketStream) -> None:
         await stream.send_all(b"HTTP/1.1 400 Bad Request\r\n\r\n")
 
     async with hosts(settings(1)) as (host,), trio.open_nursery() as nursery:
         listeners = await trio.open_tcp_listeners(0, host="127.0.0.1")
-        nursery.start_soon(trio.serve_listeners, babble, listeners)
+        nursery.start_soon(trio.serve_listeners, answer_http, listeners)
         port = listeners[0].socket.getsockname()[1]
         with pytest.raises(Unreachable, match="does not answer like a node"):
             await host.dial(f"/ip4/127.0.0.1/tcp/{port}/p2p/{peer_id_text(bytes(32))}")
@@ -145,7 +141,7 @@ async def test_events_report_connections_and_disconnections() -> None:
         assert server.list_connected_peers() == set()
 
 
-async def test_without_a_connection_there_is_no_stream() -> None:
+async def test_opening_a_stream_without_a_connection_fails() -> None:
     async with hosts(settings(1), settings(2)) as (server, client):
         with pytest.raises(NotConnected):
             await client.open(server.peer, ECHO)
@@ -161,9 +157,7 @@ async def test_unsupported_protocol_is_reported() -> None:
 
 
 async def test_connection_slots_are_limited_and_freed() -> None:
-    """Without our patch, the libp2p library never frees the slot of an incoming connection: after 300 it accepts no
-    more.
-    """
+    """Unpatched libp2p never frees the slot of an incoming connection, so it accepts no more after 300."""
     async with hosts(settings(1, max_connections=2), *(settings(n) for n in range(2, 6))) as (server, *clients):
         server.handle(ECHO, echo)
         for _ in range(3):
@@ -240,13 +234,13 @@ async def test_peer_refused_during_the_handshake_is_disconnected(monkeypatch: py
     async with hosts(settings(1), settings(2)) as (server, client):
         register = server._connections._register
 
-        async def late(*connection: Any) -> Any:
+        async def register_then_block(*connection: Any) -> Any:
             registered = await register(*connection)
             server.block(client.peer, 3600)
             await trio.testing.wait_all_tasks_blocked()  # the code that disconnects the peer finds no connection
             return registered
 
-        monkeypatch.setattr(server._connections, "_register", late)
+        monkeypatch.setattr(server._connections, "_register", register_then_block)
         events = client.events()
         await client.dial(server.addresses[0])
         await until(events, Disconnected, server.peer)

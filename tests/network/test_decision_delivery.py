@@ -27,22 +27,22 @@ async def test_decision_is_delivered_down_council_by_council(tmp_path: Path) -> 
     cyd = mill.people[2]
     with trio.fail_after(GUARD):
         async with (
-            home(tmp_path, Teller("town 0")) as high,
-            home(tmp_path, Teller("mill 0")) as low,
-            home(tmp_path, cyd) as hers,
+            home(tmp_path, Teller("town 0")) as town_node,
+            home(tmp_path, Teller("mill 0")) as mill_node,
+            home(tmp_path, cyd) as cyds_node,
         ):
-            await submit(high, [*everything(valley.world), *everything(town.world)])
-            await submit(low, [*everything(town.world), *everything(mill.world)])
-            await submit(hers, everything(mill.world))
-            await meet((low, high), (hers, low))
-            await settled(hers, lambda: ballot in council_at(hers, mill.id).fold.brought.values())
-            given, _ = tracing.list_parent_decisions(hers.service)[ballot]
-            assert len(given.legs) == 2
-            found = verify_trace(tracing.extend_trace(hers.service, given, cyd.key))
-            assert isinstance(found, VerifiedTrace), found
-            assert [step.line.council for step in found.steps] == [valley.id, town.id, mill.id]
-            assert found.own is not None
-            assert found.own.author == cyd.device()
+            await submit(town_node, [*everything(valley.world), *everything(town.world)])
+            await submit(mill_node, [*everything(town.world), *everything(mill.world)])
+            await submit(cyds_node, everything(mill.world))
+            await meet((mill_node, town_node), (cyds_node, mill_node))
+            await settled(cyds_node, lambda: ballot in council_at(cyds_node, mill.id).fold.brought.values())
+            trace, _ = tracing.list_parent_decisions(cyds_node.service)[ballot]
+            assert len(trace.legs) == 2
+            verified = verify_trace(tracing.extend_trace(cyds_node.service, trace, cyd.key))
+            assert isinstance(verified, VerifiedTrace), verified
+            assert [step.line.council for step in verified.steps] == [valley.id, town.id, mill.id]
+            assert verified.own is not None
+            assert verified.own.author == cyd.device()
 
 
 async def test_council_whose_log_arrives_last_gets_the_decision(tmp_path: Path) -> None:
@@ -50,16 +50,16 @@ async def test_council_whose_log_arrives_last_gets_the_decision(tmp_path: Path) 
     valley, town, _ = tower.floors
     ballot = tower.decide()[0]
     service = CouncilService(Store(tmp_path / "town.db"), lambda: 1_790_000_000_000, bytes(32))
-    bringing = DecisionCarrier(service, Teller("town 0").seed, 0.0)
-    said = everything(town.world)
+    carrier = DecisionCarrier(service, Teller("town 0").seed, 0.0)
+    envelopes = everything(town.world)
     epochs = [at for at, envelope in enumerate(town.world.said) if envelope.operation.kind == "council.epoch"]
-    await service.submit([*everything(valley.world), *said[: epochs[-1]]])
-    bringing._update_errands()
-    await bringing._run_due_errands()
+    await service.submit([*everything(valley.world), *envelopes[: epochs[-1]]])
+    carrier._update_errands()
+    await carrier._run_due_errands()
     assert ballot not in service.councils[town.id].fold.brought.values()
-    await service.submit(said[epochs[-1] :])
-    bringing._update_errands()
-    await bringing._run_due_errands()
+    await service.submit(envelopes[epochs[-1] :])
+    carrier._update_errands()
+    await carrier._run_due_errands()
     assert ballot in service.councils[town.id].fold.brought.values()
 
 
@@ -69,27 +69,25 @@ async def test_delivery_by_a_replaced_teller_is_repeated(tmp_path: Path) -> None
     ballot = tower.decide()[0]
     service = CouncilService(Store(tmp_path / "town.db"), lambda: 1_790_000_000_000, bytes(32))
     await service.submit([*everything(valley.world), *everything(town.world)])
-    told = service.councils[town.id].fold.brought
+    delivered = service.councils[town.id].fold.brought
     first, second = (DecisionCarrier(service, Teller(f"town {number}").seed, 0.0) for number in range(2))
-    for bringing in (first, second):
-        bringing._update_errands()
-        await bringing._run_due_errands()
-        assert list(told.values()) == [ballot]
-    begun = len(town.world.said)
+    for carrier in (first, second):
+        carrier._update_errands()
+        await carrier._run_due_errands()
+        assert list(delivered.values()) == [ballot]
+    log_length = len(town.world.said)
     tellers = [Teller(f"town {number}").keys(town.id) for number in range(1, 4)]
     change = {"kind": "tellers", "profile": "3-absence", "tellers": tellers}
     decide(town.world, town.people, {**change, "replaces": town.world.council.head.tellers_digest()})
-    await service.submit(everything(town.world)[begun:])
-    assert not told
+    await service.submit(everything(town.world)[log_length:])
+    assert not delivered
     second._update_errands()
     await second._run_due_errands()
-    assert list(told.values()) == [ballot]
+    assert list(delivered.values()) == [ballot]
 
 
 async def test_decision_restored_with_the_log_is_not_delivered_again(tmp_path: Path) -> None:
-    """A council's computer is replaced. The new one fetches the log, to which the old one had already delivered the
-    decision.
-    """
+    """A council's new computer fetches the log, to which the old one had already delivered the decision."""
     tower = Tower(Floor("valley"), Floor("town"))
     valley, town = tower.floors
     ballot = tower.decide()[0]
@@ -97,13 +95,13 @@ async def test_decision_restored_with_the_log_is_not_delivered_again(tmp_path: P
     new = CouncilService(Store(tmp_path / "new.db"), lambda: 1_790_000_060_000, bytes(32))
     for service in (old, new):
         await service.submit([*everything(valley.world), *everything(town.world)])
-    seed, whole = Teller("town 0").seed, False
-    first, second = DecisionCarrier(old, seed, 0.0), DecisionCarrier(new, seed, 0.0, waits=lambda _: not whole)
-    for bringing in (first, second):
-        bringing._update_errands()
-        await bringing._run_due_errands()
+    seed, is_synced = Teller("town 0").seed, False
+    first, second = DecisionCarrier(old, seed, 0.0), DecisionCarrier(new, seed, 0.0, waits=lambda _: not is_synced)
+    for carrier in (first, second):
+        carrier._update_errands()
+        await carrier._run_due_errands()
     await new.submit(old.load_envelopes(town.id, old.councils[town.id].dag.ids))
-    whole = True
+    is_synced = True
     second._due = dict.fromkeys(second._due, 0.0)
     await second._run_due_errands()
     assert list(new.councils[town.id].fold.brought.values()) == [ballot]

@@ -1,5 +1,6 @@
-"""Test of the demo as a newcomer runs it: real processes, and hundreds of real commands, which run in a process that is
-already started.
+"""Tests of the demo as a newcomer runs it, with real processes.
+
+Its hundreds of real commands run in a process that is already started.
 """
 
 import json
@@ -16,7 +17,7 @@ from tests.warm_moot import Warm
 ROOT = Path(__file__).resolve().parents[2]
 
 
-def moot(*words: str, home: Path, program: Sequence[str]) -> "subprocess.CompletedProcess[str]":
+def run_moot(*words: str, home: Path, program: Sequence[str]) -> "subprocess.CompletedProcess[str]":
     environment = {**os.environ, "MOOT_HOME": str(home), "PYTHONPATH": str(ROOT)}
     return subprocess.run([*program, *words], env=environment, capture_output=True, text=True, check=False)
 
@@ -25,7 +26,7 @@ def moot(*words: str, home: Path, program: Sequence[str]) -> "subprocess.Complet
 @pytest.mark.long
 def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, warm_moot: Warm) -> None:
     with warm_moot.clock.hurrying():
-        done = moot(
+        done = run_moot(
             "demo", "--json", "--keep", str(tmp_path / "homes"), home=tmp_path / "own", program=[warm_moot.moot]
         )
     assert done.returncode == 0, done.stderr
@@ -46,9 +47,9 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, w
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_five_nodes_decide_after_a_split_and_a_loss(tmp_path: Path, warm_moot: Warm) -> None:
+def test_five_nodes_decide_after_a_partition_and_a_killed_node(tmp_path: Path, warm_moot: Warm) -> None:
     with warm_moot.clock.hurrying():
-        done = moot(
+        done = run_moot(
             "demo",
             "--street",
             "--json",
@@ -80,9 +81,9 @@ def test_five_nodes_decide_after_a_split_and_a_loss(tmp_path: Path, warm_moot: W
     assert not list((tmp_path / "homes").glob("*/run.json"))
 
 
-def test_a_folder_with_something_in_it_is_left_alone(tmp_path: Path) -> None:
+def test_demo_refuses_a_folder_that_is_not_empty(tmp_path: Path) -> None:
     (tmp_path / "mine.txt").write_text("mine")
-    done = moot("demo", "--keep", str(tmp_path), home=tmp_path / "own", program=[sys.executable, "-m", "cli"])
+    done = run_moot("demo", "--keep", str(tmp_path), home=tmp_path / "own", program=[sys.executable, "-m", "cli"])
     assert done.returncode == 1
     assert done.stderr == f"moot: {tmp_path} is not empty. Choose a new folder.\n"
     assert (tmp_path / "mine.txt").read_text() == "mine"

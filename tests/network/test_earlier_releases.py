@@ -49,7 +49,7 @@ def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Wor
         node.end(signal.SIGKILL)
 
 
-def begin(hall: NodeProcess, ada: NodeProcess) -> None:
+def start_nodes(hall: NodeProcess, ada: NodeProcess) -> None:
     hall.settle("/ip4/127.0.0.1/tcp/0")
     hall.begin()
     hall.ready()
@@ -60,19 +60,17 @@ def begin(hall: NodeProcess, ada: NodeProcess) -> None:
     ada.ready()
 
 
-def agree(world: World, epoch: int, *nodes: NodeProcess) -> int:
-    """Wait until all nodes have the signed state of the council with the number `epoch`, and the same operations;
-    return how many.
-    """
-    look, found = Event(), []
+def wait_for_agreement(world: World, epoch: int, *nodes: NodeProcess) -> int:
+    """Wait until all nodes have reached this epoch and hold the same operations; return the number of operations."""
+    timer, states = Event(), []
     for _ in range(10 * GUARD):
-        found = [node.ask("GET", f"/v1/councils/{format_operation_id(world.council.id)}") for node in nodes]
-        if all(one["epoch"] == epoch for one in found) and len({one["state_digest"] for one in found}) == 1:
-            operations = found[0]["operations"]
+        states = [node.ask("GET", f"/v1/councils/{format_operation_id(world.council.id)}") for node in nodes]
+        if all(state["epoch"] == epoch for state in states) and len({state["state_digest"] for state in states}) == 1:
+            operations = states[0]["operations"]
             assert isinstance(operations, int)
             return operations
-        look.wait(0.1)
-    raise AssertionError(f"they do not agree: {found}")
+        timer.wait(0.1)
+    raise AssertionError(f"they do not agree: {states}")
 
 
 @pytest.mark.slow
@@ -84,24 +82,24 @@ def test_earlier_and_current_programs_share_a_council(
     world, hall, ada = nodes
     id, first = world.council.id, world.council.head.number
     old = hall if which == "the teller" else ada
-    present, old.program = old.program, earlier
-    begin(hall, ada)
+    current, old.program = old.program, earlier
+    start_nodes(hall, ada)
     ada.say(ADA, id, "comment.write", {"on": id, "text": 0}, ["From Ada's."])
     hall.say(BEN, id, "comment.write", {"on": id, "text": 0}, ["From the hall's."])
     ada.say(ADA, id, "member.absent", {})
-    before = agree(world, first + 1, hall, ada)
+    before = wait_for_agreement(world, first + 1, hall, ada)
     assert before == len(world.said) + 4
     for node in (hall, ada):
         assert node.end(signal.SIGTERM) == 0
 
-    old.program = present  # upgrades a home that is in use
-    begin(hall, ada)
-    assert agree(world, first + 1, hall, ada) == before
+    old.program = current  # upgrades a home that is in use
+    start_nodes(hall, ada)
+    assert wait_for_agreement(world, first + 1, hall, ada) == before
     ada.say(ADA, id, "member.return", {})
-    assert agree(world, first + 2, hall, ada) == before + 2
+    assert wait_for_agreement(world, first + 2, hall, ada) == before + 2
 
 
-# # --- people who use the command -----------------------------------------------------------------
+# --- people who use the command -------------------------------------------------------------------
 
 
 @pytest.fixture
@@ -171,7 +169,7 @@ def test_earlier_and_current_programs_share_a_council_for_all_commands(
         one.do("verify")
 
     moved = newer.moot("motion", "charter", "--rules", "folkmoot/3", "--json", sign=True)
-    if older is ana:  # whose node is the teller
+    if older is ana:  # Ana's node is the teller
         assert moved.code == 1
         assert "ana's node is too old" in moved.err
         return
@@ -182,7 +180,7 @@ def test_earlier_and_current_programs_share_a_council_for_all_commands(
     newer.do("motion", "show", motion, *WAIT)
     assert "folkmoot/3" in newer.do("council", "charter", "--json").json["charter"]["rules"]
     newer.sign("comment", "Heat the hall", "--text", "By the newer rules.")
-    # The upgrade of a home that is in use: it continues where it stopped.
+    # After an upgrade, a home that is in use continues where it stopped.
     older.do("node", "stop")
     older.program = newer.program
     older.do("node", "start")
@@ -206,7 +204,7 @@ def test_first_program_casts_and_counts_pledges(both: tuple[Household, Household
     ana.sign("ballot", "open", "Wood for the winter", "--need", "125", "--openly", "--in", f"{span}s", *WAIT)
     ben.do("show", "Wood for the winter", "--wait", "here", "--seconds", PATIENCE)
     ana.sign("ballot", "cast", "Wood for the winter", "50, 60")
-    ben.sign("ballot", "cast", "Wood for the winter", "1=60, 2=10, 3=10")  # the sum that each amount adds up to
+    ben.sign("ballot", "cast", "Wood for the winter", "1=60, 2=10, 3=10")  # each amount is added to those before it
     for one in both:
         shown = one.do("ballot", "show", "Wood for", "--wait", "certified", "--seconds", PATIENCE, "--json").json
         assert shown["result"]["result"]["rounds"] == [{"sums": [110, 20, 10], "cast": 2}]
@@ -252,7 +250,7 @@ def test_applicant_with_an_older_program_learns_that_it_is_too_old(both: tuple[H
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("both", [("ben", FIRST), ("ben", SECOND)], indirect=True)
-def test_a_commune_with_an_older_program_is_named_before_it_gets_a_seat(both: tuple[Household, Household]) -> None:
+def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Household, Household]) -> None:
     ana, ben = both
     ana.sign("council", "found", "--template", "federation", "--name", "Bay", "--min", "1", "--reason", "few")
     invited = ana.do("seat", "invite")
@@ -262,9 +260,9 @@ def test_a_commune_with_an_older_program_is_named_before_it_gets_a_seat(both: tu
     text = ben.do("seat", "apply", "--json").json["application"]
     ana.sign("seat", "bring", text)
     for _ in range(600):  # until the two computers have connected
-        if (asked := ana.do("seat", "list", "--json").json["applications"][0])["lacks"] is not None:
+        if (application := ana.do("seat", "list", "--json").json["applications"][0])["lacks"] is not None:
             break
-    assert "folkmoot/5" in asked["lacks"]
+    assert "folkmoot/5" in application["lacks"]
     refused = ana.moot("seat", "grant", "Elder", sign=True)
     assert refused.code == 1
     assert "The Folkmoot of Elder is too old for the rules here" in refused.err
@@ -295,9 +293,9 @@ def test_older_program_forwards_accounts_and_reads_them_after_its_update(both: t
     ana.program = ben.program
     ana.do("node", "start")
     ana.meet(ben)
-    said = ana.sign("hours", "yes", hours, "--json").json["operation"]
-    paid = ana.sign("money", "yes", part, "--json").json["operation"]
-    for operation in (said, paid):
+    hours_confirmed = ana.sign("hours", "yes", hours, "--json").json["operation"]
+    money_confirmed = ana.sign("money", "yes", part, "--json").json["operation"]
+    for operation in (hours_confirmed, money_confirmed):
         ben.do("show", operation, "--wait", "here", "--seconds", PATIENCE)
     assert [one.do("hours", "list", "--json").json["balance"] for one in both] == [-120, 120]
     assert [one.do("money", "list", "--json").json["owed"][0]["amount"] for one in both] == [500, 500]

@@ -1,5 +1,4 @@
-"""Tests with a council's web server behind a gateway (a public server that forwards connections), and members with
-older programs.
+"""Test of a hall behind a gateway (a public server that forwards connections) with members who use older programs.
 
 Their programs do not know gateways. All must continue to share one council.
 """
@@ -25,16 +24,18 @@ from .earlier_releases import FIRST, SECOND, WAIT, Household, found, hold_the_sa
 SECONDS = ("--seconds", PATIENCE)
 
 
-def read(hall: Household, url: str, page: str) -> str:
-    """Return a page of the council as Ana's phone gets it through the gateway, a public server that forwards phones to
-    the council's web server. url: the address of the pages. page: the path.
+def fetch_page(hall: Household, url: str, page: str) -> str:
+    """Return a page of the council as Ana's phone gets it through the gateway.
+
+    url: the address of the hall.
+    page: the path.
     """
     seed = Keystore(hall.home.config.keys_dir).unlock("ana", PASSPHRASE.encode()).device_seed
-    ana, place = (
+    ana, site = (
         SimpleNamespace(device=lambda: derive_public_key(seed), device_seed=lambda: seed),
         SimpleNamespace(url=url),
     )
-    answer = ask(place, "GET", page, accept="text/html", **signed_in(place, ana))
+    answer = ask(site, "GET", page, accept="text/html", **signed_in(site, ana))
     assert answer.status == 200, answer.said
     return answer.said.decode()
 
@@ -43,28 +44,28 @@ def read(hall: Household, url: str, page: str) -> str:
 @pytest.mark.slow
 @pytest.mark.long
 def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(tmp_path: Path) -> None:
-    phones, here = free_ports(2)
-    url = f"https://{NAME}:{phones}"
+    gateway_port, hall_port = free_ports(2)
+    url = f"https://{NAME}:{gateway_port}"
     ana = Household(tmp_path / "ana", "ana", PROGRAM)
     ben, cleo = (
         Household(tmp_path / name, name, program_of(commit, tmp_path / commit))
         for name, commit in (("ben", FIRST), ("cleo", SECOND))
     )
-    everybody = (ana, ben, cleo)
-    with authority(tmp_path / "authority", phones) as trusted, gate_at(tmp_path / "gate", phones) as gate:
-        settings = SETTINGS.replace("hall_port = 0", f"hall_port = {here}")
+    households = (ana, ben, cleo)
+    with authority(tmp_path / "authority", gateway_port) as trusted, gate_at(tmp_path / "gate", gateway_port) as gate:
+        settings = SETTINGS.replace("hall_port = 0", f"hall_port = {hall_port}")
         (ana.home.path / "settings.toml").write_text(f'{settings}hall_authority = "{trusted}"\n')
         try:
-            for one in everybody:
-                one.do("node", "start")
+            for household in households:
+                household.do("node", "start")
             ticket = found(ana, "--rules", "folkmoot/1", uses=2)
             ana.do(*invited(gate, "millstreet"))
-            for one in (ben, cleo):
-                one.sign("join", ticket)
+            for household in (ben, cleo):
+                household.sign("join", ticket)
             ana.do("admit", "--wait-for", "2", *SECONDS)
             ana.sign("admit", "ben", "cleo", *WAIT)
-            for one in (ben, cleo):
-                one.do("council", "list", *WAIT)
+            for household in (ben, cleo):
+                household.do("council", "list", *WAIT)
             council = ana.council()["council"]
 
             began = time.monotonic()
@@ -74,20 +75,22 @@ def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(tmp
             # Before the deadline there must be time for twice as many commands, at this computer's current speed.
             span = 10 + math.ceil(4 * (time.monotonic() - began))
             ballot = ana.sign("ballot", "open", "Larch?", "--in", f"{span}s", *WAIT, "--json").json["ballot"]
-            for one in (ben, cleo):
-                one.do("show", ballot, "--wait", "here", *SECONDS)
-            for one in everybody:
-                one.sign("ballot", "cast", ballot, "yes")
-            for one in (ben, cleo):
-                result = one.do("ballot", "show", ballot, "--wait", "certified", *SECONDS, "--json").json["result"]
+            for household in (ben, cleo):
+                household.do("show", ballot, "--wait", "here", *SECONDS)
+            for household in households:
+                household.sign("ballot", "cast", ballot, "yes")
+            for household in (ben, cleo):
+                result = household.do("ballot", "show", ballot, "--wait", "certified", *SECONDS, "--json").json[
+                    "result"
+                ]
                 assert (result["outcome"], result["voted"]) == ("decided", 3)
-            assert "Approved, 3 to 0." in read(ana, url, f"/c/{council}/b/{ballot}")
-            assert "In larch." in read(ana, url, f"/c/{council}/p/{proposal}")
+            assert "Approved, 3 to 0." in fetch_page(ana, url, f"/c/{council}/b/{ballot}")
+            assert "In larch." in fetch_page(ana, url, f"/c/{council}/p/{proposal}")
 
             gate.end(signal.SIGTERM)
             ben.sign("comment", proposal, "--text", "Or in oak.")
-            hold_the_same(*everybody)
+            hold_the_same(*households)
             assert len(cleo.do("show", proposal, "--json").json["comments"]) == 2
         finally:
-            for one in everybody:
-                one.moot("node", "stop")
+            for household in households:
+                household.moot("node", "stop")

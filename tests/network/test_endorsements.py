@@ -19,7 +19,7 @@ from .federations import answer, answered, ask, halls
 pytestmark = [pytest.mark.trio, pytest.mark.long]
 
 
-def valley() -> Assembly:
+def build_valley() -> Assembly:
     """Return a federation of three communes. All of its operations are an hour old."""
     below = [hamlet("mill"), hamlet("barn", 4), hamlet("lake")]
     parent = parent_of(endorsement=MORE_THAN_HALF)
@@ -28,24 +28,24 @@ def valley() -> Assembly:
     return Assembly(parent, VALLEY, below)
 
 
-async def test_endorsed_text_is_in_force_and_refused_text_goes_back(tmp_path: Path, clock: Clock) -> None:
-    above = valley()
+async def test_endorsed_text_is_in_force_and_refused_text_is_returned(tmp_path: Path, clock: Clock) -> None:
+    above = build_valley()
     (heat, heated), (sold, sale) = above.adopt(), above.adopt()
     with trio.fail_after(HASTE * GUARD):
         async with halls(tmp_path, above) as (hall, nodes), trio.open_nursery() as nursery:
             council = council_at(hall, above.id)
             assert council.head.in_force(heat) is None
-            asked = await ask(hall, above, heated), await ask(hall, above, sale)
+            ballots = await ask(hall, above, heated), await ask(hall, above, sale)
             yes, no = {"said": "yes"}, {"said": "no", "why": "It is ours."}
             # The lake does not answer about the stove.
-            for place, ballot, said in ((0, 0, yes), (1, 0, yes), (0, 1, no), (1, 1, yes), (2, 1, no)):
-                nursery.start_soon(partial(answer, nodes[place], above.below[place], above, asked[ballot], **said))
-            await settled(hall, lambda: [len(answered(council, ballot)) for ballot in asked] == [2, 3])
+            for index, ballot, choice in ((0, 0, yes), (1, 0, yes), (0, 1, no), (1, 1, yes), (2, 1, no)):
+                nursery.start_soon(partial(answer, nodes[index], above.below[index], above, ballots[ballot], **choice))
+            await settled(hall, lambda: [len(answered(council, ballot)) for ballot in ballots] == [2, 3])
             with clock.hurrying():
                 await settled(hall, lambda: heat not in council.head.referred and council.head.referred[sold].returned)
-            held = council.head.in_force(heat)
-            assert held is not None
-            assert held.version == heated
+            adopted = council.head.in_force(heat)
+            assert adopted is not None
+            assert adopted.version == heated
             assert council.head.in_force(sold) is None
             # Every commune receives the result, and sees each answer with its reason.
             for node in nodes:

@@ -26,27 +26,25 @@ OPEN_FOR = 60_000
 """The time in ms that people have to vote: long enough for a commune's decision to arrive, and shorter than `GUARD`."""
 
 
-def valley() -> tuple[World, World, list[Person], bytes]:
-    """Return a federation, its only commune, that commune's people, and the id of its membership. Their clocks show the
-    current time.
+def build_valley() -> tuple[World, World, list[Person], bytes]:
+    """Return a federation, its only commune, that commune's people, and the id of its seat.
+
+    The clocks of both councils are set to an hour ago.
     """
     parent, (child, people) = parent_of(), commune("mill")
     parent.clock = child.clock = read_clock() - 3_600_000
-    at = seat(parent, child, people)
+    seat_id = seat(parent, child, people)
     decide(child, people, mandate(child, parent, people[1], people[2]))
-    return parent, child, people, at
+    return parent, child, people, seat_id
 
 
-def known(node: Node, parent: World, at: bytes) -> int:
-    """Return the number of the commune's latest signed state that the federation has applied, according to this node.
-
-    parent: the federation. at: the id of the commune's membership.
-    """
+def get_applied_epoch(node: Node, parent: World, at: bytes) -> int:
+    """Return the number of the commune's latest epoch that the federation `parent` has applied on this node."""
     return council_at(node, parent.council.id).head.seats[at].number
 
 
 async def test_any_node_of_the_commune_delivers_old_decisions(tmp_path: Path) -> None:
-    parent, child, people, at = valley()
+    parent, child, people, seat_id = build_valley()
     for number in range(MAX_CARRIED + 1):
         child.say(people[0], "member.return" if number % 2 else "member.absent", {})
         child.epoch()
@@ -60,34 +58,34 @@ async def test_any_node_of_the_commune_delivers_old_decisions(tmp_path: Path) ->
             await meet((cyd, hall))
             # The delivery has two parts. Nothing in the second is urgent, so it may wait there for the next epoch.
             above = council_at(hall, parent.council.id)
-            await settled(hall, lambda: not count_missing_epochs(above, child.council, at))
-            await settled(hall, lambda: parent.council.id in above.head.seats[at].mandates)
-            assert above.head.seats[at].mandates[parent.council.id].delegates[0][0] == people[1].key
+            await settled(hall, lambda: not count_missing_epochs(above, child.council, seat_id))
+            await settled(hall, lambda: parent.council.id in above.head.seats[seat_id].mandates)
+            assert above.head.seats[seat_id].mandates[parent.council.id].delegates[0][0] == people[1].key
             await hold_the_same(parent.council.id, hall, cyd)
 
 
 @pytest.mark.long
-async def test_several_deliveries_of_the_same_epochs_do_no_harm(tmp_path: Path) -> None:
-    parent, child, people, at = valley()
+async def test_nodes_converge_after_duplicate_deliveries_of_epochs(tmp_path: Path) -> None:
+    parent, child, people, seat_id = build_valley()
     async with trio.open_nursery() as nursery:
         nursery.cancel_scope.deadline = trio.current_time() + GUARD
-        async with home(tmp_path, Teller("valley 0")) as hall, three(tmp_path, people) as nodes:
+        async with home(tmp_path, Teller("valley 0")) as hall, run_three_nodes(tmp_path, people) as nodes:
             await submit(hall, everything(parent))
             for node in nodes:
                 await submit(node, [*everything(child), *everything(parent)])
             await meet(*((node, hall) for node in nodes), (nodes[0], nodes[1]), (nodes[1], nodes[2]))
-            await settled(hall, lambda: known(hall, parent, at) == child.council.head.number)
+            await settled(hall, lambda: get_applied_epoch(hall, parent, seat_id) == child.council.head.number)
             await hold_the_same(parent.council.id, hall, *nodes)
 
 
 @asynccontextmanager
-async def three(folder: Path, people: list[Person]) -> AsyncIterator[list[Node]]:
+async def run_three_nodes(folder: Path, people: list[Person]) -> AsyncIterator[list[Node]]:
     async with home(folder, people[0]) as one, home(folder, people[1]) as two, home(folder, people[2]) as last:
         yield [one, two, last]
 
 
 async def test_instruction_counts_without_a_delegate(tmp_path: Path, clock: Clock) -> None:
-    parent, child, people, at = valley()
+    parent, child, people, seat_id = build_valley()
     id = parent.council.id
     with trio.fail_after(GUARD):
         async with (
@@ -99,7 +97,7 @@ async def test_instruction_counts_without_a_delegate(tmp_path: Path, clock: Cloc
             for node in (below, cyd):
                 await submit(node, [*everything(child), *everything(parent)])
             await meet((cyd, above), (cyd, below))
-            await settled(above, lambda: known(above, parent, at) == child.council.head.number)
+            await settled(above, lambda: get_applied_epoch(above, parent, seat_id) == child.council.head.number)
             terms: dict[str, Any] = {"question": {"rule": "majority-simple/1"}, "title": 0}
             deadline = read_clock() + OPEN_FOR
             terms |= {"epoch": council_at(above, id).head.digest, "deadline": deadline}
@@ -113,19 +111,19 @@ async def test_instruction_counts_without_a_delegate(tmp_path: Path, clock: Cloc
             await settled(above, lambda: bool(box.ballots[ballot].standpoints.told))
             clock.reach(deadline)
             await settled(above, lambda: bool(box.ballots[ballot].certificates))
-            found = box.ballots[ballot]
-            (counted,) = found.counted(found.instances[0], next(iter(found.instances[0].values)))
-            assert (counted.voter, counted.choice) == (at, "no")
+            closed = box.ballots[ballot]
+            (counted,) = closed.counted(closed.instances[0], next(iter(closed.instances[0].values)))
+            assert (counted.voter, counted.choice) == (seat_id, "no")
 
 
 async def test_decision_of_a_commune_arrives_two_councils_above(tmp_path: Path) -> None:
-    parent, child, people, _ = valley()
+    parent, child, people, _ = build_valley()
     region, others = commune("region")
     region.clock = parent.clock
     decide(parent, VALLEY, {"kind": "join", "parent": region.council.id})
-    asked = apply(region, region.founder, parent)
-    decide(region, others, {"kind": "seat", "application": asked}, asked)
-    counted = region.council.head.seats[asked].people
+    application = apply(region, region.founder, parent)
+    decide(region, others, {"kind": "seat", "application": application}, application)
+    counted = region.council.head.seats[application].people
     child.admit(Person("Eve"), *people)
     with trio.fail_after(GUARD):
         async with (
@@ -138,10 +136,10 @@ async def test_decision_of_a_commune_arrives_two_councils_above(tmp_path: Path) 
             await submit(ada, [*everything(child), *everything(parent)])
             await meet((ada, middle), (middle, top))
             # Nothing in it is urgent for the federation, so it is applied with the next decision.
-            await settled(top, lambda: bool(council_at(top, region.council.id).pending().carried[asked].links))
+            await settled(top, lambda: bool(council_at(top, region.council.id).pending().carried[application].links))
             await say(top, others[0], region.council.id, "member.absent", {})
             await settled(
-                top, lambda: council_at(top, region.council.id).head.seats[asked].people == (counted or 0) + 1
+                top, lambda: council_at(top, region.council.id).head.seats[application].people == (counted or 0) + 1
             )
             # Each node holds its own councils and those above them, and no others.
             assert top.service.councils.keys() == {region.council.id}
@@ -151,20 +149,20 @@ async def test_decision_of_a_commune_arrives_two_councils_above(tmp_path: Path) 
 async def test_parent_log_is_fetched_once_the_council_has_a_seat(tmp_path: Path) -> None:
     parent, (child, people) = parent_of(), commune("mill")
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    asked = apply(parent, parent.founder, child)
+    application = apply(parent, parent.founder, child)
     with trio.fail_after(GUARD):
-        # After the first question these nodes ask once an hour, so anything earlier was delivered to them.
-        patient = replace(QUICK, every=3600, ask=3600, ask_most=3600)
+        # After their first request these nodes poll once an hour, so anything that arrives sooner was pushed to them.
+        slow_pace = replace(QUICK, every=3600, ask=3600, ask_most=3600)
         async with (
-            home(tmp_path, Teller("valley 0"), pace=patient) as hall,
-            home(tmp_path, people[0], pace=patient) as ada,
+            home(tmp_path, Teller("valley 0"), pace=slow_pace) as hall,
+            home(tmp_path, people[0], pace=slow_pace) as ada,
         ):
             await submit(hall, everything(parent))
             await submit(ada, everything(child))
-            way = CouncilAddress(
+            address = CouncilAddress(
                 parent.council.id, "The valley", ((hall.host.peer, tuple(hall.peer_connections.list_own_addresses())),)
             )
-            said = f"The valley is here: {way.text()}"
+            text = f"The valley is here: {address.text()}"
             await say(
                 ada,
                 people[0],
@@ -172,20 +170,20 @@ async def test_parent_log_is_fetched_once_the_council_has_a_seat(tmp_path: Path)
                 "comment.write",
                 {"on": child.council.id, "text": 0},
                 (child.council.id,),
-                texts=(said,),
+                texts=(text,),
             )
             await settled(ada, lambda: parent.council.id in ada.service.list_councils_to_fetch())
             await connected(hall, ada.host.peer)
             assert parent.council.id not in ada.service.councils
-            effect = {"kind": "seat", "application": asked}
-            motion = await say(hall, VALLEY[0], parent.council.id, "motion.move", {"effect": effect}, (asked,))
+            effect = {"kind": "seat", "application": application}
+            motion = await say(hall, VALLEY[0], parent.council.id, "motion.move", {"effect": effect}, (application,))
             for other in VALLEY[1:]:
                 await say(hall, other, parent.council.id, "motion.assent", {"motion": motion}, (motion,))
             await hold_the_same(parent.council.id, hall, ada)
 
 
 async def test_departed_commune_loses_access(tmp_path: Path) -> None:
-    parent, child, people, at = valley()
+    parent, child, people, seat_id = build_valley()
     decide(child, people, {"kind": "part", "parent": parent.council.id})
     with trio.fail_after(GUARD):
         async with home(tmp_path, Teller("valley 0")) as hall, home(tmp_path, people[2]) as cyd:
@@ -194,7 +192,7 @@ async def test_departed_commune_loses_access(tmp_path: Path) -> None:
             assert council_at(cyd, parent.council.id).entitled(cyd.host.peer)
             await meet((cyd, hall))
             # It receives the epoch with its departure, and nothing later.
-            await settled(cyd, lambda: at not in council_at(cyd, parent.council.id).head.seats)
+            await settled(cyd, lambda: seat_id not in council_at(cyd, parent.council.id).head.seats)
             assert not council_at(hall, parent.council.id).entitled(cyd.host.peer)
             last = len(council_at(cyd, parent.council.id))
             await say(hall, VALLEY[0], parent.council.id, "proposal.open", {"title": 0, "text": 1}, texts=("A", "B"))

@@ -19,21 +19,21 @@ KILLED = "did not stop by itself"
 @pytest.fixture
 def node(tmp_path: Path, warm_moot: Warm) -> Iterator[NodeProcess]:
     # Child processes inherit the handling of SIGHUP; `nohup`, which may have started the tests, makes them ignore it.
-    meaning = signal.signal(signal.SIGHUP, signal.SIG_DFL)
+    previous_handler = signal.signal(signal.SIGHUP, signal.SIG_DFL)
     node = NodeProcess(tmp_path / "hall", keys_of(HALL), warm=warm_moot)
     node.settle("/ip4/127.0.0.1/tcp/0")
     node.begin()
     node.ready()
     yield node
     node.end(signal.SIGKILL)
-    signal.signal(signal.SIGHUP, meaning)
+    signal.signal(signal.SIGHUP, previous_handler)
 
 
-def log_of(node: NodeProcess) -> str:
+def read_log(node: NodeProcess) -> str:
     return load_config(node.home).log_path.read_text()
 
 
-def again(node: NodeProcess) -> None:
+def restart_node(node: NodeProcess) -> None:
     node.begin()
     node.ready()
 
@@ -41,19 +41,19 @@ def again(node: NodeProcess) -> None:
 @pytest.mark.long
 def test_log_says_how_the_previous_process_ended(node: NodeProcess) -> None:
     assert node.end(signal.SIGHUP) == 0, "as when the terminal is closed that it was started in"
-    *_, told, last = log_of(node).splitlines()
-    assert told.endswith("Stopping: SIGHUP")
+    *_, reason, last = read_log(node).splitlines()
+    assert reason.endswith("Stopping: SIGHUP")
     assert last.endswith("The node has stopped.")
 
-    again(node)
-    assert KILLED not in log_of(node)
+    restart_node(node)
+    assert KILLED not in read_log(node)
     assert node.end(signal.SIGKILL) == -signal.SIGKILL
-    assert KILLED not in log_of(node)
+    assert KILLED not in read_log(node)
 
-    again(node)
-    assert log_of(node).count(KILLED) == 1
+    restart_node(node)
+    assert read_log(node).count(KILLED) == 1
     assert node.end(signal.SIGSEGV) == -signal.SIGSEGV
-    assert "Fatal Python error: Segmentation fault" in log_of(node), "a crash below Python leaves its last words"
+    assert "Fatal Python error: Segmentation fault" in read_log(node), "a crash below Python leaves its last words"
 
 
 def test_node_that_cannot_start_says_why(node: NodeProcess) -> None:
@@ -63,5 +63,5 @@ def test_node_that_cannot_start_says_why(node: NodeProcess) -> None:
         node.begin()
         with pytest.raises(Broken, match="does not start"):
             node.ready()
-    assert "ERROR folkmoot: The node ends: " in log_of(node).splitlines()[-1]
-    assert "set another one under 'listen'" in log_of(node)
+    assert "ERROR folkmoot: The node ends: " in read_log(node).splitlines()[-1]
+    assert "set another one under 'listen'" in read_log(node)

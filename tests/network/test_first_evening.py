@@ -1,6 +1,4 @@
-"""Test of a group on a server, a day after it was founded: its first rules have ended, although no one opened the pages
-again.
-"""
+"""Test of a hosted group a day after its founding: its founding rules end although no one opens the pages."""
 
 import time
 from pathlib import Path
@@ -34,7 +32,8 @@ class Phones:
     def say(self, who: Person, kind: str, body: dict[str, Any], needs: tuple[bytes, ...] = (), text: str = "") -> bytes:
         """Sign an operation as a member and send it to the node; return its id.
 
-        needs: the operations to which it refers. text: its attachment, if any.
+        needs: the operations to which it refers.
+        text: its attachment, if any.
         """
         known = [format_operation_id(one) for one in needs]
         heads = self.client.post(f"{self.place}/draft", {"needs": known}, DraftAnswer)
@@ -74,8 +73,8 @@ def test_after_a_day_no_member_admits_anyone_alone(tmp_path: Path) -> None:
 
         deadline = time.time_ns() // 10**6 + VOTE_HOURS * 3_600_000
         effect = {"kind": "charter", "charter": build_usual_charter(charter), "replaces": charter.digest()}
-        asks = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
-        vote = phones.say(ANA, "ballot.open", {**asks, "deadline": deadline, "effect": effect}, text="From tomorrow")
+        terms = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
+        vote = phones.say(ANA, "ballot.open", {**terms, "deadline": deadline, "effect": effect}, text="From tomorrow")
         phones.say(ANA, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, (vote,))
         link = phones.say(ANA, "council.invite", {"key": derive_public_key(LINK), "uses": 11})
         for who, by in ((BEN, ANA), (CLEO, BEN)):

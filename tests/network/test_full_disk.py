@@ -1,6 +1,4 @@
-"""Tests in which a disk becomes full, or read-only, while a node writes: it prints one sentence and stops safely, and
-nothing is lost.
-"""
+"""Tests: when its disk becomes full or read-only, a node prints one sentence, stops safely, and loses nothing."""
 
 import json
 import shutil
@@ -16,11 +14,11 @@ pytestmark = [pytest.mark.long, pytest.mark.xdist_group("nodes")]  # the tests s
 ROOT = Path(__file__).parents[2]
 
 
-def can_mount(place: Path) -> bool:
-    """Return whether this process may mount a disk on `place` in a separate namespace."""
+def can_mount(path: Path) -> bool:
+    """Return whether this process may mount a disk on `path` in a separate namespace."""
     if shutil.which("unshare") is None:
         return False
-    command = ["unshare", "-rm", "mount", "-t", "tmpfs", "-o", "size=1m", "none", str(place)]
+    command = ["unshare", "-rm", "mount", "-t", "tmpfs", "-o", "size=1m", "none", str(path)]
     return subprocess.run(command, capture_output=True, check=False).returncode == 0
 
 
@@ -62,10 +60,10 @@ def test_a_full_disk_stops_the_node_and_loses_nothing(seen: Any) -> None:
 
 def test_backup_saves_the_data_of_a_read_only_disk(seen: Any) -> None:
     seen = seen["worn"]
-    for name, (code, words) in seen["said"].items():
+    for name, (code, output) in seen["said"].items():
         assert code == 1, name
-        assert "cannot be written (Read-only file system)" in words, name
-        assert "moot backup FILE" in words, name
-        assert "Traceback" not in words, name
+        assert "cannot be written (Read-only file system)" in output, name
+        assert "moot backup FILE" in output, name
+        assert "Traceback" not in output, name
     assert seen["backup"] == [0, 0]
     assert seen["same"]

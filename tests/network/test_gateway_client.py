@@ -1,5 +1,6 @@
-"""Tests of how a node uses a gateway, the public server that forwards phones to it: which connections it accepts, and
-which faults it detects.
+"""Tests of how a node uses a gateway: which connections it accepts, and which faults it detects.
+
+A gateway is a public server that forwards phones to the node.
 """
 
 import shutil
@@ -38,21 +39,21 @@ NAME = "mill.gate.test"
 @pytest.fixture(autouse=True)
 def _names_lead_here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     tmp_path.chmod(0o700)
-    asked = socket.getaddrinfo
+    real_getaddrinfo = socket.getaddrinfo
 
-    def here(host: Any, *more: Any, **named: Any) -> Any:
+    def resolve_locally(host: Any, *args: Any, **kwargs: Any) -> Any:
         name = host.decode() if isinstance(host, bytes) else host
-        return asked("127.0.0.1" if str(name).endswith(".test") else host, *more, **named)
+        return real_getaddrinfo("127.0.0.1" if str(name).endswith(".test") else host, *args, **kwargs)
 
-    monkeypatch.setattr(socket, "getaddrinfo", here)
+    monkeypatch.setattr(socket, "getaddrinfo", resolve_locally)
 
 
 @asynccontextmanager
-async def gate(folder: Path, host: Host) -> AsyncIterator[GatewayServer]:
-    """Run a gateway, which gives councils' web servers names below `gate.test` and forwards phones to them."""
+async def run_gateway(folder: Path, host: Host) -> AsyncIterator[GatewayServer]:
+    """Run a gateway, which gives councils' web servers names below `run_gateway.test` and forwards phones to them."""
     with closing(Store(folder / "gate.db")) as store:
         (port,) = free_ports(1)
-        made = GatewayServer(
+        server = GatewayServer(
             host,
             NameRegistry(folder / "names.json", store),
             "gate.test",
@@ -60,29 +61,29 @@ async def gate(folder: Path, host: Host) -> AsyncIterator[GatewayServer]:
             FaultCounter(),
         )
         async with trio.open_nursery() as nursery:
-            await nursery.start(made.run)
-            yield made
+            await nursery.start(server.run)
+            yield server
             nursery.cancel_scope.cancel()
 
 
 @asynccontextmanager
-async def hall(home: Path, asked: Settings = LOOPBACK) -> AsyncIterator[tuple[GatewayClient, Host]]:
-    """Run a node that phones reach through a gateway, a public server that forwards them. The node completes only the
-    TLS handshake with each phone. asked: its settings.
-    """
+async def run_hall(home: Path, node_settings: Settings = LOOPBACK) -> AsyncIterator[tuple[GatewayClient, Host]]:
+    """Run a node that phones reach through a gateway. It only completes the TLS handshake with each phone."""
     async with node_at(home) as node, trio.open_nursery() as nursery:
-        config = Config(home, asked)
-        way = GatewayClient(node.host, node.peer_connections, node.store, config, node.keys.host_seed, FaultCounter())
-        await nursery.start(way.run)
+        config = Config(home, node_settings)
+        client = GatewayClient(
+            node.host, node.peer_connections, node.store, config, node.keys.host_seed, FaultCounter()
+        )
+        await nursery.start(client.run)
 
         async def answer() -> None:
-            while NAME not in {name.partition(":")[0] for name in way.certificate_folders}:
-                await way.changed.wait()
-            trust = load_certificate(home / "hall" / "gates" / NAME)
-            assert trust is not None
-            phones = way.open_listener(NAME)
+            while NAME not in {name.partition(":")[0] for name in client.certificate_folders}:
+                await client.changed.wait()
+            tls_context = load_certificate(home / "hall" / "gates" / NAME)
+            assert tls_context is not None
+            phones = client.open_listener(NAME)
             while True:
-                phone = trio.SSLStream(await phones.accept(), trust, server_side=True, https_compatible=True)
+                phone = trio.SSLStream(await phones.accept(), tls_context, server_side=True, https_compatible=True)
                 nursery.start_soon(greet, phone)
 
         async def greet(phone: Any) -> None:
@@ -90,27 +91,27 @@ async def hall(home: Path, asked: Settings = LOOPBACK) -> AsyncIterator[tuple[Ga
                 await phone.do_handshake()
 
         nursery.start_soon(answer)
-        yield way, node.host
+        yield client, node.host
         nursery.cancel_scope.cancel()
 
 
 async def test_hall_detects_that_phones_reach_a_copy_of_it(tmp_path: Path) -> None:
     first, second = tmp_path / "first", tmp_path / "second"
     certified(first / "hall" / "gates" / NAME, NAME)
-    async with hosts(settings(1)) as (near,), gate(tmp_path, near) as lends:
-        async with hall(first) as (way, _):
-            await way.use(lends.invite("mill")[0])
-            assert [seen.answers for seen in await way.look()] == ["hall"]
+    async with hosts(settings(1)) as (gate_host,), run_gateway(tmp_path, gate_host) as gateway:
+        async with run_hall(first) as (client, _):
+            await client.use(gateway.invite("mill")[0])
+            assert [seen.answers for seen in await client.look()] == ["hall"]
         shutil.copytree(first, second)
-        async with hall(first) as (way, one), hall(second) as (copy, other):
+        async with run_hall(first) as (client, one), run_hall(second) as (copy, other):
             for host in (one, other):
-                while near.peer not in host.list_connected_peers():
+                while gate_host.peer not in host.list_connected_peers():
                     await host.peers_changed.wait()
-            assert {seen.answers for each in (way, copy) for seen in await each.look()} == {"hall", "copy"}
+            assert {seen.answers for each in (client, copy) for seen in await each.look()} == {"hall", "copy"}
 
 
 async def test_hall_accepts_phones_only_from_its_own_gateway(tmp_path: Path) -> None:
-    async with hosts(settings(1)) as (stranger,), hall(tmp_path / "home") as (_, host):
+    async with hosts(settings(1)) as (stranger,), run_hall(tmp_path / "home") as (_, host):
         await stranger.dial(host.addresses[0])
         async with await stranger.open(host.peer, PHONE_PROTOCOL) as stream:
             await stream.send(encode(["phone", bytes(16)]))
@@ -120,24 +121,31 @@ async def test_hall_accepts_phones_only_from_its_own_gateway(tmp_path: Path) -> 
 
 async def test_other_nodes_reach_a_hall_at_the_name_that_its_phones_use(tmp_path: Path) -> None:
     certified(tmp_path / "home" / "hall" / "gates" / NAME, NAME)
-    async with hosts(settings(1), settings(2, listen=())) as (near, other), gate(tmp_path, near) as lends:
-        async with hall(tmp_path / "home") as (way, host):
-            _, name = lends.invite("mill")
-            await way.use(lends.invite("mill")[0])
+    async with (
+        hosts(settings(1), settings(2, listen=())) as (gate_host, other),
+        run_gateway(tmp_path, gate_host) as gateway,
+    ):
+        async with run_hall(tmp_path / "home") as (client, host):
+            _, name = gateway.invite("mill")
+            await client.use(gateway.invite("mill")[0])
             address = f"/dns/{NAME}/tcp/{name.partition(':')[2]}"
             while f"{address}/p2p/{peer_id_text(host.peer)}" not in host.addresses:
                 await host.addresses_changed.wait()
             assert await other.dial(f"{address}/p2p/{peer_id_text(host.peer)}") == host.peer
             assert await other.fetch_addresses(host.peer) == [one.partition("/p2p/")[0] for one in host.addresses]
             with pytest.raises(WrongPeer):
-                await near.dial(f"{address}/p2p/{peer_id_text(other.peer)}")
+                await gate_host.dial(f"{address}/p2p/{peer_id_text(other.peer)}")
         with pytest.raises(Unreachable):
-            await other.dial(f"{address.replace('mill.', 'barn.')}/p2p/{peer_id_text(near.peer)}")
+            await other.dial(f"{address.replace('mill.', 'barn.')}/p2p/{peer_id_text(gate_host.peer)}")
 
 
 async def test_hall_with_a_name_does_not_change_its_gateway_by_mistake(tmp_path: Path) -> None:
     named = Settings(listen=LOOPBACK.listen, mdns=False, hall="hall.test")
-    async with hosts(settings(1)) as (near,), gate(tmp_path, near) as lends, hall(tmp_path / "home", named) as (way, _):
+    async with (
+        hosts(settings(1)) as (gate_host,),
+        run_gateway(tmp_path, gate_host) as gateway,
+        run_hall(tmp_path / "home", named) as (client, _),
+    ):
         with pytest.raises(Refused, match=r"called hall\.test, and phones store their keys under that name.*--instead"):
-            await way.use(lends.invite("mill")[0])
-        assert [lease.state for lease in lends.leases()] == ["invited"]
+            await client.use(gateway.invite("mill")[0])
+        assert [lease.state for lease in gateway.leases()] == ["invited"]

@@ -28,7 +28,7 @@ async def anything(publisher: PeerKey, data: bytes) -> bool:
     return True
 
 
-async def subscribed(*nodes: Host) -> list[Subscription]:
+async def subscribe_all(*nodes: Host) -> list[Subscription]:
     """Subscribe all hosts to one topic, and wait until each one knows the subscriptions of its peers."""
     subscriptions = [await node.subscribe(TOPIC, anything) for node in nodes]
     for node in nodes:
@@ -40,7 +40,7 @@ async def subscribed(*nodes: Host) -> list[Subscription]:
 
 async def test_message_reaches_subscribers_but_not_its_sender() -> None:
     async with pair(gossip=True) as (server, client):
-        ours, theirs = await subscribed(server, client)
+        ours, theirs = await subscribe_all(server, client)
         assert server.list_subscribers(TOPIC) == {client.peer}
         await server.publish(TOPIC, b"the meeting begins")
         assert await anext(theirs) == (server.peer, b"the meeting begins")
@@ -62,7 +62,7 @@ async def test_message_from_three_peers_is_delivered_once() -> None:
             for other in nodes:
                 if node is not other:
                     await node.dial(other.addresses[0])
-        *subscriptions, last = await subscribed(*nodes)
+        *subscriptions, last = await subscribe_all(*nodes)
         await nodes[3].subscribe(TOPIC, slow)
         await nodes[0].publish(TOPIC, b"first")
         for node, subscription in zip(nodes[1:3], subscriptions[1:], strict=True):
@@ -100,7 +100,7 @@ async def test_message_reaches_unconnected_nodes_through_others() -> None:
         await three.dial(two.addresses[0])
         await until(two.events(), Connected, one.peer)
         await until(two.events(), Connected, three.peer)
-        *_, theirs = await subscribed(one, two, three)
+        *_, theirs = await subscribe_all(one, two, three)
         await one.publish(TOPIC, b"by way of the middle")
         assert await anext(theirs) == (one.peer, b"by way of the middle")
         assert one.list_connected_peers() == {two.peer}
@@ -120,7 +120,7 @@ async def test_rejected_message_is_neither_delivered_nor_forwarded(caplog: pytes
         await three.dial(two.addresses[0])
         await until(two.events(), Connected, one.peer)
         await until(two.events(), Connected, three.peer)
-        _, middle, far = await subscribed(one, two, three)
+        _, middle, far = await subscribe_all(one, two, three)
         assert await two.subscribe(TOPIC, picky) is middle, "the newer check replaces the older"
         for data in (b"bad", b"raise", b"good"):
             await one.publish(TOPIC, data)
@@ -131,16 +131,14 @@ async def test_rejected_message_is_neither_delivered_nor_forwarded(caplog: pytes
 
 
 async def test_the_first_message_after_a_restart_arrives(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The unpatched libp2p library numbers messages from the current second: after a restart they may look like old
-    ones.
-    """
+    """Unpatched libp2p numbers messages from the current second, so after a restart they may look like old ones."""
     monkeypatch.setattr(time, "time", lambda: 1_700_000_000.0)
     async with hosts(settings(1, gossip=True)) as (server,):
         for _ in range(3):
             async with open_host(settings(2, gossip=True)) as client:
                 await client.dial(server.addresses[0])
                 await until(server.events(), Connected, client.peer)
-                theirs, _ = await subscribed(server, client)
+                theirs, _ = await subscribe_all(server, client)
                 for number in range(5):
                     await client.publish(TOPIC, bytes([number]))
                 assert [(await anext(theirs))[1] for _ in range(5)] == [bytes([number]) for number in range(5)]
@@ -150,7 +148,7 @@ async def test_the_first_message_after_a_restart_arrives(monkeypatch: pytest.Mon
 async def test_a_burst_is_not_dropped() -> None:
     """The unpatched libp2p library has queues of 32 messages and silently drops the others."""
     async with pair(gossip=True) as (server, client):
-        _, theirs = await subscribed(server, client)
+        _, theirs = await subscribe_all(server, client)
         arrived, all_there = 0, trio.Event()
 
         async def count(publisher: PeerKey, data: bytes) -> bool:
@@ -163,24 +161,24 @@ async def test_a_burst_is_not_dropped() -> None:
         await client.subscribe(TOPIC, count)
         for number in range(200):
             await server.publish(TOPIC, number.to_bytes(2, "big"))
-        await all_there.wait()  # no one has read any of them yet
+        await all_there.wait()  # none of them has been read yet
         got = {int.from_bytes((await anext(theirs))[1], "big") for _ in range(200)}
         assert got == set(range(200))
 
 
 async def test_one_publisher_is_not_limited_to_ten_a_second() -> None:
     async with pair(gossip=True) as (server, client):
-        _, theirs = await subscribed(server, client)
+        _, theirs = await subscribe_all(server, client)
         for _ in range(3):
             for number in range(30):
                 await server.publish(TOPIC, bytes([number]))
             assert [(await anext(theirs))[1] for _ in range(30)] == [bytes([number]) for number in range(30)]
 
 
-async def test_a_slow_reader_loses_the_rest_and_the_node_says_how_many() -> None:
+async def test_messages_for_a_slow_reader_are_dropped_and_counted() -> None:
     async with pair(gossip=True) as (server, client):
-        _, theirs = await subscribed(server, client)
-        gossip = gossip_of(client)
+        _, theirs = await subscribe_all(server, client)
+        gossip = get_gossip(client)
         assert gossip.count_dropped(TOPIC) == 0
         send = gossip._topics[TOPIC].send
         for _ in range(int(send.statistics().max_buffer_size)):
@@ -200,9 +198,9 @@ async def test_a_slow_reader_loses_the_rest_and_the_node_says_how_many() -> None
         assert await anext(theirs) == (server.peer, b"waiting")
 
 
-async def test_the_largest_message_arrives_and_a_larger_one_is_our_fault() -> None:
+async def test_largest_message_arrives_and_a_larger_one_cannot_be_published() -> None:
     async with pair(gossip=True) as (server, client):
-        _, theirs = await subscribed(server, client)
+        _, theirs = await subscribe_all(server, client)
         await server.publish(TOPIC, bytes(MAX_MESSAGE))
         assert await anext(theirs) == (server.peer, bytes(MAX_MESSAGE))
         with pytest.raises(MessageTooLarge):
@@ -211,7 +209,7 @@ async def test_the_largest_message_arrives_and_a_larger_one_is_our_fault() -> No
 
 async def test_unsubscribed_node_gets_no_messages_and_can_subscribe_again() -> None:
     async with pair(gossip=True) as (server, client):
-        _, theirs = await subscribed(server, client)
+        _, theirs = await subscribe_all(server, client)
         await client.unsubscribe(TOPIC)
         assert [message async for message in theirs] == []
         await server.publish(TOPIC, b"unheard")
@@ -225,7 +223,7 @@ async def test_gossip_can_begin_after_the_connection() -> None:
         await server.subscribe(TOPIC, anything)
         for _ in range(5):
             assert await ask(client, server.peer)  # meanwhile it has found that the client does not support GossipSub
-        ours, theirs = await subscribed(server, client)
+        ours, theirs = await subscribe_all(server, client)
         await server.publish(TOPIC, b"better late")
         assert await anext(theirs) == (server.peer, b"better late")
         await client.publish(TOPIC, b"than never")
@@ -233,13 +231,14 @@ async def test_gossip_can_begin_after_the_connection() -> None:
 
 
 async def test_mesh_is_maintained_every_second(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The mesh is the set of neighbours that forward messages to a node. The unpatched libp2p library replaces lost
-    ones only every two minutes, and the node receives nothing until then.
+    """Unpatched libp2p replaces lost mesh peers only every two minutes, and the node receives nothing until then.
+
+    The mesh is the set of neighbours that forward messages to a node.
     """
     beats, twice = 0, trio.Event()
 
     async with hosts(settings(1, gossip=True)) as (server,):
-        router = gossip_of(server)._router
+        router = get_gossip(server)._router
         heartbeat = router.mesh_heartbeat
 
         def count() -> Any:
@@ -260,9 +259,7 @@ async def test_only_version_one_point_one_is_offered() -> None:
 
 
 def signed_nonsense() -> list[rpc_pb2.RPC]:
-    """Return GossipSub messages that stop an unpatched host: their fields can be parsed, but their contents are
-    invalid.
-    """
+    """Return GossipSub messages that stop an unpatched host: they can be parsed, but their contents are invalid."""
     broken = []
     nonsense: list[dict[str, Any]] = [
         {"from_id": b"", "seqno": b""},
@@ -292,11 +289,11 @@ async def gossip_as(muxer: Muxer, *messages: rpc_pb2.RPC) -> None:
 @pytest.mark.parametrize("rpc", signed_nonsense())
 async def test_malformed_gossip_does_not_stop_the_host(rpc: rpc_pb2.RPC) -> None:
     async with pair(gossip=True) as (server, client):
-        _, theirs = await subscribed(server, client)
+        _, theirs = await subscribe_all(server, client)
         async with intruder(server) as muxer:
             # A later message on the same stream is received, so the stream survived the earlier one.
-            await gossip_as(muxer, rpc, rpc_pb2.RPC(subscriptions=[subscription("after")]))
-            await gossip_of(server)._pubsub.wait_for_subscription(encode_peer_id(INTRUDER), "after", math.inf)
+            await gossip_as(muxer, rpc, rpc_pb2.RPC(subscriptions=[build_subscription("after")]))
+            await get_gossip(server)._pubsub.wait_for_subscription(encode_peer_id(INTRUDER), "after", math.inf)
             assert await ask(client, server.peer)
         await server.publish(TOPIC, b"and on we go")
         assert await anext(theirs) == (server.peer, b"and on we go")
@@ -305,7 +302,7 @@ async def test_malformed_gossip_does_not_stop_the_host(rpc: rpc_pb2.RPC) -> None
 @pytest.mark.parametrize("data", [b"\xff" * 11, b"\x02\xff\xff", encode_varint_prefixed(bytes(2 << 20))[:100]])
 async def test_invalid_message_ends_only_its_stream(data: bytes) -> None:
     async with pair(gossip=True) as (server, client):
-        _, theirs = await subscribed(server, client)
+        _, theirs = await subscribe_all(server, client)
         async with intruder(server) as muxer:
             stream = await say(muxer, MESHSUB, data)
             await stream.close()
@@ -318,8 +315,8 @@ async def test_invalid_message_ends_only_its_stream(data: bytes) -> None:
 
 async def test_a_peer_cannot_fill_our_memory_with_topics() -> None:
     async with pair(gossip=True) as (server, client):
-        await subscribed(server, client)
-        gossip = gossip_of(server)
+        await subscribe_all(server, client)
+        gossip = get_gossip(server)
         router, pubsub = gossip._router, gossip._pubsub
         flood = []
         for number in range(300):
@@ -329,8 +326,8 @@ async def test_a_peer_cannot_fill_our_memory_with_topics() -> None:
             control.graft.add(topicID=f"invented {number}")
             flood.append(rpc_pb2.RPC(control=control))
         async with intruder(server) as muxer:
-            many = [subscription(f"invented {number}") for number in range(300)]
-            await gossip_as(muxer, rpc_pb2.RPC(subscriptions=[subscription("after")]), *flood)
+            many = [build_subscription(f"invented {number}") for number in range(300)]
+            await gossip_as(muxer, rpc_pb2.RPC(subscriptions=[build_subscription("after")]), *flood)
             await gossip_as(muxer, rpc_pb2.RPC(subscriptions=many))
             await pubsub.wait_for_subscription(encode_peer_id(INTRUDER), "invented 42", math.inf)
             (link,) = server._connections._connections[INTRUDER]
@@ -349,16 +346,18 @@ async def test_a_peer_cannot_make_us_dial_others() -> None:
         await server.subscribe(TOPIC, anything)
         control = rpc_pb2.ControlMessage()
         prune = control.prune.add(topicID=TOPIC, backoff=1)
-        prune.peers.add(peerID=encode_peer_id(bait.peer).to_bytes(), signedPeerRecord=record(bait))
+        prune.peers.add(peerID=encode_peer_id(bait.peer).to_bytes(), signedPeerRecord=build_peer_record(bait))
         async with intruder(server) as muxer:
-            await gossip_as(muxer, rpc_pb2.RPC(control=control), rpc_pb2.RPC(subscriptions=[subscription("after")]))
-            await gossip_of(server)._pubsub.wait_for_subscription(encode_peer_id(INTRUDER), "after", math.inf)
+            await gossip_as(
+                muxer, rpc_pb2.RPC(control=control), rpc_pb2.RPC(subscriptions=[build_subscription("after")])
+            )
+            await get_gossip(server)._pubsub.wait_for_subscription(encode_peer_id(INTRUDER), "after", math.inf)
             assert bait.peer not in server.list_connected_peers()
             assert bait.list_connected_peers() == set()
             assert encode_peer_id(bait.peer) not in server._network.swarm.peerstore.peer_ids(), "nor to remember them"
 
 
-async def test_a_flood_waits_at_the_sender() -> None:
+async def test_flood_of_messages_starts_few_tasks_and_loses_none() -> None:
     """The unpatched libp2p library starts a task per message: a peer that sends faster than we check fills the memory."""
     checking, go_on = trio.Event(), trio.Event()
 
@@ -368,7 +367,7 @@ async def test_a_flood_waits_at_the_sender() -> None:
         return True
 
     async with pair(gossip=True) as (server, client):
-        await subscribed(server, client)
+        await subscribe_all(server, client)
         before = trio.lowlevel.current_statistics().tasks_living
         theirs = await client.subscribe(TOPIC, slow)
         for number in range(100):
@@ -380,16 +379,16 @@ async def test_a_flood_waits_at_the_sender() -> None:
         assert [(await anext(theirs))[1] for _ in range(100)] == [bytes([number]) for number in range(100)]
 
 
-def subscription(topic: str) -> rpc_pb2.RPC.SubOpts:
+def build_subscription(topic: str) -> rpc_pb2.RPC.SubOpts:
     return rpc_pb2.RPC.SubOpts(subscribe=True, topicid=topic)
 
 
-def gossip_of(host: Host) -> TopicGossip:
+def get_gossip(host: Host) -> TopicGossip:
     assert host._gossip is not None
     return host._gossip
 
 
-def record(host: Host) -> bytes:
+def build_peer_record(host: Host) -> bytes:
     """Return the host's signed record of its own addresses."""
     envelope, _ = env_to_send_in_RPC(host._network.host)
     return envelope

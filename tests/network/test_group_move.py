@@ -18,15 +18,17 @@ GROUP, MEMBER = b"g" * 32, b"m" * 32
 
 async def test_only_the_server_of_a_moving_council_can_send_groups(tmp_path: Path) -> None:
     world, (ada, ben) = World(), people(2)
-    async with home(tmp_path, world.teller) as server, home(tmp_path, ada) as ours, home(tmp_path, ben) as other:
-        await submit(ours, everything(world))
-        ours.host.handle(FOLLOW_PROTOCOL, partial(answer_server, ours.service, ours.peer_connections, ada.node_seed))
-        await meet((server, ours), (other, ours))
+    async with home(tmp_path, world.teller) as server, home(tmp_path, ada) as destination, home(tmp_path, ben) as other:
+        await submit(destination, everything(world))
+        destination.host.handle(
+            FOLLOW_PROTOCOL, partial(answer_server, destination.service, destination.peer_connections, ada.node_seed)
+        )
+        await meet((server, destination), (other, destination))
         assert await ask_to_follow(server.host, ada.node, GROUP, MEMBER) is None, "no council is moving here"
-        save_move_origin(ours.service, world.council.id, [(server.host.peer, ())])
+        save_move_origin(destination.service, world.council.id, [(server.host.peer, ())])
         assert await ask_to_follow(other.host, ada.node, GROUP, MEMBER) is None
-        assert GROUP not in ours.service.list_councils_to_fetch()
+        assert GROUP not in destination.service.list_councils_to_fetch()
         proof = await ask_to_follow(server.host, ada.node, GROUP, MEMBER)
         assert proof is not None
         assert verify(ada.node, NODE_DOMAIN, node_message(MEMBER, ada.node), proof[0])
-        assert GROUP in ours.service.list_councils_to_fetch()
+        assert GROUP in destination.service.list_councils_to_fetch()

@@ -25,15 +25,15 @@ pytestmark = pytest.mark.trio
 
 async def test_closed_hosts_leave_no_files_tasks_or_threads() -> None:
     async with pair(gossip=True):
-        pass  # created once per process
+        pass  # the first run creates what exists only once per process
     gc.collect()
     files, tasks = open_files(), trio.lowlevel.current_statistics().tasks_living
     threads = set(threading.enumerate())
     async with pair(gossip=True) as (server, client):
         assert await ask(client, server.peer)
-        stream = await client.open(server.peer, ECHO)  # which never ends
+        stream = await client.open(server.peer, ECHO)  # this stream is never closed
         await stream.send(b"x")
-        await client.subscribe("topic", _anything)
+        await client.subscribe("topic", _accept_all)
         half_open = await raw(server)
         assert open_files() > files
     await half_open.aclose()
@@ -65,8 +65,8 @@ async def test_host_ends_quietly_under_load(caplog: pytest.LogCaptureFixture) ->
                 while True:
                     await (await raw(server)).aclose()
 
-            await client.subscribe("topic", _anything)
-            await server.subscribe("topic", _anything)
+            await client.subscribe("topic", _accept_all)
+            await server.subscribe("topic", _accept_all)
             for _ in range(5):
                 nursery.start_soon(read)
             nursery.start_soon(knock)
@@ -78,25 +78,25 @@ async def test_host_ends_quietly_under_load(caplog: pytest.LogCaptureFixture) ->
 
 async def test_fault_within_the_library_does_not_stop_the_host(caplog: pytest.LogCaptureFixture) -> None:
     """In the unpatched libp2p library, an exception in any task ends the host."""
-    begun: list[int] = []
-    again = trio.Event()
+    starts: list[int] = []
+    restarted = trio.Event()
 
     async def broken() -> None:
-        begun.append(len(begun))
-        if len(begun) > 2:
-            again.set()
+        starts.append(len(starts))
+        if len(starts) > 2:
+            restarted.set()
         raise KeyError("somewhere within")
 
     async with pair() as (server, client):
         manager = server._network.swarm.manager
         manager.run_task(broken)
         manager.run_daemon_task(broken)
-        await again.wait()  # a task that must always run is started again
+        await restarted.wait()  # a task that must always run is started again
         assert await ask(client, server.peer)
     assert "A fault in libp2p" in caplog.text
 
 
-async def test_a_line_that_breaks_while_the_host_stops_is_no_fault_of_it() -> None:
+async def test_connection_error_during_shutdown_is_not_raised() -> None:
     async def broken() -> None:
         async with trio.open_nursery() as nursery:
             nursery.start_soon(trio.sleep_forever)
@@ -110,7 +110,7 @@ async def test_a_line_that_breaks_while_the_host_stops_is_no_fault_of_it() -> No
         await trio.testing.wait_all_tasks_blocked()
 
 
-async def test_a_peer_that_takes_nothing_does_not_delay_the_end() -> None:
+async def test_peer_that_does_not_read_does_not_delay_shutdown() -> None:
     ping = struct.pack(YAMUX_HEADER_FORMAT, 0, TYPE_PING, FLAG_SYN, 0, 1) * 5000
 
     async def flood(muxer: Muxer) -> None:
@@ -127,7 +127,7 @@ async def test_a_peer_that_takes_nothing_does_not_delay_the_end() -> None:
         muxer.abandon()
 
 
-async def test_the_end_of_one_host_is_noticed_by_the_other() -> None:
+async def test_host_notices_that_its_peer_has_stopped() -> None:
     async with hosts(settings(1)) as (server,):
         for _ in range(3):
             async with open_host(settings(2)) as client:
@@ -164,9 +164,7 @@ async def test_a_cancelled_host_ends() -> None:
 
 
 async def test_port_in_use_is_reported_and_nothing_stays_open() -> None:
-    """The libp2p library sets SO_REUSEPORT: without the patch, a second node would silently get half of the
-    connections.
-    """
+    """Unpatched libp2p sets SO_REUSEPORT, so a second node would silently get half of the connections."""
     async with hosts(settings(1)) as (server,):
         taken = server.addresses[0].split("/p2p/")[0]
         files = open_files()
@@ -184,7 +182,7 @@ async def test_port_in_use_is_reported_and_nothing_stays_open() -> None:
         ("/dns/localhost/tcp/0", "the node can only listen on an IP address"),
     ],
 )
-async def test_addresses_that_cannot_be_listened_on(address: str, problem: str) -> None:
+async def test_unusable_listen_address_is_reported(address: str, problem: str) -> None:
     with pytest.raises(ListenFailed, match=problem):
         async with open_host(settings(1, listen=(address,))):
             pytest.fail("listening there")
@@ -213,12 +211,12 @@ async def test_host_name_of_a_container_network_is_announced() -> None:
     async with hosts(settings(1, announce=("/dns4/my_hall/tcp/4001",)), settings(2)) as (server, client):
         assert server.addresses[0].startswith("/dns4/my_hall/tcp/4001/p2p/")
         assert await client.dial(server.addresses[1]) == server.peer
-        told = [str(address) for address in server._network.host.get_addrs()]
-        assert all(address.startswith("/ip4/127.0.0.1/tcp/") for address in told)
-        assert told
+        announced = [str(address) for address in server._network.host.get_addrs()]
+        assert all(address.startswith("/ip4/127.0.0.1/tcp/") for address in announced)
+        assert announced
 
 
-async def test_a_host_need_not_listen() -> None:
+async def test_host_without_a_listen_address_can_dial() -> None:
     async with hosts(settings(1), settings(2, listen=())) as (server, client):
         server.handle(ECHO, echo)
         assert client.addresses == []
@@ -226,7 +224,7 @@ async def test_a_host_need_not_listen() -> None:
         assert await ask(client, server.peer)
 
 
-async def test_ipv6_works_the_same() -> None:
+async def test_hosts_connect_over_ipv6() -> None:
     try:
         async with hosts(settings(1, listen=("/ip6/::1/tcp/0",)), settings(2)) as (server, client):
             server.handle(ECHO, echo)
@@ -239,5 +237,5 @@ async def test_ipv6_works_the_same() -> None:
         pytest.skip(f"no IPv6 on this machine: {error}")
 
 
-async def _anything(publisher: bytes, data: bytes) -> bool:
+async def _accept_all(publisher: bytes, data: bytes) -> bool:
     return True

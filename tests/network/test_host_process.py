@@ -12,14 +12,14 @@ from node.transport import HostSettings
 ROOT = Path(__file__).parents[2]
 
 
-def run(script: str) -> subprocess.CompletedProcess[str]:
+def run_script(script: str) -> subprocess.CompletedProcess[str]:
     """Run a Python script in a separate process, in which every warning is an error."""
     command = [sys.executable, "-W", "error", "-c", textwrap.dedent(script)]
     return subprocess.run(command, check=False, capture_output=True, text=True, timeout=60, cwd=ROOT)
 
 
 def test_libp2p_is_imported_when_a_host_opens_and_not_before() -> None:
-    done = run(
+    done = run_script(
         """
         import sys
         import node.transport, node.peer_addresses
@@ -30,11 +30,9 @@ def test_libp2p_is_imported_when_a_host_opens_and_not_before() -> None:
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
 
 
-def test_the_root_logger_and_the_terminal_are_left_alone() -> None:
-    """The unpatched libp2p library installs a handler on the root logger, which prints strangers' malformed data to
-    stderr.
-    """
-    done = run(
+def test_host_prints_nothing_and_does_not_change_the_root_logger() -> None:
+    """Unpatched libp2p installs a handler on the root logger, which prints strangers' malformed data to stderr."""
+    done = run_script(
         """
         import logging, trio
         from node.transport import HostSettings, open_host
@@ -61,6 +59,6 @@ def test_the_root_logger_and_the_terminal_are_left_alone() -> None:
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
 
 
-def test_a_seed_of_the_wrong_length_is_our_fault() -> None:
+def test_seed_of_the_wrong_length_raises_value_error() -> None:
     with pytest.raises(ValueError, match="32 bytes"):
         HostSettings(b"short")

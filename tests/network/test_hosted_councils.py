@@ -24,7 +24,7 @@ MILL, EMPTY = "abcdefghjk", "mnpqrstuvw"
 ADA, BEN = Person("Ada"), Person("Ben")
 
 
-def with_open_request() -> World:
+def build_council_with_open_request() -> World:
     """Return a council whose teller has something to sign: Ada, who is alone, has admitted Ben."""
     world = World(charter=small_charter(durations={"notice": 0, "grace": 1}))
     request = world.request(world.invite(ADA), BEN)
@@ -32,14 +32,14 @@ def with_open_request() -> World:
     return world
 
 
-def seen(host: HostHome) -> Any:
+def fetch_host_status(host: HostHome) -> Any:
     """Return what `moot gate list` shows to the server's administrator about the hosted councils."""
     return host.moot("gate", "list", "--json").json["host"]
 
 
 def wait_for_two_people(host: HostHome) -> None:
     """Wait until the only hosted council has two members, which means that its teller has admitted Ben."""
-    while seen(host)["councils"][0]["people"] < 2:
+    while fetch_host_status(host)["councils"][0]["people"] < 2:
         pass
 
 
@@ -51,7 +51,7 @@ def count_operations(host: HostHome) -> int:
 @pytest.mark.long
 @pytest.mark.trio
 async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(tmp_path: Path, warm_moot: Warm) -> None:
-    world, old, new = with_open_request(), HostHome(tmp_path / "old"), HostHome(tmp_path / "new")
+    world, old, new = build_council_with_open_request(), HostHome(tmp_path / "old"), HostHome(tmp_path / "new")
     await put_council(old, MILL, world)
     with closing(Store(old.config.database_path)) as store:
         RoomRegistry(old.path / "gate" / "rooms.json", store).add_room(EMPTY, 0)
@@ -61,22 +61,22 @@ async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(tmp_path
     new.set_up()
     with old.running(warm_moot), new.running(warm_moot):
         wait_for_two_people(old)
-        (problem, *_) = seen(new)["problems"]
+        (problem, *_) = fetch_host_status(new)["problems"]
         assert problem.startswith("This server was restored from a backup. No council opens until")
         assert count_operations(new) == len(world.said), "nothing was counted"
-        while len(seen(new)["councils"]) > 1:
-            pass  # a room without a council is in no backup, and the host forgets it
+        while len(fetch_host_status(new)["councils"]) > 1:
+            pass  # a room without a council is not backed up, so the host removes it
         assert new.moot("gate", "restored").code == 1, "it asks whether the old server is off"
-    with new.running(warm_moot):  # a restart is no answer
-        assert seen(new)["problems"][0] == problem
+    with new.running(warm_moot):  # a restart does not count as confirmation
+        assert fetch_host_status(new)["problems"][0] == problem
         assert new.moot("gate", "restored", "--yes").code == 0
         wait_for_two_people(new)
     with new.running(warm_moot):
-        assert problem not in seen(new)["problems"]
+        assert problem not in fetch_host_status(new)["problems"]
 
 
 @pytest.mark.trio
-async def test_members_of_a_closed_council_read_the_reason_and_take_everything_along(
+async def test_members_of_a_closed_council_can_read_the_reason_and_download_their_data(
     tmp_path: Path, warm_moot: Warm
 ) -> None:
     world, host = World(), HostHome(tmp_path / "host")
@@ -124,7 +124,7 @@ async def test_a_blocked_council_shows_nothing_and_stays_on_the_disk(tmp_path: P
             status, html = phone.ask(path)
             assert (status, "Valley Federation has closed it." in html.decode()) == (410, True)
             assert b"court" not in html, "only the administrator sees that"
-        assert seen(host)["councils"][0]["reason"] == "A court asked for it."
+        assert fetch_host_status(host)["councils"][0]["reason"] == "A court asked for it."
         assert count_operations(host) == len(world.said)
 
 
@@ -141,9 +141,8 @@ def start_group(host: HostHome, link: str, ip: str) -> str:
 
 @pytest.mark.long
 @pytest.mark.trio
-async def test_strangers_who_start_many_groups_keep_nobody_out(tmp_path: Path, warm_moot: Warm) -> None:
-    """The server has room for three groups. One of them is used, and strangers keep starting new ones in the other
-    places.
+async def test_group_can_be_started_while_strangers_start_many(tmp_path: Path, warm_moot: Warm) -> None:
+    """The server has room for three groups. One is in use, and strangers keep starting new ones in the other two.
 
     Someone who then starts a group must still get a place.
     """
@@ -151,11 +150,11 @@ async def test_strangers_who_start_many_groups_keep_nobody_out(tmp_path: Path, w
     world.admit(BEN, ADA)
     await put_council(host, MILL, world, people=2)
     with host.running(warm_moot):
-        link = seen(host)["link"]
+        link = fetch_host_status(host)["link"]
         with ThreadPoolExecutor(12) as strangers:  # all press Start at the same moment
             rooms = set(strangers.map(lambda number: start_group(host, link, f"127.0.1.{number}"), range(1, 13)))
         assert len(rooms) == 12
-        first, *others = (one["address"] for one in seen(host)["councils"])
+        first, *others = (one["address"] for one in fetch_host_status(host)["councils"])
         assert (first, len(others), rooms.issuperset(others)) == (host.phone(MILL).origin, 2, True)
         ana = HostedPhone(Neighbour("Ana"), start_group(host, link, "127.0.0.1"))
         ana.found("Larch House")
@@ -163,10 +162,14 @@ async def test_strangers_who_start_many_groups_keep_nobody_out(tmp_path: Path, w
         friend.join(ana.invite(1))
         ana.admit_applicants()
         friend.wait_until_admitted(60)
-        while seen(host)["councils"][-1]["people"] < 2:
+        while fetch_host_status(host)["councils"][-1]["people"] < 2:
             pass
         rooms = [start_group(host, link, f"127.0.1.{number}") for number in range(1, 13)]
-        assert [one["address"] for one in seen(host)["councils"]] == [host.phone(MILL).origin, ana.address, rooms[-1]]
+        assert [one["address"] for one in fetch_host_status(host)["councils"]] == [
+            host.phone(MILL).origin,
+            ana.address,
+            rooms[-1],
+        ]
         assert "Ben" in ana.open_page(f"{ana.path}/us")
         member = host.phone(MILL, ADA)
         assert member.sign_in() == 200

@@ -21,25 +21,31 @@ from tests.small_councils import World
 from tests.warm_moot import Warm
 
 
-def join(child: World, people: list, parent: World, address: str) -> bytes:
-    """Let a commune join a federation whose node listens at this address; return the id of its membership.
+def join_federation(child: World, people: list, parent: World, address: str) -> bytes:
+    """Let a commune join a federation whose node listens at this address; return the id of its seat.
 
-    child: the commune. people: its members. parent: the federation.
+    child: the commune.
+    people: its members.
+    parent: the federation.
     """
     node = derive_public_key(keys_of(parent.teller).host_seed)
-    way = CouncilAddress(parent.council.id, "The valley", ((node, (address,)),)).text()
-    child.say(people[0], "comment.write", {"on": child.council.id, "text": 0}, (child.council.id,), texts=(way,))
+    council_address = CouncilAddress(parent.council.id, "The valley", ((node, (address,)),)).text()
+    child.say(
+        people[0], "comment.write", {"on": child.council.id, "text": 0}, (child.council.id,), texts=(council_address,)
+    )
     decide(child, people, {"kind": "join", "parent": parent.council.id})
-    asked = apply(parent, parent.founder, child)
-    decide(parent, VALLEY, {"kind": "seat", "application": asked}, asked)
-    return asked
+    application = apply(parent, parent.founder, child)
+    decide(parent, VALLEY, {"kind": "seat", "application": application}, application)
+    return application
 
 
-def when_asleep(host: HostHome, clock: Clock, label: str, council: bytes, look: Callable[[Council], object]) -> None:
-    """Wait until the process of a hosted council has stopped, and `look` returns a true value for the council on its
-    disk.
+def wait_until_asleep(
+    host: HostHome, clock: Clock, label: str, council: bytes, condition: Callable[[Council], object]
+) -> None:
+    """Wait until a hosted council's process has stopped, and `condition` holds for the council on its disk.
 
-    clock: makes time pass quickly meanwhile. label: the name of the hosted council.
+    clock: makes time pass quickly meanwhile.
+    label: the name of the hosted council.
     """
 
     def find() -> object:
@@ -48,7 +54,7 @@ def when_asleep(host: HostHome, clock: Clock, label: str, council: bytes, look: 
         with closing(Store(host.path / "rooms" / label / "folkmoot.db")) as store:
             service = CouncilService(store, lambda: 0, bytes(32))
             service.load()
-            return (council in service.councils and look(service.councils[council])) or None
+            return (council in service.councils and condition(service.councils[council])) or None
 
     clock.wait_for(find)
 
@@ -69,24 +75,24 @@ async def test_sleeping_councils_exchange_their_decisions(
 ) -> None:
     host, parent, (child, people) = HostHome(tmp_path / "host"), parent_of(), commune("mill")
     valley, mill = parent.council.id, child.council.id
-    seat = join(child, people, parent, f"/dns/{LANE}.{host.domain}/tcp/{host.port}")
+    seat = join_federation(child, people, parent, f"/dns/{LANE}.{host.domain}/tcp/{host.port}")
     await put_council(host, LANE, parent, 2)
     await put_council(host, MILL, child, 2)
     with host.running(warm_moot):
-        when_asleep(host, village_clock, MILL, valley, lambda council: len(council) >= len(parent.said))
-        when_asleep(host, village_clock, LANE, valley, len)
+        wait_until_asleep(host, village_clock, MILL, valley, lambda council: len(council) >= len(parent.said))
+        wait_until_asleep(host, village_clock, LANE, valley, len)
 
-        # Someone in the commune leaves for a while, which its own computer counts, and the federation's has to know.
+        # A member reports an absence. The commune's teller applies it, and the new epoch must reach the federation.
         cyd = host.phone(MILL, people[2])
         assert cyd.sign_in() == 200
         before = child.council.head.number
         cyd.say(mill, "member.absent", {})
-        when_asleep(host, village_clock, LANE, valley, lambda council: find_latest_epoch(council, seat) > before)
+        wait_until_asleep(host, village_clock, LANE, valley, lambda council: find_latest_epoch(council, seat) > before)
 
         # Someone writes in the federation, whose communes are asleep.
         village_clock.pass_by(700)
-        when_asleep(host, village_clock, MILL, valley, len)
+        wait_until_asleep(host, village_clock, MILL, valley, len)
         ada = host.phone(LANE, VALLEY[0])
         assert ada.sign_in() == 200
-        said = ada.say(valley, "comment.write", {"on": valley, "text": 0}, texts=("Who has a boat?",))
-        when_asleep(host, village_clock, MILL, valley, lambda council: parse_operation_id(said) in council)
+        comment = ada.say(valley, "comment.write", {"on": valley, "text": 0}, texts=("Who has a boat?",))
+        wait_until_asleep(host, village_clock, MILL, valley, lambda council: parse_operation_id(comment) in council)

@@ -1,6 +1,4 @@
-"""Tests of the processes of hosted councils on a real server: they stop when nothing is due, are killed, and are
-deleted.
-"""
+"""Tests of hosted councils' processes on a real server: they stop when idle, are killed, and are deleted."""
 
 import os
 import signal
@@ -23,8 +21,8 @@ HOUR, DAY = 3_600_000, 86_400_000
 
 def find_process(host: HostHome, label: str) -> int | None:
     """Return the process id of a hosted council, or None if its process is not running."""
-    held = (host.path / "rooms" / label / "lock").read_text()
-    return int(held) if held else None
+    pid = (host.path / "rooms" / label / "lock").read_text()
+    return int(pid) if pid else None
 
 
 def find_sleep(host: HostHome, label: str) -> WakeRecord | None:
@@ -64,7 +62,7 @@ async def test_a_vote_ends_in_time_though_its_room_was_killed(
 
 
 @pytest.mark.trio
-async def test_each_room_answers_by_its_own_name_and_sleeps_though_a_page_is_open(
+async def test_each_room_serves_only_its_council_and_stops_despite_an_open_page(
     tmp_path: Path, warm_moot: Warm, village_clock: Clock
 ) -> None:
     host, world, other = HostHome(tmp_path / "host"), World(), World(founder=BEN)
@@ -75,20 +73,22 @@ async def test_each_room_answers_by_its_own_name_and_sleeps_though_a_page_is_ope
         assert [ada.sign_in(), ben.sign_in()] == [200, 200]
         pages = [f"/c/{format_operation_id(one.council.id)}" for one in (world, other)]
         assert [[phone.ask(page)[0] for page in pages] for phone in (ada, ben)] == [[200, 403], [403, 200]]
-        with ada.connect(["h2", "http/1.1"]) as line:
-            assert line.selected_alpn_protocol() == "http/1.1", "by HTTP/2 browsers ask one room for another's pages"
+        with ada.connect(["h2", "http/1.1"]) as connection:
+            assert connection.selected_alpn_protocol() == "http/1.1", (
+                "by HTTP/2 browsers ask one room for another's pages"
+            )
 
-        with ada.connect(["http/1.1"]) as line:
+        with ada.connect(["http/1.1"]) as connection:
             head = f"GET {pages[0]}/events HTTP/1.1\r\nhost: {ada.name}:{ada.port}\r\ncookie: {ada.cookie}\r\n\r\n"
-            line.sendall(head.encode())
-            received = line.recv(1 << 16)
+            connection.sendall(head.encode())
+            received = connection.recv(1 << 16)
             assert received.startswith(b"HTTP/1.1 200")
             village_clock.pass_by(400)
             assert find_process(host, MILL) is not None
             village_clock.pass_by(200)
             village_clock.wait_for(lambda: find_sleep(host, MILL))
-            while more := line.recv(1 << 16):
-                received += more
+            while chunk := connection.recv(1 << 16):
+                received += chunk
         assert b"retry: 600000" in received, "otherwise the page would wake the room at once"
         assert ada.ask(pages[0])[0] == 200, "she is still signed in"
 
@@ -103,7 +103,7 @@ def test_a_room_without_a_council_is_deleted_after_an_hour(
     home.mkdir(parents=True, mode=0o700)
     created = village_clock.wall() // 1_000_000
     with host.running(warm_moot):
-        village_clock.wait_for(lambda: find_sleep(host, MILL))  # the host looks at once what this is
+        village_clock.wait_for(lambda: find_sleep(host, MILL))  # the host starts an unknown room at once, to inspect it
         assert host.phone(MILL).ask("/")[0] in (200, 403)
         village_clock.reach(created + HOUR - 100_000)
         village_clock.wait_for(lambda: None if home.exists() else True)

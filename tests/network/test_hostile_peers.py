@@ -1,6 +1,4 @@
-"""Tests: a node and its honest peers continue while hostile peers connect in large numbers, withhold data, or send too
-much of it.
-"""
+"""Tests: a node keeps serving honest peers while hostile ones connect en masse, withhold data, or send too much."""
 
 import secrets
 from collections.abc import AsyncIterator
@@ -63,7 +61,7 @@ pytestmark = pytest.mark.trio
 ADA, BEN, CLEO = people(3)
 
 
-async def still_serves(on: Stage) -> None:
+async def assert_still_serving(on: Stage) -> None:
     """Assert that an honest member still gets the whole council from the attacked node on a new connection."""
     async with open_host(HostSettings(BEN.node_seed)) as honest:
         await honest.dial(on.ada.host.addresses[0])
@@ -81,14 +79,14 @@ async def still_serves(on: Stage) -> None:
 # Attacks by the number of peers
 
 
-async def test_silent_connections_by_the_hundred_do_not_keep_a_member_out(tmp_path: Path) -> None:
+async def test_hundreds_of_silent_connections_do_not_keep_a_member_out(tmp_path: Path) -> None:
     async with stage(tmp_path, visitor=CLEO) as on:
         where = parse_address(on.ada.host.addresses[0])
         silent = []
         for _ in range(400):
             stream = await trio.open_tcp_stream(where.host, where.port, local_address="127.0.0.2")
             silent.append(stream)
-        await still_serves(on)
+        await assert_still_serving(on)
         for stream in silent:
             await stream.aclose()
 
@@ -133,10 +131,8 @@ async def test_peer_that_opens_endless_streams_waits_and_loses_nothing() -> None
             assert await ask(client, server.peer, b"%d" % number) == b"%d" % number
 
 
-async def test_strangers_leave_no_trace(tmp_path: Path) -> None:
-    """Strangers connect to a node. Anyone can create any number of keys, so the node must not store anything about each
-    of them.
-    """
+async def test_nothing_is_stored_about_disconnected_strangers(tmp_path: Path) -> None:
+    """Anyone can create any number of keys, so a node must not store anything about each stranger who connects."""
     async with stage(tmp_path) as on:
         events = on.ada.host.events()
         for number in range(30):
@@ -165,17 +161,17 @@ async def test_requests_of_strangers_are_read_a_few_at_a_time(tmp_path: Path) ->
             stream = await on.open(JOIN_PROTOCOL)
             await stream._channel.write(b"\0\3\0\0")  # a large frame without its content
             held.append(stream)
-        await settled_receiving(on.ada, 16)
+        await wait_for_receiving_count(on.ada, 16)
         answer = await on.talk(await on.open(JOIN_PROTOCOL), JoinFrame(b"x"))
         assert isinstance(answer, RefusalFrame)
         assert answer.rule == "later"
         for stream in held:
             await stream.reset()
-        await settled_receiving(on.ada, 0)
-        await still_serves(on)
+        await wait_for_receiving_count(on.ada, 0)
+        await assert_still_serving(on)
 
 
-async def settled_receiving(node: Node, count: int) -> None:
+async def wait_for_receiving_count(node: Node, count: int) -> None:
     while node.syncer._receiving != count:
         await trio.testing.wait_all_tasks_blocked(0.001)
 
@@ -183,7 +179,7 @@ async def settled_receiving(node: Node, count: int) -> None:
 # Attacks through the content of messages
 
 
-async def test_operations_whose_deps_do_not_exist_wait_in_bounds(tmp_path: Path) -> None:
+async def test_number_of_operations_waiting_for_missing_deps_is_limited(tmp_path: Path) -> None:
     """A member can sign any number of operations that each wait for a missing one.
 
     The node stores a limited number of them.
@@ -191,17 +187,17 @@ async def test_operations_whose_deps_do_not_exist_wait_in_bounds(tmp_path: Path)
     async with stage(tmp_path) as on, await on.open(PUSH_PROTOCOL) as stream:
         ids = []
         for begin in range(0, MAX_COUNT + 512, 512):
-            news = []
+            batch = []
             for n in range(begin, begin + 512):
                 draft = Draft(on.id, BEN.device(), 7, (seed("nothing", n),), 0, "merge", {})
                 envelope = draft.signed(BEN.device_seed())
                 ids.append(envelope.operation.id)
-                news.append(envelope.encode())
-            await stream.send(encode_frame(NewOperations(on.id, tuple(news))))
+                batch.append(envelope.encode())
+            await stream.send(encode_frame(NewOperations(on.id, tuple(batch))))
         waiting = on.ada.service._validator.waiting
         await settled(on.ada, lambda: ids[-1] in waiting)
         assert len(waiting) == MAX_COUNT
-        await still_serves(on)
+        await assert_still_serving(on)
         assert ids[-1] in waiting
         await stream.reset()
         await on.ben.disconnect(on.ada.host.peer)
@@ -216,18 +212,18 @@ async def test_flood_of_valid_operations_is_accepted_and_others_are_served(tmp_p
         depth = on.world.council.dag.depth[on.world.council.dag.rows[last]]
         sent = []
         for _ in range(10):
-            news = []
+            batch = []
             for _ in range(200):
                 depth += 1
                 envelope = Draft(on.id, BEN.device(), depth, (last,), 0, "merge", {}).signed(BEN.device_seed())
                 last = envelope.operation.id
-                news.append(envelope.encode())
+                batch.append(envelope.encode())
             sent.append(last)
-            await stream.send(encode_frame(NewOperations(on.id, tuple(news))))
-        word = await say(
+            await stream.send(encode_frame(NewOperations(on.id, tuple(batch))))
+        comment = await say(
             on.ada, ADA, on.id, "comment.write", {"on": on.id, "text": 0}, (on.id,), texts=("Still here.",)
         )
-        assert word in council_at(on.ada, on.id), "somebody here is heard at once, whatever else comes"
+        assert comment in council_at(on.ada, on.id), "somebody here is heard at once, whatever else comes"
         await settled(on.ada, lambda: sent[-1] in council_at(on.ada, on.id))
 
 
@@ -242,8 +238,8 @@ async def test_replay_from_another_council_is_a_violation_without_effect(tmp_pat
             await stream.finish()
             await connected(on.ada)
         assert on.ada.host.is_blocked(on.ben.peer)
-        (kept,) = on.ada.peer_connections.list_blocked_peers()
-        assert kept.reason.startswith("it broke the rule council")
+        (ban,) = on.ada.peer_connections.list_blocked_peers()
+        assert ban.reason.startswith("it broke the rule council")
 
 
 async def test_operation_moved_to_another_council_is_rejected(tmp_path: Path) -> None:
@@ -256,9 +252,7 @@ async def test_operation_moved_to_another_council_is_rejected(tmp_path: Path) ->
 
 
 async def test_two_nodes_with_one_key_are_served_as_one_peer(tmp_path: Path) -> None:
-    """Two nodes have the same key if a member's node was copied, or its key stolen. They send different data, and Ada's
-    node answers both.
-    """
+    """A member's node was copied, or its key stolen. The two nodes send different data, and Ada's answers both."""
     async with stage(tmp_path) as on, open_host(HostSettings(BEN.node_seed)) as twin:
         await twin.dial(on.ada.host.addresses[0])
         one = await on.open(SYNC_PROTOCOL)
@@ -271,10 +265,10 @@ async def test_two_nodes_with_one_key_are_served_as_one_peer(tmp_path: Path) -> 
         assert isinstance(await on.talk(other, OperationRangeRequest(0, b"")), Operations)
 
 
-async def test_a_comparison_without_an_end_is_ended(tmp_path: Path) -> None:
+async def test_peer_that_compares_endlessly_is_blocked(tmp_path: Path) -> None:
     """Ben's node answers each comparison of the two logs as if everything were different, forever."""
     async with stage(tmp_path) as on:
-        told: list[Frame] = []
+        received: list[Frame] = []
 
         async def lie(stream: Stream) -> None:
             await stream.receive(LIMIT)
@@ -283,7 +277,7 @@ async def test_a_comparison_without_an_end_is_ended(tmp_path: Path) -> None:
                 while (data := await stream.receive(LIMIT)) is not None:
                     frame = decode_frame(data)
                     if not isinstance(frame, Comparison):
-                        told.append(frame)
+                        received.append(frame)
                         return
                     # Half of all ids, with a different fingerprint each time.
                     await stream.send(encode_frame(Comparison(b"\x61\x00\x00\x01" + secrets.token_bytes(16))))
@@ -293,7 +287,7 @@ async def test_a_comparison_without_an_end_is_ended(tmp_path: Path) -> None:
         on.ben.handle(SYNC_PROTOCOL, lie)
         await connected(on.ada)
         assert on.ada.host.is_blocked(on.ben.peer)
-        assert [frame.rule for frame in told if isinstance(frame, RefusalFrame)] == ["sync-rounds"]
+        assert [frame.rule for frame in received if isinstance(frame, RefusalFrame)] == ["sync-rounds"]
 
 
 async def test_promised_operations_that_never_arrive_are_not_awaited(tmp_path: Path) -> None:
@@ -326,7 +320,7 @@ async def test_promised_operations_that_never_arrive_are_not_awaited(tmp_path: P
 
         on.ben.handle(SYNC_PROTOCOL, promise)
         await asked.wait()
-        await still_serves(on)
+        await assert_still_serving(on)
         assert not on.ada.host.is_blocked(on.ben.peer), "it may have let them go meanwhile: that is no fault"
 
 
@@ -334,14 +328,14 @@ async def test_peer_that_does_not_read_its_answers_delays_no_one(tmp_path: Path)
     async with stage(tmp_path) as on:
         last = on.world.council.heads()[0]
         depth = on.world.council.dag.depth[on.world.council.dag.rows[last]]
-        news = []
+        batch = []
         for n in range(40):
             depth += 1
             draft = Draft(on.id, BEN.device(), depth, (last,), 0, "spoken.at-length", {"words": "x" * 15_000, "n": n})
             envelope = draft.signed(BEN.device_seed())
             last = envelope.operation.id
-            news.append(envelope.encode())
-        await submit(on.ada, news)
+            batch.append(envelope.encode())
+        await submit(on.ada, batch)
         slow = []
         for _ in range(4):
             stream = await on.open(SYNC_PROTOCOL)
@@ -352,30 +346,28 @@ async def test_peer_that_does_not_read_its_answers_delays_no_one(tmp_path: Path)
         answer = await on.talk(await on.open(SYNC_PROTOCOL), on.hello)
         assert isinstance(answer, RefusalFrame)
         assert answer.rule == "later"
-        async with visitor(on, CLEO.node_seed) as stranger:
+        async with connect_visitor(on, CLEO.node_seed) as stranger:
             stream = await stranger.open(on.ada.host.peer, SYNC_PROTOCOL)
             assert isinstance(await on.talk(stream, on.hello), RefusalFrame)
         for stream in slow:
             await stream.reset()
-        await still_serves(on)
+        await assert_still_serving(on)
 
 
 @asynccontextmanager
-async def visitor(on: Stage, key: bytes) -> AsyncIterator[Host]:
+async def connect_visitor(on: Stage, key: bytes) -> AsyncIterator[Host]:
     async with open_host(HostSettings(key)) as host:
         await host.dial(on.ada.host.addresses[0])
         yield host
 
 
 async def test_first_message_has_a_low_size_limit(tmp_path: Path) -> None:
-    """A node closes the connection if a peer's first message is too long. Otherwise a stranger could make it store many
-    large messages before it refuses to talk to them.
-    """
+    """Without the limit, a stranger could make a node buffer many large messages before it refuses them."""
     async with stage(tmp_path, visitor=CLEO) as on, await on.open(SYNC_PROTOCOL) as stream:
         await stream._channel.write((MAX_HELLO + 1).to_bytes(4, "big"))
         with pytest.raises(StreamReset):
             await stream.receive(LIMIT)
-        await still_serves(on)
+        await assert_still_serving(on)
 
 
 async def test_only_two_streams_can_push_operations(tmp_path: Path) -> None:
@@ -400,27 +392,27 @@ async def test_only_two_streams_can_push_operations(tmp_path: Path) -> None:
 async def test_repeated_violation_leads_to_a_longer_ban(tmp_path: Path) -> None:
     with trio.fail_after(GUARD):
         async with home(tmp_path, ADA) as ada:
-            spans = []
+            minutes = []
             for _ in range(8):
                 before = ada.service.clock()
                 ada.peer_connections.handle_violation(INTRUDER, Malformed("frame", "the peer sent nonsense."))
                 ada.peer_connections.handle_violation(
                     INTRUDER, Malformed("frame", "the peer had sent more of it before it was let go.")
                 )
-                (kept,) = ada.peer_connections.list_blocked_peers()
-                assert kept.until is not None
-                spans.append(round((kept.until - before) / 60_000))
-                assert kept.reason == "it broke the rule frame: the peer sent nonsense."
+                (ban,) = ada.peer_connections.list_blocked_peers()
+                assert ban.until is not None
+                minutes.append(round((ban.until - before) / 60_000))
+                assert ban.reason == "it broke the rule frame: the peer sent nonsense."
                 ada.host.block(INTRUDER, 0)
                 assert ada.peer_connections.list_blocked_peers() == []
-            assert spans == [2, 4, 8, 16, 32, 60, 60, 60]
+            assert minutes == [2, 4, 8, 16, 32, 60, 60, 60]
             ada.peer_connections.handle_violation(INTRUDER, Malformed("frame", "the peer sent nonsense."))
             ada.peer_connections.unblock_peer(INTRUDER)
             assert ada.peer_connections.list_blocked_peers() == []
             ada.peer_connections.handle_violation(INTRUDER, Malformed("frame", "the peer sent nonsense."))
-            (kept,) = ada.peer_connections.list_blocked_peers()
-            assert kept.until is not None
-            assert round((kept.until - ada.service.clock()) / 60_000) == 2, "a person's word wipes the slate"
+            (ban,) = ada.peer_connections.list_blocked_peers()
+            assert ban.until is not None
+            assert round((ban.until - ada.service.clock()) / 60_000) == 2, "a person's word wipes the slate"
 
 
 async def test_dropped_peer_is_not_served_on_a_new_connection(tmp_path: Path) -> None:
@@ -432,10 +424,10 @@ async def test_dropped_peer_is_not_served_on_a_new_connection(tmp_path: Path) ->
             await on.ben.dial(on.ada.host.addresses[0])
 
 
-async def test_too_much_unread_in_all_ends_the_connection_with_most(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Data waits that peers have sent and this node has not read. Each peer stays below its own limit, but together
-    they would fill the memory.
-    """
+async def test_peer_with_most_unread_data_is_dropped_when_the_total_is_too_large(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Each peer's unread data stays below its own limit, but together they would fill the node's memory."""
 
     async def unread(stream: Stream) -> None:
         await trio.sleep_forever()

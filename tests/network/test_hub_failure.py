@@ -16,24 +16,24 @@ from .federations import halls
 pytestmark = pytest.mark.trio
 
 
-async def test_halls_learn_where_the_others_are(tmp_path: Path) -> None:
+async def test_communes_connect_directly_when_the_federation_node_is_offline(tmp_path: Path) -> None:
     """Two communes whose nodes know each other only through the federation's node connect when that is offline."""
     above = Assembly(parent_of(visibility="seats"), VALLEY, [hamlet("mill"), hamlet("barn", 4)])
     with trio.fail_after(GUARD):
         async with halls(tmp_path, above) as (hall, (mill, barn)):
             assert council_at(mill, above.id).entitled(barn.service.node)
-            await settled(mill, lambda: _knows(mill, barn))
-            await settled(barn, lambda: _knows(barn, mill))
+            await settled(mill, lambda: _has_address_of(mill, barn))
+            await settled(barn, lambda: _has_address_of(barn, mill))
             for node in (mill, barn):
                 node.peer_connections.block_peer(hall.service.node, None, "it is off")
                 await node.host.disconnect(hall.service.node)
             while barn.service.node not in mill.host.list_direct_peers():
-                away = mill.host.peers_changed
+                changed = mill.host.peers_changed
                 if barn.service.node not in mill.host.list_direct_peers():
-                    await away.wait()
+                    await changed.wait()
             await hold_the_same(above.id, mill, barn)
 
 
-def _knows(node: Node, other: Node) -> bool:
+def _has_address_of(node: Node, other: Node) -> bool:
     """Whether a node has received another node's addresses."""
     return any(one.peer == other.service.node and one.addresses for one in node.peer_connections.list_known_peers())

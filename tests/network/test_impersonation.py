@@ -26,7 +26,7 @@ from .libp2p_hosts import Reached, ask, hosts, pair, raw, settings
 pytestmark = pytest.mark.trio
 
 
-class Stolen:
+class ImpostorKey:
     """A private key that presents someone else's public key, which is all that the thief of an identity has."""
 
     def __init__(self, own: KeyPair, victim: KeyPair) -> None:
@@ -43,7 +43,7 @@ class Stolen:
 def thief() -> tuple[KeyPair, KeyPair]:
     victim = create_new_key_pair(bytes([2]) * 32)
     own = create_new_key_pair(bytes([66]) * 32)
-    return KeyPair(Stolen(own, victim), victim.public_key), victim  # type: ignore[arg-type]  # that is the trick
+    return KeyPair(ImpostorKey(own, victim), victim.public_key), victim  # type: ignore[arg-type]  # the fake key is deliberate
 
 
 async def secure(host: Reached, protocol: TProtocol, transport: Any) -> Any:
@@ -58,9 +58,10 @@ async def secure(host: Reached, protocol: TProtocol, transport: Any) -> Any:
 
 
 @pytest.mark.parametrize("protocol", [PLAINTEXT_PROTOCOL_ID, TProtocol(SECIO)])
-async def test_connections_without_proof_are_refused(protocol: TProtocol) -> None:
-    """The unpatched libp2p library accepts two protocols that do not prove who the other side is. With the first,
-    anyone who knows a public key can pose as its owner.
+async def test_unauthenticated_security_protocols_are_refused(protocol: TProtocol) -> None:
+    """Unpatched libp2p accepts two protocols that do not prove who the other side is.
+
+    With the first, anyone who knows a public key can pose as its owner.
     """
     pair, _ = thief()
     transports = {PLAINTEXT_PROTOCOL_ID: InsecureTransport(pair), TProtocol(SECIO): Secio(pair)}
@@ -79,9 +80,7 @@ async def test_handshake_signed_with_another_key_is_refused() -> None:
 
 
 async def test_same_handshake_with_the_right_key_is_accepted() -> None:
-    """The control for `test_handshake_signed_with_another_key_is_refused`: the same handshake succeeds if the signature
-    is made with the right key.
-    """
+    """The control for `test_handshake_signed_with_another_key_is_refused`."""
     own = create_new_key_pair(bytes([66]) * 32)
     async with hosts(settings(1)) as (server,):
         secured = await secure(server, NOISE, Noise(own, create_noise_pair().private_key))
@@ -108,7 +107,7 @@ async def test_every_start_has_its_own_noise_key() -> None:
     assert keys[0] != keys[1]
 
 
-async def test_strangers_learn_only_that_a_node_is_here() -> None:
+async def test_host_offers_only_identify_ping_and_registered_protocols() -> None:
     async with pair() as (server, client):
         handlers = set(server._network.host.multiselect.handlers)
         assert handlers == {"/ipfs/id/1.0.0", "/ipfs/ping/1.0.0", "/test/echo/1"}

@@ -1,6 +1,4 @@
-"""Test of two communes and their federation on real nodes: one commune helps the other, and three accounting entries
-record it.
-"""
+"""Tests of two communes and their federation on real nodes: one helps the other, and three entries record it."""
 
 import json
 import subprocess
@@ -18,9 +16,9 @@ from .earlier_releases import program_of
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
-BEFORE = "7420e5f9"
+OLDER_COMMIT = "7420e5f9"
 """The commit of the last program that has accounts, but does not support hours of work given by other councils."""
-READS = """
+READ_SCRIPT = """
 import json, sys
 from protocol.codec import decode
 from protocol.council.council import Council
@@ -35,7 +33,7 @@ print(json.dumps(found))
 """
 
 
-def test_an_older_program_shares_the_council_and_says_that_something_is_missing(tmp_path: Path) -> None:
+def test_older_program_reaches_the_same_epoch_and_counts_the_entry_as_unread(tmp_path: Path) -> None:
     world, (ada, ben) = founded("Ben", durations={"discussion": 0, "notice": 0})
     a, b = ([MEMBER_ACCOUNT, membership(world, who)] for who in (ada, ben))
     for lines in ([[*a, -30], [*b, 30]], [[*a, -60], [COUNCIL_ACCOUNT, bytes(32), 60]]):
@@ -43,18 +41,18 @@ def test_an_older_program_shares_the_council_and_says_that_something_is_missing(
     world.move(ada, {"kind": "office", "office": "cook", "members": [a[1]]})
     world.epoch()
     log = encode([one.encode() for one in world.said])
-    here = Path(__file__).parents[2]
-    found = [
+    checkout = Path(__file__).parents[2]
+    results = [
         json.loads(
             subprocess.run(
-                [sys.executable, "-c", READS], input=log, capture_output=True, check=True, cwd=program
+                [sys.executable, "-c", READ_SCRIPT], input=log, capture_output=True, check=True, cwd=program
             ).stdout
         )
-        for program in (program_of(BEFORE, tmp_path), here)
+        for program in (program_of(OLDER_COMMIT, tmp_path), checkout)
     ]
-    assert [one["unread"] for one in found] == [1, 0]
-    assert [one["minutes"] for one in found] == [[-30, 30], [-90, 30, 60]]
-    assert found[0]["digest"] == found[1]["digest"]
+    assert [one["unread"] for one in results] == [1, 0]
+    assert [one["minutes"] for one in results] == [[-30, 30], [-90, 30, 60]]
+    assert results[0]["digest"] == results[1]["digest"]
 
 
 def test_help_from_another_commune_is_owed_to_the_federation(tmp_path: Path) -> None:
@@ -71,46 +69,48 @@ def test_help_from_another_commune_is_owed_to_the_federation(tmp_path: Path) -> 
         valley.sign("verano", "mandate", "give", offer, "--for", "30d", "-c", "hill")
         valley.sign("veradis", "mandate", "give", offer, "--for", "30d", "-c", "hill", *WAIT)
 
-        def stands(council: str) -> dict:
+        def fetch_standing(council: str) -> dict:
             home, who = (valley.mill, "ana") if council == "mill" else (valley.above, "veradis")
             done = home.moot("--as", who, "hours", "others", "-c", council, "--json")
             return done.json["above"][0] if done.code == 0 and done.json["above"] else {"beside": [], "balance": None}
 
-        def missing(council: str) -> list[str]:
+        def list_missing(council: str) -> list[str]:
             return [
-                which for which in ("lacks", "ours", "asked") if any(one[which] for one in stands(council)["beside"])
+                which
+                for which in ("lacks", "ours", "asked")
+                if any(one[which] for one in fetch_standing(council)["beside"])
             ]
 
-        until(valley.mill, lambda: len(stands("mill")["beside"]) == 1)
+        until(valley.mill, lambda: len(fetch_standing("mill")["beside"]) == 1)
         helped = valley.sign("ana", "hours", "got", "2h", "hill farm", "roof", "-c", "mill").out
         assert helped == "Hill Farm helped you for 2 hours. 'roof' It counts.\n"
         assert "Only your council's delegate there can record that" in valley.no("cleo", "hours", "carry", "-c", "mill")
-        told = valley.look("hours", "others", "-c", "mill")
-        assert "Not recorded in The valley yet:\n  Hill Farm helped us for 2 hours on " in told
-        assert "ben can do this on our behalf." in told
+        output = valley.look("hours", "others", "-c", "mill")
+        assert "Not recorded in The valley yet:\n  Hill Farm helped us for 2 hours on " in output
+        assert "ben can do this on our behalf." in output
         carried = valley.sign("ben", "hours", "carry", "-c", "mill").out
         assert carried.startswith("The valley: Hill Farm helped us for 2 hours on ")
         assert valley.sign("ben", "hours", "carry", "-c", "mill").out == "Nothing is missing in the common council.\n"
-        assert (missing("mill"), stands("mill")["balance"]) == ([], -120)
+        assert (list_missing("mill"), fetch_standing("mill")["balance"]) == ([], -120)
 
-        # Hill Farm reads it in the accounts above, and records which member helped.
-        until(valley.above, lambda: missing("hill") == ["ours"])
-        assert stands("hill")["balance"] == 120
-        entry = stands("hill")["beside"][0]["ours"][0]["entry"]
+        # Hill Farm sees the entry in the federation's accounts, and records which member helped.
+        until(valley.above, lambda: list_missing("hill") == ["ours"])
+        assert fetch_standing("hill")["balance"] == 120
+        entry = fetch_standing("hill")["beside"][0]["ours"][0]["entry"]
         valley.sign("verano", "hours", "whose", entry, "veradis", "-c", "hill")
-        assert missing("hill") == []
+        assert list_missing("hill") == []
         listed = valley.above.moot("--as", "veradis", "hours", "list", "-c", "hill").out
         assert "You helped Mill for 2 hours." in listed
         assert "You have given 2 hours more than you have received." in listed
 
-        # The other way round: the helper records the hours first, and the other commune's delegate confirms them above.
+        # In reverse: the helper records the hours first, and the other commune's delegate confirms them in the valley.
         wrote = valley.sign("cleo", "hours", "gave", "2h", "hill farm", "wood", "-c", "mill").out
         assert "It counts once someone else confirms it." in wrote
         last = valley.mill.moot("--as", "ana", "hours", "list", "-c", "mill", "--json").json["entries"][0]["entry"]
         valley.sign("ana", "hours", "yes", last)
         valley.sign("ben", "hours", "carry", "-c", "mill")
-        until(valley.above, lambda: missing("hill") == ["asked"])
-        asked = stands("hill")["beside"][0]["asked"][0]["entry"]
+        until(valley.above, lambda: list_missing("hill") == ["asked"])
+        asked = fetch_standing("hill")["beside"][0]["asked"][0]["entry"]
         valley.sign("verano", "hours", "yes", asked)
-        until(valley.mill, lambda: stands("mill")["balance"] == 0)
-        assert stands("hill")["balance"] == 0
+        until(valley.mill, lambda: fetch_standing("mill")["balance"] == 0)
+        assert fetch_standing("hill")["balance"] == 0

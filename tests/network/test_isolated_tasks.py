@@ -23,7 +23,7 @@ pytestmark = pytest.mark.trio
 
 ADA, BEN = people(2)
 
-_ELSEWHERE: Final = {
+_NOT_RUN_HERE: Final = {
     "accept_from_gateway": "comes where a hall uses a gate: tests/network/test_gateway_client.py",
     "regain_local_port": "comes where another program has the pages' port: tests/unit/node/test_ports.py",
     "keep_sending_digests": "writes mails where a mail server is set: tests/pages/test_notifications.py",
@@ -55,9 +55,8 @@ _ELSEWHERE: Final = {
 """Background tasks of a node that do not run in this test, with the reason."""
 
 
-def guarded() -> set[str]:
-    """Return the names of all background tasks in the code that may fail alone, except those of servers with hosted
-    councils.
+def find_isolated_tasks() -> set[str]:
+    """Return the names of all isolated background tasks in the code, except those for hosting councils.
 
     `tests/network/test_hosted_rooms.py` runs those.
     """
@@ -89,7 +88,7 @@ async def test_council_continues_after_each_task_has_failed(
         @functools.wraps(task)
         async def run(*args: Any) -> None:
             nonlocal first
-            if first and task.__name__ not in _ELSEWHERE:
+            if first and task.__name__ not in _NOT_RUN_HERE:
                 first = False
                 failed.add(task.__name__)
                 raise RuntimeError(f"a mistake in {task.__qualname__}")
@@ -111,8 +110,7 @@ async def test_council_continues_after_each_task_has_failed(
     invitation = world.invite(ADA)
     with trio.fail_after(GUARD):
         async with home(tmp_path, HALL) as hall, home(tmp_path, BEN) as ben:
-            # Ben's request is delivered once its ticket is known, the teller signs an epoch, and he receives
-            # everything.
+            # Ben's request is delivered once its ticket is known. The teller signs an epoch, and Ben receives the log.
             await submit(hall, founding)
             request = await ask(ben, hall, request_of(BEN, world, invitation).encode())
             await settled(ben, lambda: "does not know the invitation" in state(ben, request).message)
@@ -120,7 +118,7 @@ async def test_council_continues_after_each_task_has_failed(
             await admit(hall, id, request)
             await hold_the_same(id, hall, ben)
             # Operations that he writes afterwards reach the hall.
-            said = await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",))
-            await settled(hall, lambda: said in hall.service.get_council(id))
+            comment = await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",))
+            await settled(hall, lambda: comment in hall.service.get_council(id))
             assert hall.arrival_counts.faults.counts.keys() >= {"peers", "sync", "push", "teller", "carrying"}
-    assert failed == guarded() - _ELSEWHERE.keys()
+    assert failed == find_isolated_tasks() - _NOT_RUN_HERE.keys()

@@ -13,7 +13,7 @@ from tests.network.killed_nodes import rounds
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_node_that_is_killed_while_it_writes_loses_nothing_that_it_acknowledged(tmp_path: Path) -> None:
-    found = rounds(tmp_path, kills=5, seed=1)
-    assert found.kills == 5
-    assert found.acknowledged
-    assert found.faults == []
+    results = rounds(tmp_path, kills=5, seed=1)
+    assert results.kills == 5
+    assert results.acknowledged
+    assert results.faults == []

@@ -1,6 +1,4 @@
-"""Tests in which communes and federations send false data, signed with their own keys. Honest nodes report that, and
-count correctly.
-"""
+"""Tests: honest nodes report false data that communes and federations sign, and still count correctly."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -37,7 +35,7 @@ Once all votes are in, the test moves the clocks of the nodes forward by it.
 """
 
 
-class Time:
+class AdjustableClock:
     """A clock that all nodes of a test use, and that the test can set ahead. ahead: ms."""
 
     def __init__(self) -> None:
@@ -47,41 +45,48 @@ class Time:
         return read_clock() + self.ahead
 
 
-def sitting(parent: World, name: str) -> tuple[World, list[Person], bytes]:
+def found_member_commune(parent: World, name: str) -> tuple[World, list[Person], bytes]:
     """Found a commune that is a member of the council `parent`, where Ada is its delegate.
 
     Return the commune, its people, and the id of its membership.
     """
     child, people = commune(name)
     child.clock = parent.clock
-    at = seat(parent, child, people)
+    seat_id = seat(parent, child, people)
     decide(child, people, mandate(child, parent, people[0]))
-    carry_up(parent, seed("node", f"{name} 0"), at, shown(child, parent.council.head.seats[at].number + 1))
+    carry_up(parent, seed("node", f"{name} 0"), seat_id, shown(child, parent.council.head.seats[seat_id].number + 1))
     assert parent.epoch() is not None
-    return child, people, at
+    return child, people, seat_id
 
 
-def written(node: Node, who: bytes, council: bytes, kind: str, body: dict[str, object], *parts: bytes) -> bytes:
+def build_operation(node: Node, who: bytes, council: bytes, kind: str, body: dict[str, object], *parts: bytes) -> bytes:
     """Return an encoded operation that builds on everything that a node holds, without submitting it.
 
-    who: the seed that signs it. kind, body: its contents. parts: its attachments.
+    who: the seed that signs it.
+    kind, body: its contents.
+    parts: its attachments.
     """
     draft = node.service.get_heads(council)
     contents = tuple(Content(b"", part) for part in parts)
-    made = Draft(council, derive_public_key(who), draft.depth, draft.deps, node.service.clock(), kind, body, contents)
-    return made.signed(who).encode()
+    operation = Draft(
+        council, derive_public_key(who), draft.depth, draft.deps, node.service.clock(), kind, body, contents
+    )
+    return operation.signed(who).encode()
 
 
-def told(ballot: Ballot) -> set[bytes]:
+def list_instructed_seats(ballot: Ballot) -> set[bytes]:
     """Return the member councils that have decided how they vote in this ballot, as the ids of their seats."""
     return {seat for seat, one in ballot.obedience().items() if one.point.instruction is not None}
 
 
 @pytest.mark.long
 async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    parent, time = parent_of(), Time()
+    parent, time = parent_of(), AdjustableClock()
     parent.clock = read_clock() - 3_600_000
-    (mill, people, at), (weir, liars, place) = sitting(parent, "mill"), sitting(parent, "weir")
+    (mill, people, mill_seat), (weir, liars, weir_seat) = (
+        found_member_commune(parent, "mill"),
+        found_member_commune(parent, "weir"),
+    )
     id, node = parent.council.id, seed("node", "weir 0")
     with trio.fail_after(2 * GUARD):
         async with (
@@ -99,17 +104,17 @@ async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: 
             forged = forge(mill, [yes]).data
             both = [made_up(weir, yes), made_up(weir, no)]
 
-            def carried(seat: bytes, *epochs: tuple[bytes, bytes, bytes | None]) -> bytes:
-                return written(hall, node, id, "seat.carry", {"seat": seat, "epochs": 0}, pack(epochs))
+            def build_carry(seat: bytes, *epochs: tuple[bytes, bytes, bytes | None]) -> bytes:
+                return build_operation(hall, node, id, "seat.carry", {"seat": seat, "epochs": 0}, pack(epochs))
 
             cast = {"ballot": ballot, "revision": 0, "choice": "yes"}
             lies = [
-                carried(at, (forged, seals(forged, weir.teller), None)),
-                carried(at, shown(mill)[0]),
-                carried(place, made_up(weir, roll=claiming(-1_000_000))),
-                *(carried(place, one) for one in both),
-                written(hall, liars[0].device_seed(5), id, "ballot.cast", cast),
-                written(hall, node, id, "merge", {}),
+                build_carry(mill_seat, (forged, seals(forged, weir.teller), None)),
+                build_carry(mill_seat, shown(mill)[0]),
+                build_carry(weir_seat, made_up(weir, roll=claiming(-1_000_000))),
+                *(build_carry(weir_seat, one) for one in both),
+                build_operation(hall, liars[0].device_seed(5), id, "ballot.cast", cast),
+                build_operation(hall, node, id, "merge", {}),
             ]
             answers = await lie("weir 0", id, lies, hall)
             assert answers == ["taken"] * len(lies)
@@ -118,18 +123,18 @@ async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: 
             for person in people[1:]:
                 await say(below, person, mill.council.id, "motion.assent", {"motion": motion}, (motion,))
             box = council_at(hall, id).box
-            await settled(hall, lambda: told(box.ballots[ballot]) == {at, place})
+            await settled(hall, lambda: list_instructed_seats(box.ballots[ballot]) == {mill_seat, weir_seat})
             time.ahead = SPAN + 1000
             await say(hall, VALLEY[1], id, "member.absent", {})
             await settled(hall, lambda: bool(box.ballots[ballot].certificates))
-            found = box.ballots[ballot]
-            counted = found.counted(found.instances[0], next(iter(found.instances[0].values)))
+            closed = box.ballots[ballot]
+            counted = closed.counted(closed.instances[0], next(iter(closed.instances[0].values)))
             # The weir signed two conflicting answers; everyone counts the one that was applied first.
-            held = council_at(hall, id).head.seats[place].instructions[id, ballot]
-            assert {cast.voter: cast.choice for cast in counted} == {at: "no", place: held.split[0][1]}
+            applied = council_at(hall, id).head.seats[weir_seat].instructions[id, ballot]
+            assert {cast.voter: cast.choice for cast in counted} == {mill_seat: "no", weir_seat: applied.split[0][1]}
             await hold_the_same(id, hall, below)
-            shown_here = {one.seat: one for one in build_seats(hall.service, council_at(hall, id)).seats}
-    honest, liar = (shown_here[format_operation_id(one)] for one in (at, place))
+            seats = {one.seat: one for one in build_seats(hall.service, council_at(hall, id)).seats}
+    honest, liar = (seats[format_operation_id(one)] for one in (mill_seat, weir_seat))
     assert sorted(one.rule for one in honest.refused) == ["seat-signatures", "seat-stale"]
     assert (honest.rivals, liar.people, len(liar.rivals)) == ([], 3, 1)
     show_seat(liar)
@@ -138,17 +143,13 @@ async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: 
     assert "the roll has an impossible number of people" in printed
 
 
-def usurped(parent: World, at: bytes) -> bytes:
-    """Return a false, encoded state of the council `parent`, signed by its own teller, with another delegate for a
-    member council.
-
-    at: the id of the member council's seat.
-    """
+def forge_delegate_epoch(parent: World, seat_id: bytes) -> bytes:
+    """Return an encoded false epoch of `parent`, signed by its own teller, that gives a seat another delegate."""
     head = parent.council.head
     eve = Person("Eve").device()
-    member = head.members[Membership(at)]
+    member = head.members[Membership(seat_id)]
     members = {**head.members, member.membership: replace(member, devices=frozenset({eve}))}
-    record = forge(parent, [{"kind": "return", "membership": at}], replace(head, members=members))
+    record = forge(parent, [{"kind": "return", "membership": seat_id}], replace(head, members=members))
     signature = sign_epoch(parent.teller.seed, record.digest)
     return carry(parent.council, record, [(parent.teller.key, signature)], parent.teller.seed).encode()
 
@@ -157,20 +158,18 @@ def usurped(parent: World, at: bytes) -> bytes:
 async def test_communes_ignore_a_lying_parent_and_continue(tmp_path: Path) -> None:
     parent = parent_of()
     parent.clock = read_clock() - 3_600_000
-    mill, people, at = sitting(parent, "mill")
+    mill, people, seat_id = found_member_commune(parent, "mill")
     id, ben = parent.council.id, VALLEY[1]
     with trio.fail_after(2 * GUARD):
         async with home(tmp_path, Teller("mill 0")) as below, home(tmp_path, ben) as member:
             await submit(below, [*everything(parent), *everything(mill)])
             await submit(member, everything(parent))
             before = council_at(below, id).digest()
-            assert await lie("valley 0", id, [usurped(parent, at)], below, member) == ["taken"] * 2
+            assert await lie("valley 0", id, [forge_delegate_epoch(parent, seat_id)], below, member) == ["taken"] * 2
             for honest in (below, member):
-                shown_here = build_council_answer(
-                    honest.service, council_at(honest, id), frozenset(), None, {}, digest=True
-                )
-                assert "its tellers signed an epoch" in (shown_here.baseless or "")
-                assert shown_here.state_digest == before.hex()
+                shown = build_council_answer(honest.service, council_at(honest, id), frozenset(), None, {}, digest=True)
+                assert "its tellers signed an epoch" in (shown.baseless or "")
+                assert shown.state_digest == before.hex()
             # The parent's own members continue, and the commune's decisions remain its own.
             await meet((below, member))
             await say(member, ben, id, "proposal.open", {"title": 0, "text": 1}, texts=("Another teller", "Now."))

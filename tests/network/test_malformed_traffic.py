@@ -41,7 +41,7 @@ def header(kind: int, flags: int, stream: int, length: int) -> bytes:
     return struct.pack(YAMUX_HEADER_FORMAT, 0, kind, flags, stream, length)
 
 
-async def test_three_hundred_garbage_connections() -> None:
+async def test_host_survives_300_garbage_connections() -> None:
     beginnings = [
         b"",
         line("/multistream/1.0.0"),
@@ -64,7 +64,7 @@ async def test_three_hundred_garbage_connections() -> None:
             await stream.aclose()
 
 
-async def test_a_giant_line_before_the_handshake_is_not_read() -> None:
+async def test_oversized_message_before_the_handshake_is_not_read() -> None:
     """The unpatched libp2p library reads as many bytes into memory as a stranger announces."""
     async with hosts(settings(1)) as (server,), await raw(server) as stream:
         await stream.send_all(line("/multistream/1.0.0") + b"\xff\xff\xff\xff\x07")
@@ -84,7 +84,7 @@ async def test_a_giant_line_before_the_handshake_is_not_read() -> None:
         GARBAGE.randbytes(300),
     ],
 )
-async def test_malformed_data_on_every_protocol(data: bytes, caplog: pytest.LogCaptureFixture) -> None:
+async def test_host_survives_malformed_data_on_every_protocol(data: bytes, caplog: pytest.LogCaptureFixture) -> None:
     """Some of these inputs stop a host with the unpatched libp2p library."""
     async with pair(gossip=True) as (server, client):
         protocols = [name for name in server._network.host.multiselect.handlers if name is not None]
@@ -104,7 +104,7 @@ async def test_malformed_data_on_every_protocol(data: bytes, caplog: pytest.LogC
     ]
 
 
-async def frames_then_alive(server: Host, client: Host, *frames: bytes) -> None:
+async def assert_survives_frames(server: Host, client: Host, *frames: bytes) -> None:
     async with intruder(server) as muxer:
         for frame in frames:
             await muxer.secured_conn.write(frame)
@@ -130,13 +130,11 @@ async def frames_then_alive(server: Host, client: Host, *frames: bytes) -> None:
 )
 async def test_node_stays_reachable_after_malformed_muxer_frames(frames: list[bytes]) -> None:
     async with pair() as (server, client):
-        await frames_then_alive(server, client, *frames)
+        await assert_survives_frames(server, client, *frames)
 
 
 async def test_connection_that_accepts_no_ping_is_closed(mock_clock: MockClock) -> None:
-    """The unpatched libp2p library keeps such a connection forever, although no one reads from it, and never
-    reconnects.
-    """
+    """Unpatched libp2p keeps such a connection forever, although nothing reads from it, and never reconnects."""
     async with hosts(settings(1)) as (server,):
         events = server.events()
         network = Libp2pNetwork(bytes([99]) * 32, YamuxTimeouts(3600, 3600, 3600), list)
@@ -192,9 +190,7 @@ async def test_peer_that_fills_many_streams_is_dropped() -> None:
 
 
 async def test_connection_that_accepts_no_data_is_closed() -> None:
-    """A node disconnects a peer that stops reading. Otherwise such a peer would block every task that writes to it,
-    forever.
-    """
+    """Otherwise a peer that stops reading would forever block every task that writes to it."""
     async with hosts(settings(1, write_timeout=0.1)) as (server,):
         events = server.events()
         socket = await raw(server)
@@ -210,20 +206,21 @@ async def test_connection_that_accepts_no_data_is_closed() -> None:
         await until(events, Disconnected, INTRUDER)
 
 
-async def test_a_peer_that_lost_its_power_is_noticed() -> None:
+async def test_peer_that_answers_no_pings_is_disconnected() -> None:
     """The unpatched libp2p library keeps a dead peer connected for as long as TCP does."""
     async with hosts(settings(1, ping_interval=0.02, ping_timeout=0.1)) as (server,):
         events = server.events()
         socket = await raw(server)
         async with socket:
+            # After the handshake the peer does nothing.
             await Libp2pNetwork(bytes([99]) * 32, YamuxTimeouts(3600, 3600, 3600), list).handshake(
                 socket, server.peer, lambda _: None
-            )  # from now on the peer does nothing
+            )
             await until(events, Connected, INTRUDER)
             await until(events, Disconnected, INTRUDER)
 
 
-async def test_a_peer_that_answers_pings_stays() -> None:
+async def test_peer_that_answers_pings_stays_connected() -> None:
     async with hosts(settings(1, ping_interval=0.005, ping_timeout=5)) as (server,), intruder(server) as muxer:
         answers, enough = 0, trio.Event()
         write = muxer.secured_conn.write
@@ -241,7 +238,7 @@ async def test_a_peer_that_answers_pings_stays() -> None:
         assert not muxer.is_closed
 
 
-async def test_a_cancelled_write_does_not_spoil_the_connection() -> None:
+async def test_cancelled_write_does_not_break_the_connection() -> None:
     """In the unpatched libp2p library, a write that is cancelled at the wrong moment breaks every stream.
 
     The reason is that Noise, the encryption of the connection, numbers its messages.
@@ -267,9 +264,9 @@ async def test_small_packets_do_not_end_a_connection(monkeypatch: pytest.MonkeyP
     """
     receive = trio.SocketStream.receive_some
 
-    async def drop_by_drop(self: trio.SocketStream, most: int | None = None) -> bytes | bytearray:
-        return await receive(self, min(most or 256, 256))
+    async def receive_small(self: trio.SocketStream, max_bytes: int | None = None) -> bytes | bytearray:
+        return await receive(self, min(max_bytes or 256, 256))
 
     async with pair() as (server, client):
-        monkeypatch.setattr(trio.SocketStream, "receive_some", drop_by_drop)
+        monkeypatch.setattr(trio.SocketStream, "receive_some", receive_small)
         assert await ask(client, server.peer, bytes(100_000)) == bytes(100_000)

@@ -23,19 +23,17 @@ pytestmark = pytest.mark.trio
 HERE = ("127.0.0.1",)
 
 
-def seeking() -> HostSettings:
-    """Return the settings of a libp2p host with a unique key, since other tests search the local network at the same
-    time.
-    """
+def build_mdns_settings() -> HostSettings:
+    """Return host settings with a unique key, since other tests search the local network at the same time."""
     return HostSettings(secrets.token_bytes(32), listen=LOOPBACK, mdns=True, mdns_interfaces=HERE)
 
 
-def threads() -> set[threading.Thread]:
+def list_threads() -> set[threading.Thread]:
     """Return the running threads, except those that trio keeps for reuse."""
     return {thread for thread in threading.enumerate() if "Trio" not in thread.name}
 
 
-def multicast() -> bool:
+def has_loopback_multicast() -> bool:
     """Return whether this computer receives its own multicast messages on loopback, as these tests need."""
     group = socket.inet_aton("224.0.0.251") + socket.inet_aton("127.0.0.1")
     with (
@@ -54,50 +52,48 @@ def multicast() -> bool:
             return False
 
 
-async def discovered(host: Host, other: Host) -> Discovered:
+async def wait_for_discovery(host: Host, other: Host) -> Discovered:
     async for event in host.events():
         if isinstance(event, Discovered) and event.peer == other.peer:
             return event
     raise AssertionError("the host ended")
 
 
-@pytest.mark.skipif(not multicast(), reason="this machine has no multicast on loopback")
-async def test_two_nodes_find_each_other_and_are_not_connected_by_it() -> None:
+@pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
+async def test_two_nodes_discover_each_other_without_connecting() -> None:
     async with hosts(settings(1)):
-        pass  # created once per process
-    files, before = open_files(), threads()
-    async with hosts(seeking(), seeking()) as (first, second):
-        event = await discovered(first, second)
+        pass  # the first run creates what exists only once per process
+    files, before = open_files(), list_threads()
+    async with hosts(build_mdns_settings(), build_mdns_settings()) as (first, second):
+        event = await wait_for_discovery(first, second)
         assert event.addresses == tuple(second.addresses)
-        assert (await discovered(second, first)).peer == first.peer
+        assert (await wait_for_discovery(second, first)).peer == first.peer
         assert first.list_connected_peers() == set(), "whom to dial is for others to decide"
         assert await first.dial(event.addresses[0]) == second.peer
     with trio.fail_after(LIMIT):
-        while threads() != before:  # another thread may have been asked at the end, and no one waits for its answer
+        while list_threads() != before:  # a worker thread may still be finishing a call that was abandoned
             await trio.lowlevel.checkpoint()
     gc.collect()
     assert open_files() == files
 
 
-@pytest.mark.skipif(not multicast(), reason="this machine has no multicast on loopback")
+@pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_a_node_that_ends_at_once_does_not_wait_for_the_search() -> None:
     for _ in range(3):
-        async with hosts(seeking()) as (host,):
+        async with hosts(build_mdns_settings()) as (host,):
             assert host.list_connected_peers() == set()
 
 
-@pytest.mark.skipif(not multicast(), reason="this machine has no multicast on loopback")
+@pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_nodes_find_each_other_within_an_asyncio_event_loop() -> None:
-    """The search must not depend on asyncio: Playwright, which controls a browser, leaves an asyncio loop in the thread
-    of the tests that does not run meanwhile.
-    """
-    loop, own = asyncio.new_event_loop(), asyncio._get_running_loop()
+    """Playwright leaves a stalled asyncio loop in the tests' thread, so the search must not depend on asyncio."""
+    loop, previous = asyncio.new_event_loop(), asyncio._get_running_loop()
     asyncio._set_running_loop(loop)
     try:
-        async with hosts(seeking(), seeking()) as (first, second):
-            assert (await discovered(first, second)).peer == second.peer
+        async with hosts(build_mdns_settings(), build_mdns_settings()) as (first, second):
+            assert (await wait_for_discovery(first, second)).peer == second.peer
     finally:
-        asyncio._set_running_loop(own)  # that of the browser of other tests
+        asyncio._set_running_loop(previous)  # restore the loop that other tests' browser uses
         loop.close()
 
 
@@ -107,17 +103,15 @@ async def test_machine_without_the_configured_interface_still_runs(caplog: pytes
     assert "No search on the local network: this machine is not 192.0.2.1." in caplog.text
 
 
-@pytest.mark.skipif(not multicast(), reason="this machine has no multicast on loopback")
+@pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_invalid_answers_do_not_end_the_search(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Anyone on the local network can send invalid answers to the search for nodes; here they are injected behind the
-    socket.
-    """
-    searching: list[Zeroconf] = []
+    """Anyone on the local network can send invalid mDNS answers; here they are injected behind the socket."""
+    instances: list[Zeroconf] = []
 
     class Kept(Zeroconf):
         def __init__(self, *args: Any, **more: Any) -> None:
             super().__init__(*args, **more)
-            searching.append(self)
+            instances.append(self)
 
     monkeypatch.setattr("node.transport.mdns.Zeroconf", Kept)
     names = (
@@ -126,16 +120,16 @@ async def test_invalid_answers_do_not_end_the_search(monkeypatch: pytest.MonkeyP
         "ä b._folkmoot._udp.local.",
         "_folkmoot._udp.local.",
     )
-    async with hosts(seeking()) as (first,):
-        while not searching:
+    async with hosts(build_mdns_settings()) as (first,):
+        while not instances:
             await trio.lowlevel.checkpoint()
-        said = DNSOutgoing(0x8400)
+        response = DNSOutgoing(0x8400)
         for name in names:
-            said.add_answer_at_time(DNSPointer("_folkmoot._udp.local.", 12, 1, 4500, name), 0)
-        (packet,) = said.packets()
-        loop = searching[0].loop
+            response.add_answer_at_time(DNSPointer("_folkmoot._udp.local.", 12, 1, 4500, name), 0)
+        (packet,) = response.packets()
+        loop = instances[0].loop
         assert loop is not None
-        loop.call_soon_threadsafe(searching[0].record_manager.async_updates_from_response, DNSIncoming(packet))
-        async with hosts(seeking()) as (second,):
-            assert (await discovered(first, second)).addresses == tuple(second.addresses)
+        loop.call_soon_threadsafe(instances[0].record_manager.async_updates_from_response, DNSIncoming(packet))
+        async with hosts(build_mdns_settings()) as (second,):
+            assert (await wait_for_discovery(first, second)).addresses == tuple(second.addresses)
         assert not first._nursery.faults.counts

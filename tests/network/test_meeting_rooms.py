@@ -1,5 +1,4 @@
-"""Tests of a meeting that people follow on several nodes: a hand that someone raises at home appears on the screen in
-the meeting room.
+"""Tests of a meeting on several nodes: a hand raised at home appears on the screen in the meeting room.
 
 No one can raise another person's hand.
 """
@@ -32,11 +31,11 @@ pytestmark = pytest.mark.trio
 ADA, BEN, CLEO = people(3)
 
 
-def signed(who: Person, council: bytes, said: Gesture) -> bytes:
-    return sign(who.device_seed(), DOMAIN, encode([council, said.data()]))
+def sign_gesture(who: Person, council: bytes, gesture: Gesture) -> bytes:
+    return sign(who.device_seed(), DOMAIN, encode([council, gesture.data()]))
 
 
-class Evening:
+class LiveMeeting:
     """A council's meeting in progress, on several nodes."""
 
     def __init__(self, world: World) -> None:
@@ -49,29 +48,31 @@ class Evening:
         return next(id for id, member in head.members.items() if who.device() in member.devices)
 
     def does(self, node: Node, who: Person, deed: GestureKind, whom: Person | None = None, words: str = "") -> None:
-        """Do something in the meeting as `who`, such as raising a hand, on the page of this node.
+        """Make a gesture in the meeting as `who`, such as raising a hand, on the page of this node.
 
-        deed: what she does. whom: the member whom it concerns. words: its text.
+        deed: the kind of gesture.
+        whom: the member whom it concerns.
+        words: its text.
         """
         self.nonce += 1
-        said = Gesture(self.meeting, deed, self.nonce.to_bytes(16), whom and self.member(whom), words)
-        self.room(node).perform_gesture(self.member(who), said, who.device(), signed(who, self.id, said))
+        gesture = Gesture(self.meeting, deed, self.nonce.to_bytes(16), whom and self.member(whom), words)
+        self.room(node).perform_gesture(self.member(who), gesture, who.device(), sign_gesture(who, self.id, gesture))
         get_rooms(node.service).notify()
 
     def room(self, node: Node) -> Room:
         return get_rooms(node.service).get_room(self.id, self.meeting)
 
-    async def until(self, node: Node, true: Callable[[Room], bool]) -> None:
+    async def until(self, node: Node, condition: Callable[[Room], bool]) -> None:
         room = self.room(node)
-        while not true(room):
+        while not condition(room):
             await room.changed.wait()
 
 
-async def test_a_hand_at_home_is_up_in_both_halls(tmp_path: Path) -> None:
+async def test_raised_hand_appears_on_the_other_nodes(tmp_path: Path) -> None:
     world = World(founder=ADA, charter=small_charter())
     for who in (BEN, CLEO):
         world.admit(who, *[ADA, BEN][: len(world.council.head.members)])
-    evening = Evening(world)
+    evening = LiveMeeting(world)
     with trio.fail_after(GUARD):
         async with AsyncExitStack() as stack:
             nodes = [await stack.enter_async_context(home(tmp_path, who)) for who in (ADA, BEN, CLEO)]
@@ -103,42 +104,41 @@ async def test_a_hand_at_home_is_up_in_both_halls(tmp_path: Path) -> None:
 
 
 async def test_no_computer_can_raise_another_persons_hand(tmp_path: Path) -> None:
-    async with stage(tmp_path) as it, trio.open_nursery() as nursery:
-        evening = Evening(it.world)
-        await submit(it.ada, everything(it.world))
-        ada, ben = it.ada, evening.member(BEN)
+    async with stage(tmp_path) as setup, trio.open_nursery() as nursery:
+        evening = LiveMeeting(setup.world)
+        await submit(setup.ada, everything(setup.world))
+        ada, ben = setup.ada, evening.member(BEN)
         await nursery.start(
             exchange_with_peers, ada.host, ada.service, ada.peer_connections.handle_violation, ada.arrival_counts.faults
         )
-        said = Gesture(evening.meeting, "hand", b"once", words="I pay for the roof")
+        gesture = Gesture(evening.meeting, "hand", b"once", words="I pay for the roof")
 
-        def passed(said: Gesture, who: Person, device: bytes, age: int = 0) -> dict[str, Any]:
+        def wrap(gesture: Gesture, who: Person, device: bytes, age: int = 0) -> dict[str, Any]:
             return {
-                "said": said.data(),
+                "said": gesture.data(),
                 "device": device,
-                "signature": signed(who, it.id, said),
+                "signature": sign_gesture(who, setup.id, gesture),
                 "count": 1,
                 "age": age,
             }
 
-        def frame(*some: dict[str, Any]) -> bytes:
-            return encode(["room", it.id, [*some], []])
+        def frame(*gestures: dict[str, Any]) -> bytes:
+            return encode(["room", setup.id, [*gestures], []])
 
-        async with await it.open(ROOM_PROTOCOL) as stream:
-            await stream.send(frame(passed(said, BEN, BEN.device())))
+        async with await setup.open(ROOM_PROTOCOL) as stream:
+            await stream.send(frame(wrap(gesture, BEN, BEN.device())))
             await evening.until(ada, lambda room: [one.who for one in room.hands()] == [ben])
-            # The chair loses the phone: what they did with it until then stays valid, and keeps nothing open
-            # afterwards.
-            it.world.clock = ada.service.clock() - 60_000
-            revoke(it.world, BEN)
-            it.world.epoch(it.world.clock)
-            await ada.service.submit(everything(it.world))
-            found, led = (Gesture(evening.meeting, does, b"lost") for does in ("come", "lead"))
-            await stream.send(frame(passed(found, BEN, BEN.device()), passed(led, BEN, BEN.device(), 3_600_000)))
+            # The chair's phone is revoked. Gestures from before that stay valid, and later ones have no effect.
+            setup.world.clock = ada.service.clock() - 60_000
+            revoke(setup.world, BEN)
+            setup.world.epoch(setup.world.clock)
+            await ada.service.submit(everything(setup.world))
+            arrival, leading = (Gesture(evening.meeting, kind, b"lost") for kind in ("come", "lead"))
+            await stream.send(frame(wrap(arrival, BEN, BEN.device()), wrap(leading, BEN, BEN.device(), 3_600_000)))
             await evening.until(ada, lambda room: room.leader == ben)
             assert evening.room(ada).places == {}
-            await stream.send(frame(passed(said, BEN, ADA.device())))
+            await stream.send(frame(wrap(gesture, BEN, ADA.device())))
             assert await stream.receive(1024) is None
         assert [one.who for one in evening.room(ada).hands()] == [ben]
-        assert [one.peer for one in ada.peer_connections.list_blocked_peers()] == [it.ben.peer]
+        assert [one.peer for one in ada.peer_connections.list_blocked_peers()] == [setup.ben.peer]
         nursery.cancel_scope.cancel()

@@ -12,8 +12,8 @@ from tests.small_councils import World, small_charter
 from .councils import HALL, everything, keys_of, people
 from .hostile_peers import BESIEGERS, Siege
 
-ADA, *FALSE = people(6)
-_ONCE_MORE = 1.10  # relative to the memory before; allocators keep less than that for themselves
+ADA, *ATTACKERS = people(6)
+_MAX_GROWTH = 1.10  # relative to the memory before; allocators keep less than that for themselves
 _PATIENCE = 120
 _WAVES = [wave for name, wave in BESIEGERS.items() if name != "good operations"]
 
@@ -23,8 +23,8 @@ _WAVES = [wave for name, wave in BESIEGERS.items() if name != "good operations"]
 @pytest.mark.skipif(not Path("/proc/self/status").exists(), reason="memory is read from /proc, which this system lacks")
 def test_memory_is_freed_after_every_attack(tmp_path: Path) -> None:
     world = World(founder=ADA, charter=small_charter(visibility="public"))
-    for number, person in enumerate(FALSE):
-        world.admit(person, ADA, *FALSE[:number])
+    for number, person in enumerate(ATTACKERS):
+        world.admit(person, ADA, *ATTACKERS[:number])
     for n in range(100):
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(f"{n}" * 200,))
     node = NodeProcess(tmp_path / "hall", keys_of(HALL))
@@ -34,12 +34,12 @@ def test_memory_is_freed_after_every_attack(tmp_path: Path) -> None:
     try:
         node.ready()
         address = node.ask("GET", "/v1/node")["addresses"][0]
-        siege = Siege(address, HALL.node, world.council.id, FALSE, 30)
-        trio.run(_attack, siege)  # created once per process
+        siege = Siege(address, HALL.node, world.council.id, ATTACKERS, 30)
+        trio.run(_attack, siege)  # the first wave allocates what exists only once per process
         before = node.memory()
         siege.strength = 300
         trio.run(_attack, siege)
-        trio.run(_until_it_came_back, node, round(before * _ONCE_MORE))
+        trio.run(_wait_for_memory_below, node, round(before * _MAX_GROWTH))
         assert node.ask("GET", "/v1/councils")[0]["operations"] == len(world.said), "it is up, and holds what it held"
     finally:
         node.end(SIGKILL)
@@ -51,10 +51,10 @@ async def _attack(siege: Siege) -> None:
             await wave(siege)
 
 
-async def _until_it_came_back(node: NodeProcess, most: int) -> None:
+async def _wait_for_memory_below(node: NodeProcess, max_bytes: int) -> None:
     """Wait until the node uses at most this many bytes of memory, after it has closed the connections of attackers."""
     with trio.move_on_after(_PATIENCE):
-        while node.memory() > most:
+        while node.memory() > max_bytes:
             node.ask("GET", "/v1/peers")
             await trio.lowlevel.checkpoint()
-    assert node.memory() <= most
+    assert node.memory() <= max_bytes

@@ -31,8 +31,8 @@ class Garden:
 
     def __init__(self, move: Move, world: World) -> None:
         self.move, ben, cleo = move, move.phone(BEN), move.phone(CLEO)
-        asked = {"name": "Garden", "people": [format_operation_id(membership(world, CLEO))]}
-        body: Any = decode(bytes.fromhex(ben.ask(f"{move.page}/groups/draft", asked)[1]["body"]), 1 << 16)
+        request = {"name": "Garden", "people": [format_operation_id(membership(world, CLEO))]}
+        body: Any = decode(bytes.fromhex(ben.ask(f"{move.page}/groups/draft", request)[1]["body"]), 1 << 16)
         body["charter"]["durations"] = world.council.charter.data()["durations"]
         now = ben.ask(f"{move.page}/draft", {"needs": []})[1]["now"]
         founding = Draft(b"", BEN.device(), 0, (), now, "council.found", body, (attachment("Ben"),))
@@ -82,9 +82,9 @@ class Garden:
 
     def count_voters(self, ballot: str) -> int:
         """Wait until a vote has a certified result, and return how many members took part."""
-        place = f"/v1/councils/{format_operation_id(self.id)}/ballots/{ballot}"
-        self.move.until(lambda: self.move.home.ask("GET", place)["state"] in ("certified", "declined"))
-        return int(self.move.home.ask("GET", place)["voted"])
+        path = f"/v1/councils/{format_operation_id(self.id)}/ballots/{ballot}"
+        self.move.until(lambda: self.move.home.ask("GET", path)["state"] in ("certified", "declined"))
+        return int(self.move.home.ask("GET", path)["voted"])
 
 
 @pytest.mark.long
@@ -94,58 +94,58 @@ def test_a_group_moves_though_a_computer_is_killed_at_each_step(
     world = World(charter=small_charter(rules=[NEWEST_RULES], durations={"notice": 1800, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as it:
-        it.start()
-        garden = Garden(it, world)
-        for council in (it.council, garden.id):  # too short, so the server declines them and never counts them
-            it.ask_for_vote(BEN, council, seconds=600)
-        assert it.host.moot("gate", "move", MILL).code == 0
-        it.let_copy(it.bring())
-        it.until(lambda: "Should the group “Garden” move along" in it.see(BEN, ""))
-        first, ends = it.ask_for_vote(BEN, garden.id)
-        it.vote(BEN, first, garden.id)
+    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as move:
+        move.start()
+        garden = Garden(move, world)
+        for council in (move.council, garden.id):  # too short, so the server declines them and never counts them
+            move.ask_for_vote(BEN, council, seconds=600)
+        assert move.host.moot("gate", "move", MILL).code == 0
+        move.let_copy(move.bring())
+        move.until(lambda: "Should the group “Garden” move along" in move.see(BEN, ""))
+        first, ends = move.ask_for_vote(BEN, garden.id)
+        move.vote(BEN, first, garden.id)
 
-        it.until(garden.ask_to_follow)
-        it.crash()  # before Ben's phone has signed anything
-        assert "Should the group “Garden” move along" in it.see(BEN, "")
-        listing = it.until(garden.ask_to_follow)
-        it.home.end(signal.SIGKILL)  # before it has a copy of the group
-        it.phone(BEN).say(garden.id, "node.enrol", listing)
-        it.vote(CLEO, first, garden.id)
-        it.crash_server()
-        it.until(lambda: "The group “Garden” moves along" in it.see(CLEO, ""))
-        assert "We can move once" in it.see(ADA)
+        move.until(garden.ask_to_follow)
+        move.crash()  # before Ben's phone has signed anything
+        assert "Should the group “Garden” move along" in move.see(BEN, "")
+        listing = move.until(garden.ask_to_follow)
+        move.home.end(signal.SIGKILL)  # before it has a copy of the group
+        move.phone(BEN).say(garden.id, "node.enrol", listing)
+        move.vote(CLEO, first, garden.id)
+        move.crash_server()
+        move.until(lambda: "The group “Garden” moves along" in move.see(CLEO, ""))
+        assert "We can move once" in move.see(ADA)
         moot.clock.reach(ends)
-        it.start_home()
-        it.until(lambda: "The computer has a copy of everything" in it.see(ADA))
+        move.start_home()
+        move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
 
-        motion = it.ask_everyone()
-        it.home.end(signal.SIGKILL)  # the council decides while the computer is off
-        late = it.phone(CLEO).say(garden.id, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
-        it.agree(BEN, motion)
-        it.crash_server()
-        it.start_home()
-        it.until(lambda: "Hosted by" not in it.see(CLEO, "/computers"))
+        motion = move.ask_everyone()
+        move.home.end(signal.SIGKILL)  # the council decides while the computer is off
+        late = move.phone(CLEO).say(garden.id, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
+        move.agree(BEN, motion)
+        move.crash_server()
+        move.start_home()
+        move.until(lambda: "Hosted by" not in move.see(CLEO, "/computers"))
         assert "Sow in June" in garden.see(BEN, f"/p/{late}")
         assert garden.count_voters(first) == 2
 
         with pytest.raises(AssertionError, match="group-uncounted"):  # no computer would ever count this vote
-            it.ask_for_vote(BEN, garden.id)
-        motion = it.propose_teller(CLEO, garden.id, f"{garden.page}/computers")
-        assert NEEDS_TELLER in it.see(CLEO, ""), "her phone has not agreed yet"
+            move.ask_for_vote(BEN, garden.id)
+        motion = move.propose_teller(CLEO, garden.id, f"{garden.page}/computers")
+        assert NEEDS_TELLER in move.see(CLEO, ""), "her phone has not agreed yet"
         for who, steps in ((CLEO, 2), (BEN, 2)):  # she offers and signs, he signs and publishes
-            it.agree(who, motion, garden.id)
+            move.agree(who, motion, garden.id)
             for _ in range(steps):
-                it.crash_home()
-                assert NEEDS_TELLER in it.see(who, "")
+                move.crash_home()
+                assert NEEDS_TELLER in move.see(who, "")
                 assert 'data-act="agreeThatItCounts"' in garden.see(who, f"/m/{motion}")
                 assert garden.sign_next(who, motion)
             assert not garden.sign_next(who, motion)
-            assert NEEDS_TELLER not in it.see(who, "")
-        it.crash_home()
-        second, ends = it.ask_for_vote(CLEO, garden.id)
+            assert NEEDS_TELLER not in move.see(who, "")
+        move.crash_home()
+        second, ends = move.ask_for_vote(CLEO, garden.id)
         for who in (BEN, CLEO):
-            it.vote(who, second, garden.id)
+            move.vote(who, second, garden.id)
         moot.clock.reach(ends)
         assert garden.count_voters(second) == 2
 

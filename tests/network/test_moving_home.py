@@ -92,14 +92,15 @@ class Move:
                 os.kill(process, signal.SIGKILL)
         self._running.close()
 
-    def until(self, look: Callable[[], Any]) -> Any:
-        """Return what `look` finds, as soon as it finds something. It is called again and again, also after connection
-        errors, since no one answers phones while the council moves.
+    def until(self, probe: Callable[[], Any]) -> Any:
+        """Call `probe` until it returns a true value, and return that value.
+
+        Connection errors are ignored, since phones get no answer while the council moves.
         """
 
         def attempt() -> Any:
-            with suppress(OSError):  # nobody answers phones while the council moves
-                return look() or None
+            with suppress(OSError):
+                return probe() or None
             return None
 
         return self.moot.clock.wait_for(attempt)
@@ -121,25 +122,23 @@ class Move:
 
         Return a text with which that computer offers to take over; members paste it on the server's page.
         """
-        found = re.search(r"bring\?council=([^\"]+)", self.see(ADA))
-        assert found is not None
-        text = unquote(found[1])
+        link = re.search(r"bring\?council=([^\"]+)", self.see(ADA))
+        assert link is not None
+        text = unquote(link[1])
         assert "Should Mill Lane move to this computer?" in self.browser.ask("GET", f"/bring?council={text}").said
-        came = self.browser.ask("POST", "/begin/bring", {"text": text})
-        assert came.status == 200, came
-        return str(came.said["go"]).partition("?computer=")[2]
+        response = self.browser.ask("POST", "/begin/bring", {"text": text})
+        assert response.status == 200, response
+        return str(response.said["go"]).partition("?computer=")[2]
 
     def let_copy(self, answer: str) -> None:
         """Let the computer at home keep a copy of the council, as Ada. answer: the text from `bring`."""
         ada = self.phone(ADA)
-        ours = ada.ask(f"{self.page}/move/computer", {"text": answer})[1]
-        proofs = {name: bytes.fromhex(ours[name]) for name in ("node", "possession")}
-        ada.say(self.council, "node.enrol", {**proofs, "addresses": ours["addresses"]})
+        listing = ada.ask(f"{self.page}/move/computer", {"text": answer})[1]
+        proofs = {name: bytes.fromhex(listing[name]) for name in ("node", "possession")}
+        ada.say(self.council, "node.enrol", {**proofs, "addresses": listing["addresses"]})
 
     def ask_everyone(self) -> str:
-        """Ask all members, as Ada, whether the computer at home should count the council's votes from now on; return
-        the motion's id.
-        """
+        """Propose, as Ada, that the computer at home counts the council's votes; return the motion's id."""
         motion = self.propose_teller(ADA, self.council, f"{self.page}/move")
         self.agree(ADA, motion)
         return motion
@@ -177,44 +176,44 @@ def test_a_council_moves_though_everything_is_killed_at_each_step(
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as it:
-        it.start()
-        assert "So ask them first" in it.see(ADA)
-        first, ends = it.ask_for_vote(BEN)
-        assert it.host.moot("gate", "move", MILL).code == 0
-        assert "We can move once these votes have ended" in it.see(ADA)
-        it.vote(BEN, first)
+    with warm_here(tmp_path, monkeypatch) as moot, moving(moot.clock), closing(Move(tmp_path, moot, world)) as move:
+        move.start()
+        assert "So ask them first" in move.see(ADA)
+        first, ends = move.ask_for_vote(BEN)
+        assert move.host.moot("gate", "move", MILL).code == 0
+        assert "We can move once these votes have ended" in move.see(ADA)
+        move.vote(BEN, first)
         moot.clock.reach(ends)
-        it.until(lambda: "We can move once" not in it.see(ADA))
+        move.until(lambda: "We can move once" not in move.see(ADA))
 
-        answer = it.bring()
-        it.crash()
-        assert "It needs a copy of everything" in it.see(ADA, f"/move?computer={answer}")
-        it.let_copy(answer)
-        it.crash()
-        it.until(lambda: "The computer has a copy of everything" in it.see(ADA))
-        motion = it.ask_everyone()
+        answer = move.bring()
+        move.crash()
+        assert "It needs a copy of everything" in move.see(ADA, f"/move?computer={answer}")
+        move.let_copy(answer)
+        move.crash()
+        move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
+        motion = move.ask_everyone()
         with pytest.raises(AssertionError, match="moving"):
-            it.ask_for_vote(CLEO)
-        it.crash()
-        assert "Until this is decided, no vote can begin" in it.see(CLEO)
-        it.agree(BEN, motion)
-        it.crash()  # the host may or may not have stored the decision
+            move.ask_for_vote(CLEO)
+        move.crash()
+        assert "Until this is decided, no vote can begin" in move.see(CLEO)
+        move.agree(BEN, motion)
+        move.crash()  # the host may or may not have stored the decision
 
         # The same address leads to the computer at home, which counts what people say from now on.
-        it.until(lambda: "Hosted by" not in it.see(CLEO, "/computers"))
-        second, ends = it.ask_for_vote(CLEO)
-        it.vote(ADA, second)
-        it.crash()
-        run_moot(it.home.home, "node", "resume")  # it was killed, and would first wait for others that may know more
-        it.vote(BEN, second)
-        it.vote(CLEO, second)
+        move.until(lambda: "Hosted by" not in move.see(CLEO, "/computers"))
+        second, ends = move.ask_for_vote(CLEO)
+        move.vote(ADA, second)
+        move.crash()
+        run_moot(move.home.home, "node", "resume")  # after a kill it would first wait for peers with newer data
+        move.vote(BEN, second)
+        move.vote(CLEO, second)
         moot.clock.reach(ends)
-        place = f"/v1/councils/{format_operation_id(it.council)}/ballots"
+        path = f"/v1/councils/{format_operation_id(move.council)}/ballots"
         for ballot, voted in ((first, 1), (second, 3)):
-            result = it.until(lambda ballot=ballot: _find_result(it.home.ask("GET", f"{place}/{ballot}")))
+            result = move.until(lambda ballot=ballot: _find_result(move.home.ask("GET", f"{path}/{ballot}")))
             assert result["voted"] == voted
-        assert it.host.moot("gate", "list", "--json").json["host"]["councils"][0]["state"] == "moved"
+        assert move.host.moot("gate", "list", "--json").json["host"]["councils"][0]["state"] == "moved"
 
 
 def _find_result(ballot: dict[str, Any]) -> dict[str, Any] | None:

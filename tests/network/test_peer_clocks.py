@@ -1,6 +1,4 @@
-"""Tests: the computers that count votes compare their clocks while they sync. One that differs too much takes no part
-in ballots.
-"""
+"""Tests: tellers compare their clocks while they sync. One whose clock differs too much takes no part in ballots."""
 
 from datetime import UTC
 from pathlib import Path
@@ -44,10 +42,8 @@ async def test_a_teller_learns_that_its_clock_is_wrong(tmp_path: Path) -> None:
             assert mill.teller.find_clock_problem(id) is None
 
 
-async def test_one_laptop_with_the_wrong_date_leaves_the_date_on_the_pages(tmp_path: Path) -> None:
-    """Everyone else uses a phone, so the laptop is the only other node with which the council's server can compare its
-    clock.
-    """
+async def test_single_peer_with_a_wrong_date_does_not_change_the_date_on_the_pages(tmp_path: Path) -> None:
+    """Everyone else uses a phone, so the laptop is the only node with which the hall can compare its clock."""
     world, (_, ben, *_) = founded("Ben", "Cyd", rules=["folkmoot/4"])
     id, month = world.council.id, 30 * 86_400_000
     with trio.fail_after(GUARD):

@@ -26,7 +26,7 @@ pytestmark = pytest.mark.trio
 ADA, BEN, CLEO = people(3)
 
 
-def known(node: Node, who: Person) -> tuple[str, bool]:
+def get_peer_status(node: Node, who: Person) -> tuple[str, bool]:
     """Return how a node learned the address of someone's node, and whether it is connected to that node."""
     (neighbour,) = [each for each in node.peer_connections.list_known_peers() if each.peer == who.node]
     return neighbour.source, neighbour.connected
@@ -38,11 +38,11 @@ async def test_a_peer_that_starts_later_is_found(tmp_path: Path) -> None:
         async with home(tmp_path, BEN) as ben:
             where = f"/ip4/127.0.0.1/tcp/{port}/p2p/{format_node_key(ADA.node)}"
             await ben.peer_connections.add_peer(parse_address(where))
-            assert known(ben, ADA) == ("person", False)
+            assert get_peer_status(ben, ADA) == ("person", False)
             settings = Settings(listen=(f"/ip4/127.0.0.1/tcp/{port}",), mdns=False)
             async with home(tmp_path, ADA, settings=settings) as ada:
                 await connected(ben, ada.host.peer)
-                assert known(ben, ADA) == ("person", True)
+                assert get_peer_status(ben, ADA) == ("person", True)
 
 
 async def test_peers_of_the_settings_are_dialled_from_the_start(tmp_path: Path) -> None:
@@ -51,10 +51,10 @@ async def test_peers_of_the_settings_are_dialled_from_the_start(tmp_path: Path) 
             settings = Settings(listen=("/ip4/127.0.0.1/tcp/0",), mdns=False, peers=(address(ada),))
             async with home(tmp_path, BEN, settings=settings) as ben:
                 await connected(ben, ada.host.peer)
-                assert known(ben, ADA) == ("settings", True)
+                assert get_peer_status(ben, ADA) == ("settings", True)
 
 
-async def test_a_peer_of_the_roll_is_found_by_the_address_that_she_enrolled(tmp_path: Path) -> None:
+async def test_peer_on_the_roll_is_dialled_at_its_enrolled_address(tmp_path: Path) -> None:
     world = World(founder=ADA)
     world.admit(BEN, ADA)
     membership = world.council.head.persons()[ADA.key]
@@ -67,15 +67,11 @@ async def test_a_peer_of_the_roll_is_found_by_the_address_that_she_enrolled(tmp_
             for node in (ada, ben):
                 await submit(node, everything(world))
             await connected(ben, ada.host.peer)
-            assert known(ben, ADA) == ("roll", True)
+            assert get_peer_status(ben, ADA) == ("roll", True)
 
 
-async def test_a_node_does_not_look_for_others_at_its_own_address(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Two computers behind two routers often have the same local address. The other node's address can therefore be
-    this node's own.
-    """
+async def test_node_does_not_dial_its_own_address(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Two computers behind different routers often have the same local address."""
     dialled: list[str] = []
     dial = Host.dial
 
@@ -85,16 +81,16 @@ async def test_a_node_does_not_look_for_others_at_its_own_address(
 
     monkeypatch.setattr(Host, "dial", watched)
     ours, theirs = (f"/ip4/127.0.0.1/tcp/{port}" for port in free_ports(2))
-    who = f"/p2p/{format_node_key(CLEO.node)}"
+    suffix = f"/p2p/{format_node_key(CLEO.node)}"
     with trio.fail_after(GUARD):
-        async with home(tmp_path, BEN, settings=Settings(listen=(ours,), mdns=False, peers=(ours + who,))) as ben:
-            await ben.peer_connections.add_peer(parse_address(theirs + who))
-            while theirs + who not in dialled:
+        async with home(tmp_path, BEN, settings=Settings(listen=(ours,), mdns=False, peers=(ours + suffix,))) as ben:
+            await ben.peer_connections.add_peer(parse_address(theirs + suffix))
+            while theirs + suffix not in dialled:
                 await trio.testing.wait_all_tasks_blocked(0.001)
-    assert set(dialled) == {theirs + who}
+    assert set(dialled) == {theirs + suffix}
 
 
-async def test_an_address_without_its_peer_or_ones_own_is_refused(tmp_path: Path) -> None:
+async def test_own_address_and_address_without_peer_id_are_refused(tmp_path: Path) -> None:
     with trio.fail_after(GUARD):
         async with home(tmp_path, ADA) as ada:
             with pytest.raises(Refused, match="has no PeerId"):
@@ -111,8 +107,8 @@ async def test_ban_survives_a_restart_until_it_expires(tmp_path: Path) -> None:
                 ben.peer_connections.block_peer(ADA.node, None, "asked")
                 await connected(ben)
             async with home(tmp_path, BEN) as ben:
-                (kept,) = ben.peer_connections.list_blocked_peers()
-                assert (kept.peer, kept.until, kept.reason) == (ADA.node, None, "asked")
+                (ban,) = ben.peer_connections.list_blocked_peers()
+                assert (ban.peer, ban.until, ban.reason) == (ADA.node, None, "asked")
                 assert ben.host.is_blocked(ADA.node)
                 ben.peer_connections.unblock_peer(ADA.node)
                 await connected(ben, ADA.node)
@@ -135,11 +131,11 @@ async def test_a_forgotten_peer_is_not_dialled_again(tmp_path: Path) -> None:
             await connected(ben)
 
 
-async def test_a_request_waits_for_its_hall_to_wake_up(tmp_path: Path) -> None:
+async def test_request_to_join_is_delivered_once_the_hall_is_online(tmp_path: Path) -> None:
     """None of the nodes that the invitation code names is online, and the applicant stops her own computer meanwhile."""
     world = World(founder=ADA)
     request = request_of(BEN, world, world.invite(ADA))
-    id, asked = world.council.id, request.operation.id
+    id, request_id = world.council.id, request.operation.id
     (port,) = free_ports(1)
     with trio.fail_after(GUARD):
         async with home(tmp_path, BEN) as ben:
@@ -148,17 +144,15 @@ async def test_a_request_waits_for_its_hall_to_wake_up(tmp_path: Path) -> None:
         settings = Settings(listen=(f"/ip4/127.0.0.1/tcp/{port}",), mdns=False)
         async with home(tmp_path, BEN) as ben, home(tmp_path, HALL, settings=settings) as hall:
             await submit(hall, everything(world))
-            while asked not in council_at(hall, id):
+            while request_id not in council_at(hall, id):
                 await hall.service.changed.wait()
-            await say(hall, ADA, id, "motion.move", {"effect": {"kind": "admit", "request": asked}}, (asked,))
+            await say(hall, ADA, id, "motion.move", {"effect": {"kind": "admit", "request": request_id}}, (request_id,))
             await hold_the_same(id, hall, ben)
             assert [pending.state for pending in ben.service.list_pending_joins()] == ["admitted"]
 
 
 async def test_all_peers_are_dialled_at_once_after_an_outage(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The first connection after an outage shows that the network is back, however long the node would wait before its
-    next attempt.
-    """
+    """The first connection after an outage shows that the network is back, so retry delays no longer apply."""
     monkeypatch.setattr("node.p2p.peer_connections.FIRST_DELAY", 3600.0)
     (port,) = free_ports(1)
     with trio.fail_after(GUARD):
@@ -191,36 +185,33 @@ async def test_local_peer_is_dialled_once_the_roll_lists_her(tmp_path: Path) -> 
 async def test_peer_that_is_added_again_is_dialled_at_once(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, by: str
 ) -> None:
-    """The node does so after any number of failed attempts: someone who adds a peer again may know that its computer is
-    on.
+    """Earlier failures do not delay the dial: a user who adds a peer again may know that its computer is on.
 
-    by: how the peer is added, for instance by its `address`.
+    by: how the peer is added.
     """
     monkeypatch.setattr("node.p2p.peer_connections.FIRST_DELAY", 3600.0)
     (port,) = free_ports(1)
     with trio.fail_after(GUARD):
         async with home(tmp_path, BEN) as ben:
 
-            async def name() -> None:
+            async def add_peer() -> None:
                 where = f"/ip4/127.0.0.1/tcp/{port}"
                 if by == "address":
                     await ben.peer_connections.add_peer(parse_address(f"{where}/p2p/{format_node_key(CLEO.node)}"))
                 else:
                     await ben.service.fetch_council(bytes(32), [(CLEO.node, (where,))])
 
-            await name()
+            await add_peer()
             while [each.problem for each in ben.peer_connections.list_known_peers()] == [None]:
                 await trio.testing.wait_all_tasks_blocked(0.001)
             settings = Settings(listen=(f"/ip4/127.0.0.1/tcp/{port}",), mdns=False)
             async with home(tmp_path, CLEO, settings=settings):
-                await name()
+                await add_peer()
                 await connected(ben, CLEO.node)
 
 
-async def test_a_new_ticket_says_where_a_node_is_now(tmp_path: Path) -> None:
-    """An older invitation code has another address, at which the node was once reached. It does not replace the new
-    one.
-    """
+async def test_address_of_a_pending_ticket_comes_before_an_older_one(tmp_path: Path) -> None:
+    """An older ticket has another address, at which the node was once reached. It must not replace the new one."""
     old, new = "/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"
     async with home(tmp_path, BEN) as ben:
         for council, where in ((b"a" * 32, new), (b"b" * 32, old)):

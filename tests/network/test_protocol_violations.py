@@ -1,6 +1,4 @@
-"""Tests of a node's reactions to peers that break the protocol, use another version, or request data that they may not
-read.
-"""
+"""Tests of how a node treats peers that break the protocol, use another version, or ask for forbidden data."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -47,7 +45,7 @@ pytestmark = pytest.mark.trio
 ADA, BEN, CLEO = people(3)
 
 
-async def test_a_polite_peer_is_served(tmp_path: Path) -> None:
+async def test_peer_that_follows_the_protocol_is_served(tmp_path: Path) -> None:
     async with stage(tmp_path) as on, await on.open(SYNC_PROTOCOL) as stream:
         answer = await on.talk(stream, on.hello)
         assert isinstance(answer, Hello)
@@ -105,9 +103,9 @@ async def test_program_on_this_computer_is_banned_only_for_seconds(tmp_path: Pat
         for _ in range(4):
             before = on.ada.service.clock()
             on.ada.peer_connections.handle_violation(on.ben.peer, Malformed("frame", "the peer sent nonsense."))
-            (kept,) = on.ada.peer_connections.list_blocked_peers()
-            assert kept.until is not None
-            spans.append(round((kept.until - before) / 10_000))
+            (ban,) = on.ada.peer_connections.list_blocked_peers()
+            assert ban.until is not None
+            spans.append(round((ban.until - before) / 10_000))
             on.ada.host.block(on.ben.peer, 0)
         assert spans == [1, 2, 4, 6]
 
@@ -155,7 +153,7 @@ async def test_unknown_fields_of_a_hello_are_ignored(tmp_path: Path) -> None:
         assert answer.council == on.id
 
 
-async def test_a_stranger_cannot_tell_a_council_that_is_here_from_one_that_is_not(tmp_path: Path) -> None:
+async def test_stranger_gets_the_same_refusal_for_known_and_unknown_councils(tmp_path: Path) -> None:
     async with stage(tmp_path, visitor=CLEO) as on:
         answers = []
         for council in (on.id, b"x" * 32):
@@ -177,7 +175,7 @@ async def test_a_stranger_cannot_tell_a_council_that_is_here_from_one_that_is_no
         assert answers[3] == closed
 
 
-async def test_a_stranger_leaves_nothing_waiting(tmp_path: Path) -> None:
+async def test_request_with_an_unknown_invitation_is_not_stored(tmp_path: Path) -> None:
     """A request to join with an unknown invitation is not stored, since there could be any number of strangers."""
     async with stage(tmp_path, visitor=CLEO) as on:
         elsewhere = World(founder=ADA)
@@ -230,7 +228,7 @@ async def test_operations_pushed_by_a_stranger_are_ignored(tmp_path: Path) -> No
         assert comment.operation.id in council_at(on.ada, on.id)
 
 
-async def test_a_member_pushes(tmp_path: Path) -> None:
+async def test_operations_pushed_by_a_member_are_accepted(tmp_path: Path) -> None:
     """Ben's node sends Ada's new operations that it was not asked for. They are accepted."""
     async with stage(tmp_path) as on:
         comment = on.world.draft(BEN.device_seed(), "merge", {})
@@ -263,10 +261,9 @@ async def test_removed_member_is_stopped_during_a_conversation(tmp_path: Path) -
 
 
 async def test_removed_members_teller_gets_the_log_without_texts(tmp_path: Path) -> None:
-    """The removed member's computer counts the votes, so without the log, nothing would take effect until another one
-    counts.
+    """The removed member's computer counts the votes, so it needs the log until another teller takes over.
 
-    But people's texts are not needed for counting, so it does not get them.
+    People's texts are not needed for counting, so it does not get them.
     """
     async with stage(tmp_path, teller=Teller(BEN.name), charter=FIRST_RULES) as on:
         pushed = list[bytes]()
@@ -296,9 +293,9 @@ async def test_removed_members_teller_gets_the_log_without_texts(tmp_path: Path)
             for envelope in map(decode_envelope, [*answer.envelopes, *pushed]):
                 assert not any(content is not None and content.salt for content in envelope.contents)
             assert isinstance(await on.talk(stream), EndOfOperations)
-            no = await on.talk(stream, AttachmentRequest(secret, 0))
-            assert isinstance(no, RefusalFrame)
-            assert no.rule == "no-content"
+            refusal = await on.talk(stream, AttachmentRequest(secret, 0))
+            assert isinstance(refusal, RefusalFrame)
+            assert refusal.rule == "no-content"
 
 
 async def test_request_for_a_missing_attachment_is_no_violation(tmp_path: Path) -> None:
@@ -314,16 +311,18 @@ async def test_request_for_a_missing_attachment_is_no_violation(tmp_path: Path) 
             assert answer.rule == "no-content"
 
 
-async def test_a_node_without_our_protocols_is_left_in_peace(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> None:
+async def test_peer_without_our_protocols_is_logged_once_and_stays_connected(
+    tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
     """Ben's libp2p host supports none of Folkmoot's protocols: Ada's node logs that once, and continues."""
     async with stage(tmp_path) as on:
         for _ in range(2):
             assert await on.ada.syncer.sync_now(on.ben.peer, on.id) is None
-        (words,) = [record.getMessage() for record in caplog.records if "another version" in record.getMessage()]
-        assert "does not support /folkmoot/sync/1" in words
-        assert "Update the older of the two" in words
-        said = await say(on.ada, ADA, on.id, "merge", {})
-        assert said in council_at(on.ada, on.id)
+        (message,) = [record.getMessage() for record in caplog.records if "another version" in record.getMessage()]
+        assert "does not support /folkmoot/sync/1" in message
+        assert "Update the older of the two" in message
+        operation = await say(on.ada, ADA, on.id, "merge", {})
+        assert operation in council_at(on.ada, on.id)
         assert not on.ada.host.is_blocked(on.ben.peer)
         assert on.ada.host.list_connected_peers() == {on.ben.peer}
 
@@ -331,7 +330,7 @@ async def test_a_node_without_our_protocols_is_left_in_peace(tmp_path: Path, cap
 async def test_peer_that_answers_other_questions_is_disconnected(tmp_path: Path) -> None:
     """Ben's node answers the requests of Ada's node with answers that belong to other requests."""
     async with stage(tmp_path) as on:
-        told: list[Frame] = []
+        received: list[Frame] = []
 
         async def lie(stream: Stream) -> None:
             data = await stream.receive(LIMIT)
@@ -343,12 +342,12 @@ async def test_peer_that_answers_other_questions_is_disconnected(tmp_path: Path)
             await stream.send(encode_frame(Acknowledgement(3)))
             data = await stream.receive(LIMIT)
             if data is not None:
-                told.append(decode_frame(data))
+                received.append(decode_frame(data))
 
         on.ben.handle(SYNC_PROTOCOL, lie)
         await connected(on.ada)
         assert on.ada.host.is_blocked(on.ben.peer)
-        assert [frame.rule for frame in told if isinstance(frame, RefusalFrame)] == ["sync-answer"]
+        assert [frame.rule for frame in received if isinstance(frame, RefusalFrame)] == ["sync-answer"]
 
 
 async def test_unrequested_operations_are_not_accepted(tmp_path: Path) -> None:
@@ -382,8 +381,9 @@ async def test_unrequested_operations_are_not_accepted(tmp_path: Path) -> None:
 
 
 async def test_operations_pushed_over_a_broken_connection_are_requested_again(tmp_path: Path) -> None:
-    """The connection breaks while Ada's node sends new operations to Ben's. By then, Ben's computer has opened another
-    connection, so no node notices that he reconnects.
+    """The connection breaks while Ada's node sends new operations to Ben's.
+
+    By then Ben's computer has opened another connection, so no node notices that he reconnects.
     """
     world = World(founder=ADA)
     world.admit(BEN, ADA)

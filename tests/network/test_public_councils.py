@@ -24,17 +24,15 @@ Everything that arrives therefore came through GossipSub.
 """
 
 
-async def until_heard(speaker: Node, listener: Node, council: bytes) -> None:
-    """Publish comments at one node until the other receives one, since GossipSub, which spreads operations, loses
-    messages while connections are new.
-    """
+async def publish_until_received(speaker: Node, listener: Node, council: bytes) -> None:
+    """Publish comments at one node until the other receives one; GossipSub loses messages on new connections."""
     heard = False
     while not heard:
-        said = await say(
+        comment = await say(
             speaker, ADA, council, "comment.write", {"on": council, "text": 0}, (council,), texts=("hear",)
         )
         with trio.move_on_after(0.5):
-            await settled(listener, partial(council_at(listener, council).__contains__, said))
+            await settled(listener, partial(council_at(listener, council).__contains__, comment))
             heard = True
 
 
@@ -49,13 +47,11 @@ async def test_follower_of_a_public_council_gets_its_operations(tmp_path: Path) 
             await hold_the_same(id, ada, cleo)
             assert CLEO.node not in council_at(ada, id).head.entitled()
             await ada.host.wait_for_subscriber(format_topic(id), CLEO.node)
-            await until_heard(ada, cleo, id)
+            await publish_until_received(ada, cleo, id)
 
 
 async def test_operations_are_forwarded_from_follower_to_follower(tmp_path: Path) -> None:
-    """Cleo's node is connected only to Ben's, and Ben's to Ada's: Ada's operations reach Cleo only after Ben's node has
-    checked them.
-    """
+    """Cleo's node is connected only to Ben's, which checks Ada's operations before it forwards them."""
     world = World(founder=ADA, charter=small_charter(visibility="public"))
     id = world.council.id
     with trio.fail_after(GUARD):
@@ -71,10 +67,10 @@ async def test_operations_are_forwarded_from_follower_to_follower(tmp_path: Path
             await hold_the_same(id, ada, ben, cleo)
             ada.peer_connections.block_peer(CLEO.node, None, "she hears it from Ben")
             await meet((cleo, ben))
-            await until_heard(ada, cleo, id)
+            await publish_until_received(ada, cleo, id)
 
 
-async def test_a_council_that_closes_is_not_public_any_more(tmp_path: Path) -> None:
+async def test_follower_is_refused_once_a_council_becomes_private(tmp_path: Path) -> None:
     world = World(founder=ADA, charter=small_charter(visibility="public"))
     id = world.council.id
     with trio.fail_after(GUARD):

@@ -44,7 +44,7 @@ LIMIT = 1 << 20
 
 
 @contextmanager
-def node_of(folder: Path, world: World, warm: Warm) -> Iterator[NodeProcess]:
+def run_teller_node(folder: Path, world: World, warm: Warm) -> Iterator[NodeProcess]:
     """Run the node of the teller of this council, which holds all of its operations."""
     node = NodeProcess(folder / "hall", keys_of(HALL), warm=warm)
     node.settle("/ip4/127.0.0.1/tcp/0")
@@ -57,17 +57,17 @@ def node_of(folder: Path, world: World, warm: Warm) -> Iterator[NodeProcess]:
         node.end(SIGKILL)
 
 
-def address(node: NodeProcess) -> str:
+def get_address(node: NodeProcess) -> str:
     answer = node.ask("GET", "/v1/node")
     return f"{answer['addresses'][0]}/p2p/{answer['peer']}"
 
 
-async def told(host: Host, peer: bytes, protocol: str, *frames: Frame) -> list[bytes] | str:
+async def exchange_frames(host: Host, peer: bytes, protocol: str, *frames: Frame) -> list[bytes] | str:
     """Send these frames to a peer, one after the other.
 
     Return everything that comes back, as bytes, or a text that says how the stream ended.
     """
-    out: list[bytes] = []
+    replies: list[bytes] = []
     try:
         async with await host.open(peer, protocol) as stream:
             for frame in frames:
@@ -75,22 +75,21 @@ async def told(host: Host, peer: bytes, protocol: str, *frames: Frame) -> list[b
                 data = await stream.receive(LIMIT)
                 if data is None:
                     break
-                out.append(data)
+                replies.append(data)
     except StreamReset:
         return "reset"
     except ProtocolUnsupported:
         return "unsupported"
-    return out
+    return replies
 
 
 def test_a_stranger_only_learns_that_a_node_exists(tmp_path: Path, warm_moot: Warm) -> None:
     """A stranger who knows a council's id and its founding operation gets the same answers as for an unknown council."""
     world, elsewhere = World(founder=ADA), World(founder=CLEO, tellers=(Teller("barn"),))
-    world.admit(
-        BEN, ADA
-    )  # The id of a council is the digest of its first epoch: from here on, a peer must know more than that.
+    # The id of a council is the digest of its first epoch: from here on, a peer must know more than that.
+    world.admit(BEN, ADA)
     elsewhere.admit(BEN, CLEO)
-    with node_of(tmp_path, world, warm_moot) as node:
+    with run_teller_node(tmp_path, world, warm_moot) as node:
         trio.run(_ask_as_stranger, node, world, elsewhere)
         assert [known["council"] for known in node.ask("GET", "/v1/councils")] == [
             format_operation_id(world.council.id)
@@ -100,40 +99,40 @@ def test_a_stranger_only_learns_that_a_node_exists(tmp_path: Path, warm_moot: Wa
 async def _ask_as_stranger(node: NodeProcess, world: World, elsewhere: World) -> None:
     with trio.fail_after(GUARD):
         async with open_host(HostSettings(seed("stranger"))) as stranger:
-            peer = await stranger.dial(address(node))
+            peer = await stranger.dial(get_address(node))
 
             async def answers(about: World) -> list[list[bytes] | str]:
                 id = about.council.id
                 hellos = [Hello(id, 0, 0, ()), Hello(id, 9, 0, (id,)), Hello(id, 9, 0, (id, seed("an epoch")))]
                 comparison = Comparison(Reconciliation(about.council.items.snapshot(), True).initiate())
                 more: list[Frame] = [comparison, OperationsRequest((id,)), Everything(0, b""), AttachmentRequest(id, 0)]
-                word = about.draft(CLEO.device_seed(), "merge", {}).encode()
+                operation = about.draft(CLEO.device_seed(), "merge", {}).encode()
                 invented = Draft(id, CLEO.device(), 3, (seed("a dep"),), 0, "council.request", {}).signed(
                     CLEO.device_seed()
                 )
                 return [
-                    *[await told(stranger, peer, SYNC_PROTOCOL, hello, *more) for hello in hellos],
-                    await told(stranger, peer, PUSH_PROTOCOL, NewOperations(id, (word,))),
-                    await told(stranger, peer, JOIN_PROTOCOL, JoinFrame(about.said[0].encode())),
-                    await told(stranger, peer, JOIN_PROTOCOL, JoinFrame(invented.encode())),
-                    await told(stranger, peer, "/meshsub/1.1.0", NewOperations(id, (word,))),
+                    *[await exchange_frames(stranger, peer, SYNC_PROTOCOL, hello, *more) for hello in hellos],
+                    await exchange_frames(stranger, peer, PUSH_PROTOCOL, NewOperations(id, (operation,))),
+                    await exchange_frames(stranger, peer, JOIN_PROTOCOL, JoinFrame(about.said[0].encode())),
+                    await exchange_frames(stranger, peer, JOIN_PROTOCOL, JoinFrame(invented.encode())),
+                    await exchange_frames(stranger, peer, "/meshsub/1.1.0", NewOperations(id, (operation,))),
                 ]
 
-            here, there = await answers(world), await answers(elsewhere)
-            assert here == there
+            known, unknown = await answers(world), await answers(elsewhere)
+            assert known == unknown
             closed = encode_frame(
                 RefusalFrame("closed", "This node does not exchange data about that council with you.")
             )
-            assert here[:3] == [[closed]] * 3
-            assert here[3] == "reset"
-            assert here[6] == "unsupported"
+            assert known[:3] == [[closed]] * 3
+            assert known[3] == "reset"
+            assert known[6] == "unsupported"
 
 
 @pytest.mark.long
-def test_a_member_who_is_removed_gets_nothing_from_then_on(tmp_path: Path, warm_moot: Warm) -> None:
+def test_removed_member_gets_no_later_operations(tmp_path: Path, warm_moot: Warm) -> None:
     world = World(founder=ADA, charter=small_charter(rules=["folkmoot/1"]))
     world.admit(BEN, ADA)
-    with node_of(tmp_path, world, warm_moot) as node:
+    with run_teller_node(tmp_path, world, warm_moot) as node:
         trio.run(_ask_as_removed, node, world)
 
 
@@ -142,12 +141,12 @@ async def _ask_as_removed(node: NodeProcess, world: World) -> None:
     path = f"/v1/councils/{format_operation_id(id)}"
     with trio.fail_after(GUARD):
 
-        def say(envelope: Envelope) -> None:
+        def submit_envelope(envelope: Envelope) -> None:
             data = wire(envelope)
             assert node.ask("POST", "/v1/operations", data, "application/cbor")["state"] == "accepted"
 
         async with open_host(HostSettings(BEN.node_seed)) as ben:
-            peer = await ben.dial(address(node))
+            peer = await ben.dial(get_address(node))
             pushed: list[bytes] = []
 
             async def hear(stream: Stream) -> None:
@@ -167,12 +166,12 @@ async def _ask_as_removed(node: NodeProcess, world: World) -> None:
 
             membership = world.council.head.persons()[BEN.key]
             world.move(ADA, {"kind": "remove", "membership": membership})
-            say(world.said[-1])
+            submit_envelope(world.said[-1])
             client = Client(load_config(node.home))
             signed = partial(client.wait, None, lambda: node.ask("GET", path)["epoch"] > 1 or None, GUARD)
             await trio.to_thread.run_sync(signed)  # a restarted teller first asks others for its epochs
             epoch = node.ask("GET", path)["epoch_digest"]
-            # On a stream that was opened before, in the middle of a conversation: nothing.
+            # A stream that was opened before the removal is refused in the middle of the conversation.
             await open_before.send(encode_frame(Everything(0, b"")))
             data = await open_before.receive(LIMIT)
             assert data is not None
@@ -184,11 +183,11 @@ async def _ask_as_removed(node: NodeProcess, world: World) -> None:
                 heard = trio.Event()
                 await heard.wait()
             before = len(pushed)
-            after = _after(world, node, path)
-            say(after)
-            again = await told(ben, peer, SYNC_PROTOCOL, Hello(id, 9, 0, (id,)))
+            after = _sign_next_operation(world, node, path)
+            submit_envelope(after)
+            again = await exchange_frames(ben, peer, SYNC_PROTOCOL, Hello(id, 9, 0, (id,)))
             for hello in (Hello(id, 9, 0, ()), Hello(id, 9, 0, (id, bytes.fromhex("00" * 32)))):
-                answer = await told(ben, peer, SYNC_PROTOCOL, hello)
+                answer = await exchange_frames(ben, peer, SYNC_PROTOCOL, hello)
                 assert answer == [
                     encode_frame(
                         RefusalFrame("closed", "This node does not exchange data about that council with you.")
@@ -196,19 +195,19 @@ async def _ask_as_removed(node: NodeProcess, world: World) -> None:
                 ]
             # A hello that names the founding gets the epoch that removed her, and nothing that came later.
             assert isinstance(again, list)
-            given = [
+            received = [
                 envelope
                 for data in again
                 if isinstance(frame := decode_frame(data), Operations)
                 for envelope in frame.envelopes
             ]
-            assert after.encode() not in given
+            assert after.encode() not in received
             assert after.encode() not in pushed
             assert len(pushed) == before
             assert node.ask("GET", path)["epoch_digest"] == epoch
 
 
-def _after(world: World, node: NodeProcess, path: str) -> Envelope:
+def _sign_next_operation(world: World, node: NodeProcess, path: str) -> Envelope:
     """Return Ada's next operation, signed but not submitted. It builds on the latest operations that the node has.
 
     path: that of the council in the API.

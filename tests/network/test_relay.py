@@ -1,6 +1,4 @@
-"""Tests: nodes that accept no connections reach each other through a relay that both can reach, which learns nothing
-from it.
-"""
+"""Tests: nodes that accept no connections reach each other through a relay, which learns nothing from the traffic."""
 
 from pathlib import Path
 
@@ -28,20 +26,20 @@ HIDDEN = Settings(listen=(), mdns=False, api_port=0)
 """The settings of a node behind a router that blocks incoming connections: it listens nowhere."""
 
 
-def council() -> World:
+def build_council() -> World:
     world = World(founder=ADA)
     world.admit(BEN, ADA)
     return world
 
 
-async def both_at(hall: Node, *peers: bytes) -> None:
+async def wait_for_peers(hall: Node, *peers: bytes) -> None:
     while not set(peers) <= hall.host.list_connected_peers():
         changed = hall.host.peers_changed
         if not set(peers) <= hall.host.list_connected_peers():
             await changed.wait()
 
 
-async def reached(node: Node, peer: bytes) -> None:
+async def wait_for_peer(node: Node, peer: bytes) -> None:
     """Wait until a node is connected to a peer, directly or through a relay."""
     while peer not in node.host.list_connected_peers():
         changed = node.host.peers_changed
@@ -50,7 +48,7 @@ async def reached(node: Node, peer: bytes) -> None:
 
 
 async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_its_log(tmp_path: Path) -> None:
-    world = council()
+    world = build_council()
     with trio.fail_after(GUARD):
         async with (
             home(tmp_path, HALL) as hall,
@@ -61,10 +59,10 @@ async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_it
                 await submit(node, everything(world))
             assert ada.host.addresses == ben.host.addresses == []
             await meet((ada, hall), (ben, hall))
-            await reached(ada, BEN.node)
+            await wait_for_peer(ada, BEN.node)
             assert ada.host.list_direct_peers() == {HALL.node}
             assert BEN.node in ada.host.list_connected_peers()
-            await reached(ben, ADA.node)
+            await wait_for_peer(ben, ADA.node)
             # Ada's comments reach Ben although the hall receives none of them: it no longer syncs the council's log.
             hall.host.stop_handling("/folkmoot/sync/1")
             hall.host.stop_handling("/folkmoot/push/1")
@@ -86,8 +84,8 @@ async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_it
                     await changed.wait()
 
 
-async def test_the_end_of_one_side_is_the_end_of_the_other(tmp_path: Path) -> None:
-    world = council()
+async def test_relayed_connection_closes_when_one_node_stops(tmp_path: Path) -> None:
+    world = build_council()
     with trio.fail_after(GUARD):
         async with home(tmp_path, HALL) as hall, home(tmp_path, ADA, settings=HIDDEN) as ada:
             for node in (hall, ada):
@@ -95,13 +93,13 @@ async def test_the_end_of_one_side_is_the_end_of_the_other(tmp_path: Path) -> No
             async with home(tmp_path, BEN, settings=HIDDEN) as ben:
                 await submit(ben, everything(world))
                 await meet((ada, hall), (ben, hall))
-                await reached(ada, BEN.node)
+                await wait_for_peer(ada, BEN.node)
             while BEN.node in ada.host.list_connected_peers():
                 await ada.host.peers_changed.wait()
             assert ada.host.list_connected_peers() == {HALL.node}
 
 
-async def ask(node: Node, who: bytes, question: bytes) -> object:
+async def ask_relay(node: Node, who: bytes, question: bytes) -> object:
     """Send a question to the relay `node`, as a node with the secret key `who`, and return its answer."""
     async with open_host(HostSettings(who)) as host:
         await host.dial(f"{node.peer_connections.list_own_addresses()[0]}/p2p/{format_node_key(node.host.peer)}")
@@ -115,7 +113,7 @@ async def test_a_relayed_connection_that_broke_is_made_again_at_once(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("node.p2p.peer_connections.FIRST_DELAY", 3600.0)  # no retry happens merely because time passed
-    world = council()
+    world = build_council()
     with trio.fail_after(GUARD):
         async with (
             home(tmp_path, HALL) as hall,
@@ -125,62 +123,62 @@ async def test_a_relayed_connection_that_broke_is_made_again_at_once(
             for node in (hall, ada, ben):
                 await submit(node, everything(world))
             await meet((ada, hall))
-            await both_at(hall, ADA.node)
+            await wait_for_peers(hall, ADA.node)
             await meet((ben, hall))  # a node that joins later asks who is online
-            await reached(ben, ADA.node)
+            await wait_for_peer(ben, ADA.node)
             ben.peer_connections.block_peer(ADA.node, None, "a test")
             while ADA.node in ben.host.list_connected_peers():
                 await ben.host.peers_changed.wait()
             ben.peer_connections.unblock_peer(ADA.node)
-            await reached(ben, ADA.node)
+            await wait_for_peer(ben, ADA.node)
             assert ben.host.list_direct_peers() == {HALL.node}
 
 
-async def test_strangers_are_relayed_neither_from_nor_to(tmp_path: Path) -> None:
-    world = council()
+async def test_connections_from_and_to_strangers_are_not_relayed(tmp_path: Path) -> None:
+    world = build_council()
     with trio.fail_after(GUARD):
         async with home(tmp_path, HALL) as hall, open_host(HostSettings(CLEO.node_seed)) as cleo:
             await submit(hall, everything(world))
             await cleo.dial(hall.host.addresses[0])
-            await both_at(hall, CLEO.node)
-            assert await ask(hall, BEN.node_seed, encode(["through", CLEO.node])) == CLOSED_REFUSAL
-            assert await ask(hall, CLEO.node_seed, encode(["through", ADA.node])) == CLOSED_REFUSAL
-            assert await ask(hall, CLEO.node_seed, encode(["from", ADA.node])) == CLOSED_REFUSAL
-            answer = await ask(hall, BEN.node_seed, encode(["through", ADA.node]))
+            await wait_for_peers(hall, CLEO.node)
+            assert await ask_relay(hall, BEN.node_seed, encode(["through", CLEO.node])) == CLOSED_REFUSAL
+            assert await ask_relay(hall, CLEO.node_seed, encode(["through", ADA.node])) == CLOSED_REFUSAL
+            assert await ask_relay(hall, CLEO.node_seed, encode(["from", ADA.node])) == CLOSED_REFUSAL
+            answer = await ask_relay(hall, BEN.node_seed, encode(["through", ADA.node]))
             assert isinstance(answer, RefusalFrame)
             assert answer.rule == "absent", "Ada is a member, and not there"
 
 
 async def test_relay_tells_only_entitled_peers_who_is_online(tmp_path: Path) -> None:
-    world = council()
+    world = build_council()
     quiet = Settings(listen=LOOPBACK.listen, mdns=False, api_port=0, relay=False)
     with trio.fail_after(GUARD):
-        for settings, there in ((LOOPBACK, (ADA.node,)), (quiet, ())):
+        for settings, online in ((LOOPBACK, (ADA.node,)), (quiet, ())):
             async with (
-                home(tmp_path / str(len(there)), HALL, settings=settings) as hall,
+                home(tmp_path / str(len(online)), HALL, settings=settings) as hall,
                 open_host(HostSettings(ADA.node_seed)) as ada,
                 open_host(HostSettings(CLEO.node_seed)) as stranger,
             ):
                 await submit(hall, everything(world))
                 for host in (ada, stranger):
                     await host.dial(hall.host.addresses[0])
-                    await both_at(hall, host.peer)
-                assert await ask(hall, BEN.node_seed, encode(["there"])) == ReachableNodes(there)
-                assert await ask(hall, seed("nobody"), encode(["there"])) == ReachableNodes(())
+                    await wait_for_peers(hall, host.peer)
+                assert await ask_relay(hall, BEN.node_seed, encode(["there"])) == ReachableNodes(online)
+                assert await ask_relay(hall, seed("nobody"), encode(["there"])) == ReachableNodes(())
 
 
-async def test_offline_members_cost_a_slow_connection_almost_nothing(tmp_path: Path) -> None:
+async def test_node_asks_the_relay_about_all_offline_members_in_one_message(tmp_path: Path) -> None:
     """Most members of the council are offline, so a node asks the relay for all of them in one message."""
     world = World(founder=ADA)
     members = people(6)
-    for place, member in enumerate(members[1:], 1):
-        world.admit(member, *members[:place])
-    asked, enough = [], trio.Event()
+    for index, member in enumerate(members[1:], 1):
+        world.admit(member, *members[:index])
+    requests, enough = [], trio.Event()
 
     async def note(stream: Stream) -> None:
-        asked.append(await stream.receive(1024))
+        requests.append(await stream.receive(1024))
         await stream.send(encode_frame(ReachableNodes(())))
-        if len(asked) == 3:
+        if len(requests) == 3:
             enough.set()
 
     hall = HostSettings(keys_of(HALL).host_seed, listen=("/ip4/127.0.0.1/tcp/0",))
@@ -190,7 +188,7 @@ async def test_offline_members_cost_a_slow_connection_almost_nothing(tmp_path: P
             relay.handle(RELAY_PROTOCOL, note)
             await ada.peer_connections.add_peer(parse_address(relay.addresses[0]))
             await enough.wait()
-            assert set(asked) == {encode(["there"])}
+            assert set(requests) == {encode(["there"])}
 
 
 @pytest.mark.parametrize(
@@ -199,21 +197,21 @@ async def test_offline_members_cost_a_slow_connection_almost_nothing(tmp_path: P
 async def test_invalid_question_to_a_relay_is_refused(tmp_path: Path, question: bytes) -> None:
     with trio.fail_after(GUARD):
         async with home(tmp_path, HALL) as hall:
-            await submit(hall, everything(council()))
-            answer = await ask(hall, BEN.node_seed, question)
+            await submit(hall, everything(build_council()))
+            answer = await ask_relay(hall, BEN.node_seed, question)
             assert isinstance(answer, RefusalFrame)
             assert answer.rule in ("cbor", "relay-frame")
 
 
-async def test_a_node_that_does_not_want_to_relay_does_not(tmp_path: Path) -> None:
-    world = council()
+async def test_node_with_relaying_disabled_refuses_to_relay(tmp_path: Path) -> None:
+    world = build_council()
     settings = Settings(listen=LOOPBACK.listen, mdns=False, api_port=0, relay=False)
     with trio.fail_after(GUARD):
         async with home(tmp_path, HALL, settings=settings) as hall, open_host(HostSettings(ADA.node_seed)) as ada:
             await submit(hall, everything(world))
             await ada.dial(hall.host.addresses[0])
-            await both_at(hall, ADA.node)
-            answer = await ask(hall, BEN.node_seed, encode(["through", ADA.node]))
+            await wait_for_peers(hall, ADA.node)
+            answer = await ask_relay(hall, BEN.node_seed, encode(["through", ADA.node]))
             assert isinstance(answer, RefusalFrame)
             assert answer.rule == "absent"
 
@@ -232,7 +230,7 @@ async def test_impostor_behind_a_relay_is_detected(tmp_path: Path) -> None:
     hall = HostSettings(keys_of(HALL).host_seed, listen=("/ip4/127.0.0.1/tcp/0",))
     with trio.fail_after(GUARD):
         async with home(tmp_path, ADA, settings=HIDDEN) as ada, open_host(hall) as liar:
-            await submit(ada, everything(council()))
+            await submit(ada, everything(build_council()))
             liar.handle(RELAY_PROTOCOL, lie)
             await ada.peer_connections.add_peer(parse_address(liar.addresses[0]))
             await asked.wait()
@@ -243,7 +241,7 @@ async def test_impostor_behind_a_relay_is_detected(tmp_path: Path) -> None:
 
 
 async def test_relayed_connections_are_not_relayed_again(tmp_path: Path) -> None:
-    world = council()
+    world = build_council()
     with trio.fail_after(GUARD):
         async with (
             home(tmp_path, HALL) as hall,
@@ -253,16 +251,16 @@ async def test_relayed_connections_are_not_relayed_again(tmp_path: Path) -> None
             for node in (hall, ada, ben):
                 await submit(node, everything(world))
             await meet((ada, hall), (ben, hall))  # no one tells Ben Ada's address
-            await reached(ada, BEN.node)
+            await wait_for_peer(ada, BEN.node)
             assert ada.host.list_direct_peers() == {HALL.node}
-            answer = await ask(ada, keys_of(HALL).host_seed, encode(["through", BEN.node]))
+            answer = await ask_relay(ada, keys_of(HALL).host_seed, encode(["through", BEN.node]))
             assert isinstance(answer, RefusalFrame)
             assert answer.rule == "absent"
 
 
-async def test_a_node_relays_so_many_connections_and_no_more(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_relayed_connections_per_peer_are_limited(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.p2p.relay._MAX_PER_PEER", 1)
-    world = council()
+    world = build_council()
     with trio.fail_after(GUARD):
         async with home(tmp_path, HALL) as hall, open_host(HostSettings(ADA.node_seed)) as ada:
             await submit(hall, everything(world))
@@ -276,26 +274,26 @@ async def test_a_node_relays_so_many_connections_and_no_more(tmp_path: Path, mon
 
             ada.handle(RELAY_PROTOCOL, take)
             await ada.dial(hall.host.addresses[0])
-            await both_at(hall, ADA.node)
+            await wait_for_peers(hall, ADA.node)
             async with open_host(HostSettings(BEN.node_seed)) as ben:
                 await ben.dial(hall.host.addresses[0])
                 async with await ben.open(hall.host.peer, RELAY_PROTOCOL) as first:
                     await first.send(encode(["through", ADA.node]))
                     await taken.wait()
-                    answer = await ask(hall, BEN.node_seed, encode(["through", ADA.node]))
+                    answer = await ask_relay(hall, BEN.node_seed, encode(["through", ADA.node]))
                     assert isinstance(answer, RefusalFrame)
                     assert answer.rule == "absent"
 
 
 async def test_peer_that_cannot_relay_is_asked_only_once(tmp_path: Path) -> None:
-    world = council()
+    world = build_council()
     with trio.fail_after(GUARD):
         async with home(tmp_path, ADA) as ada:
             await submit(ada, everything(world))
             for _ in range(2):  # the peer may return with another program
                 async with open_host(HostSettings(BEN.node_seed)) as bare:
                     await bare.dial(ada.host.addresses[0])
-                    await both_at(ada, bare.peer)
+                    await wait_for_peers(ada, bare.peer)
                     relay = Relay(ada.host, ada.service)
                     assert relay.list_relays() == [bare.peer]
                     with pytest.raises(ProtocolUnsupported):

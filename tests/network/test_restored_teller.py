@@ -29,25 +29,23 @@ It therefore signs nothing before it has heard them.
 """
 
 
-def put_back(copy: Path, folder: Path) -> None:
+def restore_copy(copy: Path, folder: Path) -> None:
     """Restore a copy of a data folder as `cp -a copy/. home/` does, which keeps the inodes of files that exist."""
     shutil.copytree(copy, folder, dirs_exist_ok=True)
 
 
-def as_a_disk(folder: Path) -> None:
+def disguise_as_disk_image(folder: Path) -> None:
     """Make a copied folder look as if the image of a whole disk had been restored, which a node cannot detect.
 
     The node compares its database file with a note that it wrote when it stopped, so that note is adapted.
     """
-    left, database = folder / "left", folder / "folkmoot.db"
-    seen = database.stat()
-    left.write_bytes(b"%s %d %d" % (left.read_bytes().split()[0], seen.st_ino, seen.st_ctime_ns))
+    note, database = folder / "left", folder / "folkmoot.db"
+    stat = database.stat()
+    note.write_bytes(b"%s %d %d" % (note.read_bytes().split()[0], stat.st_ino, stat.st_ctime_ns))
 
 
-async def before(folder: Path, world: World) -> None:
-    """Store the council on the nodes of its teller and of Ben, copy the teller's data folder, and let the teller sign
-    one more change.
-    """
+async def copy_teller_then_sign(folder: Path, world: World) -> None:
+    """Store the council on the teller's node and Ben's, copy the teller's folder, and let it sign one more epoch."""
     async with home(folder, HALL) as hall, home(folder, BEN) as ben:
         await submit(hall, everything(world))
         await submit(ben, everything(world))
@@ -55,10 +53,10 @@ async def before(folder: Path, world: World) -> None:
     async with home(folder, HALL) as hall, home(folder, BEN) as ben:
         await meet((ben, hall))
         await say(ben, BEN, world.council.id, "member.absent", {})
-        await settled(ben, lambda: number(ben, world) == 2)
+        await settled(ben, lambda: get_epoch_number(ben, world) == 2)
 
 
-def number(node: Node, world: World) -> int:
+def get_epoch_number(node: Node, world: World) -> int:
     return node.service.get_council(world.council.id).head.number
 
 
@@ -69,32 +67,32 @@ async def test_restored_teller_signs_nothing_before_it_has_its_latest_epochs(tmp
     world.admit(BEN, ADA)
     council = world.council.id
     with trio.fail_after(GUARD):
-        await before(tmp_path, world)
-        put_back(tmp_path / "copy", tmp_path / HALL.name)
+        await copy_teller_then_sign(tmp_path, world)
+        restore_copy(tmp_path / "copy", tmp_path / HALL.name)
         if disk:
-            as_a_disk(tmp_path / HALL.name)
+            disguise_as_disk_image(tmp_path / HALL.name)
         async with home(tmp_path, HALL, pace=ASKING) as hall:
-            assert number(hall, world) == 1
+            assert get_epoch_number(hall, world) == 1
             await say(hall, ADA, council, "member.absent", {})
             await hall.teller.sign_due_operations(council)
-            assert number(hall, world) == 1
+            assert get_epoch_number(hall, world) == 1
             why = hall.teller.find_silence_reason(council, lambda node: "Ben" if node == BEN.node else "Ada")
             assert why is None if disk else "waits to hear from Ada or Ben" in (why or "")
             async with home(tmp_path, BEN) as ben:
                 await meet((hall, ben))
-                await settled(ben, lambda: number(ben, world) == 3)
+                await settled(ben, lambda: get_epoch_number(ben, world) == 3)
                 await hold_the_same(council, hall, ben)
             assert hall.teller.find_silence_reason(council) is None
 
 
-def members(folder: Path) -> Two:
+def create_homes(folder: Path) -> Two:
     return Two(Home(folder / "ana"), Home(folder / "ben"))
 
 
 @pytest.mark.long
 def test_split_council_returns_to_one_branch(tmp_path: Path) -> None:
     """The teller has signed two histories of the council. It abandons the longer one, and continues with the other."""
-    ana, ben = members(tmp_path)
+    ana, ben = create_homes(tmp_path)
     with running(ana.path), running(ben.path):
         ana.person("ana")
         ben.person("ben")
@@ -103,10 +101,10 @@ def test_split_council_returns_to_one_branch(tmp_path: Path) -> None:
     with running(ana.path) as one, running(ben.path):
         ben.moot("node", "peers", "add", address(one.node))
         ben.sign("absent", "--wait", "--seconds", PATIENCE)
-    put_back(tmp_path / "copy", ana.path)
-    as_a_disk(ana.path)
+    restore_copy(tmp_path / "copy", ana.path)
+    disguise_as_disk_image(ana.path)
     with running(ana.path) as one:
-        # An older program signs on, and so does one whose members were offline for longer than it waits.
+        # An older program keeps signing, and so does one whose members were offline for longer than it waits.
         ana.sign("absent", "--wait", "--seconds", PATIENCE)
         ana.sign("propose", "A song", "--text", "For everybody.")
         ana.sign("absent", "--back", "--wait", "--seconds", PATIENCE)
@@ -137,8 +135,8 @@ def test_split_council_returns_to_one_branch(tmp_path: Path) -> None:
             assert "This branch: signed 2 times" in done.out
             assert "followed by ben." in done.out
             assert "2 entries that ana has made since then" in done.out
-            # The members need to do nothing, and their new operations take effect. Ana's absence dates from before the
-            # split.
+            # The members' new operations take effect without any further step.
+            # Ana's absence dates from before the split.
             ben.sign("absent", "--back", "--wait", "--seconds", PATIENCE)
             ana.sign("absent", "--back", "--wait", "--seconds", PATIENCE)
             shown = [node.node.service.get_council(council).branch.links for node in (one, other)]
@@ -149,12 +147,11 @@ def test_split_council_returns_to_one_branch(tmp_path: Path) -> None:
 
 @pytest.mark.trio
 async def test_newer_copy_is_detected_although_its_existence_was_denied(tmp_path: Path) -> None:
-    """The person who restores the copy says that there is no newer one. The restored copy does not list Ben, who joined
-    later.
+    """The administrator claims that there is no newer copy. The restored one does not list Ben, who joined later.
 
-    The signed states from his node still prove that a newer copy exists.
+    The epochs from his node still prove that a newer copy exists.
     """
-    keeper = Person(HALL.name)  # whose only node is the hall's
+    keeper = Person(HALL.name)  # this member's only node is the hall
     world = World(founder=keeper, tellers=(HALL,))
     world.invite(keeper)
     council = world.council.id
@@ -166,12 +163,12 @@ async def test_newer_copy_is_detected_although_its_existence_was_denied(tmp_path
         async with home(tmp_path, HALL) as hall, home(tmp_path, BEN) as ben:
             await submit(hall, everything(world))
             await submit(ben, everything(world))
-        put_back(tmp_path / "copy", tmp_path / HALL.name)
+        restore_copy(tmp_path / "copy", tmp_path / HALL.name)
         async with home(tmp_path, HALL) as hall:
             assert hall.teller.find_possible_sources(council) == frozenset()
             hall.teller.confirm_no_newer_copy(council)
             await say(hall, keeper, council, "member.absent", {})
-            await settled(hall, lambda: number(hall, world) == 1)
+            await settled(hall, lambda: get_epoch_number(hall, world) == 1)
             assert not hall.teller.has_running_copy(council)
             async with home(tmp_path, BEN) as ben:
                 await meet((ben, hall))
@@ -189,8 +186,7 @@ async def test_newer_copy_is_detected_although_its_existence_was_denied(tmp_path
 @pytest.mark.trio
 @pytest.mark.parametrize("hasty", [False, True])
 async def test_copy_made_before_a_change_of_tellers_joins_the_council(tmp_path: Path, hasty: bool) -> None:
-    """The person who restores the copy can confirm at once that there is no other one, or wait. Both lead to a single
-    council.
+    """The administrator can confirm at once that there is no newer copy, or wait. Both lead to a single council.
 
     hasty: whether she confirms it at once.
     """
@@ -210,12 +206,12 @@ async def test_copy_made_before_a_change_of_tellers_joins_the_council(tmp_path: 
         async with home(tmp_path, HALL) as hall, home(tmp_path, mill) as ben:
             await submit(hall, everything(world))
             await submit(ben, everything(world))
-        put_back(tmp_path / "copy", tmp_path / HALL.name)
+        restore_copy(tmp_path / "copy", tmp_path / HALL.name)
         async with home(tmp_path, HALL) as hall:
             if hasty:
                 hall.teller.confirm_no_newer_copy(council)
                 await say(hall, keeper, council, "member.absent", {})
-                await settled(hall, lambda: number(hall, world) == 1)
+                await settled(hall, lambda: get_epoch_number(hall, world) == 1)
             async with home(tmp_path, mill) as ben:
                 await meet((ben, hall))
                 if hasty:
@@ -226,6 +222,6 @@ async def test_copy_made_before_a_change_of_tellers_joins_the_council(tmp_path: 
                     )
                     hall.teller.restart_on_branch(council)
                 await hold_the_same(council, hall, ben)
-                assert number(hall, world) >= 2
+                assert get_epoch_number(hall, world) >= 2
                 assert hall.teller.list_councils() == []
                 assert hall.teller.find_possible_sources(council) is None

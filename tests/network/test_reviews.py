@@ -24,7 +24,7 @@ from .federations import answer, answered, ask, decide, halls
 pytestmark = pytest.mark.trio
 
 
-def valley() -> Assembly:
+def build_valley() -> Assembly:
     """Return a federation with two communes and a coalition that reviews its texts.
 
     All of its operations are an hour old.
@@ -39,7 +39,7 @@ def valley() -> Assembly:
 
 @pytest.mark.long
 async def test_reviewed_text_waits_until_its_questions_are_answered(tmp_path: Path, clock: Clock) -> None:
-    above = valley()
+    above = build_valley()
     proposal, version = above.adopt()
     with trio.fail_after(HASTE * GUARD):
         async with halls(tmp_path, above) as (hall, nodes), trio.open_nursery() as nursery:
@@ -48,19 +48,21 @@ async def test_reviewed_text_waits_until_its_questions_are_answered(tmp_path: Pa
             await decide(nodes[2], above.below[2], question)
             await settled(hall, lambda: list_open_questions(council.head, version) == ("Who pays?",))
             ballot = await ask(hall, above, version)
-            for place in range(2):
-                nursery.start_soon(answer, nodes[place], above.below[place], above, ballot, "yes")
+            for index in range(2):
+                nursery.start_soon(answer, nodes[index], above.below[index], above, ballot, "yes")
             await settled(hall, lambda: len(answered(council, ballot)) == 2)
             with clock.hurrying():
                 await settled(hall, lambda: council.head.referred[proposal].endorsed)
             assert council.head.in_force(proposal) is None
-            name = compute_question_id(version, "Who pays?")
-            await decide(hall, above, {"kind": "answer", "subject": version, "question": name, "text": "All of us."})
+            question_id = compute_question_id(version, "Who pays?")
+            await decide(
+                hall, above, {"kind": "answer", "subject": version, "question": question_id, "text": "All of us."}
+            )
             await settled(hall, lambda: proposal not in council.head.referred)
             # The coalition reads the text, and the answer to its question.
-            there = council_at(nodes[2], above.id)
-            await settled(nodes[2], lambda: there.head.number == council.head.number)
-            review = find_review(nodes[2].service, there, version)
+            coalition_view = council_at(nodes[2], above.id)
+            await settled(nodes[2], lambda: coalition_view.head.number == council.head.number)
+            review = find_review(nodes[2].service, coalition_view, version)
             assert review is not None
             assert [(one.text, one.answer) for one in review.questions] == [("Who pays?", "All of us.")]
             assert review.state == "in force"

@@ -1,5 +1,6 @@
-"""Tests: each hosted council runs as its own Unix user, who cannot access the others or the server's own files. They
-need root.
+"""Tests: each hosted council runs as its own Unix user, who cannot access the others or the server's own files.
+
+They need root.
 """
 
 import os
@@ -21,30 +22,38 @@ from tests.small_councils import World
 from tests.warm_moot.launcher import ROOT
 
 MILL, LANE = "abcdefghjk", "mnpqrstuvw"
-SYSTEM = f"/usr/bin/python3.{sys.version_info.minor}"
+SYSTEM_PYTHON = f"/usr/bin/python3.{sys.version_info.minor}"
 """The path of Debian's Python, which every user can run. The Python of the tests may be in a private folder."""
 
 NOBODY = 65534
-RIGHTS = ("chown", "dac_override", "fowner", "kill", "net_bind_service", "setgid", "setuid")
+CAPABILITIES = ("chown", "dac_override", "fowner", "kill", "net_bind_service", "setgid", "setuid")
 """The Linux capabilities that the systemd unit of a server with hosted councils gives to its user."""
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(os.geteuid() != 0, reason="only root can change users")]
 
 
 @contextmanager
-def running(host: HostHome, user: int) -> Iterator[subprocess.Popen[str]]:
+def run_host(host: HostHome, user: int) -> Iterator[subprocess.Popen[str]]:
     """Run a server that hosts councils, with a Python that every user can read.
 
     user: 0 for root, or the id of a user, who gets the capabilities of the systemd unit.
     """
     libraries = next(path for path in sys.path if path.endswith("site-packages"))
-    own = not refused(NOBODY, Path(os.__file__).stat)
-    if refused(NOBODY, (ROOT / "cli.py").stat) or refused(NOBODY, Path(libraries).stat):
+    is_own_python_readable = not is_denied(NOBODY, Path(os.__file__).stat)
+    if is_denied(NOBODY, (ROOT / "cli.py").stat) or is_denied(NOBODY, Path(libraries).stat):
         pytest.skip("other users cannot read this program")
-    if not own and not Path(SYSTEM).exists():
+    if not is_own_python_readable and not Path(SYSTEM_PYTHON).exists():
         pytest.skip("other users cannot read any Python here")
     node = subprocess.Popen(
-        [*(_be(user) if user else []), sys.executable if own else SYSTEM, "-P", "-m", "cli", "node", "run"],
+        [
+            *(_build_setpriv_prefix(user) if user else []),
+            sys.executable if is_own_python_readable else SYSTEM_PYTHON,
+            "-P",
+            "-m",
+            "cli",
+            "node",
+            "run",
+        ],
         env={"MOOT_HOME": str(host.path), "PYTHONPATH": f"{ROOT}:{libraries}", "PATH": os.environ["PATH"]},
         stdout=subprocess.PIPE,
         text=True,
@@ -59,11 +68,9 @@ def running(host: HostHome, user: int) -> Iterator[subprocess.Popen[str]]:
         node.stdout.close()
 
 
-def _be(user: int) -> list[str]:
-    """Return the beginning of a command that runs as another user, with the Linux capabilities that the systemd unit
-    gives.
-    """
-    rights = ",".join(f"+{one}" for one in RIGHTS)
+def _build_setpriv_prefix(user: int) -> list[str]:
+    """Return the prefix of a command that runs as another user, with the capabilities of the systemd unit."""
+    rights = ",".join(f"+{one}" for one in CAPABILITIES)
     return [
         "setpriv",
         f"--reuid={user}",
@@ -83,8 +90,8 @@ def host() -> Iterator[HostHome]:
     shutil.rmtree(folder)
 
 
-def refused(user: int, deed: Callable[[], object]) -> bool:
-    """Return whether the system denies something to a user. deed: a function that needs the permission."""
+def is_denied(user: int, deed: Callable[[], object]) -> bool:
+    """Return whether the function `deed` raises `PermissionError` when it runs as this user."""
     process = os.fork()
     if process == 0:
         code = 2
@@ -101,30 +108,30 @@ def refused(user: int, deed: Callable[[], object]) -> bool:
     return code == 1
 
 
-def about(process: int) -> dict[str, str]:
+def read_process_status(process: int) -> dict[str, str]:
     """Return the lines of `/proc/PID/status` for a process, by name."""
     lines = Path(f"/proc/{process}/status").read_text().splitlines()
     return dict(line.split(":\t", 1) for line in lines if ":\t" in line)
 
 
 @pytest.mark.parametrize("user", [0, 12_345])
-def test_a_room_can_do_nothing_to_others(host: HostHome, user: int) -> None:
+def test_room_user_cannot_access_other_rooms_or_the_host(host: HostHome, user: int) -> None:
     trio.run(put_council, host, MILL, World())
     trio.run(put_council, host, LANE, World())
     (host.path / "settings.toml").chmod(0o644)
     for path in [host.path, *host.path.rglob("*")] if user else []:
         os.chown(path, user, user)
-    with running(host, user) as gateway:
+    with run_host(host, user) as gateway:
         assert [host.phone(label).ask("/")[0] for label in (MILL, LANE)] == [403, 403]
         mine, other = host.path / "rooms" / MILL, host.path / "rooms" / LANE
-        users = [place.stat().st_uid for place in (mine, other, host.path)]
+        users = [path.stat().st_uid for path in (mine, other, host.path)]
         assert len(set(users)) == 3
         assert is_room_user(users[0])
-        rooms = [int((place / "lock").read_text()) for place in (mine, other)]
-        (launcher,) = {int(about(room)["PPid"]) for room in rooms}
+        rooms = [int((path / "lock").read_text()) for path in (mine, other)]
+        (launcher,) = {int(read_process_status(room)["PPid"]) for room in rooms}
 
         database = other / "folkmoot.db"
-        deeds: list[Callable[[], object]] = [
+        attempts: list[Callable[[], object]] = [
             database.read_bytes,
             lambda: os.truncate(database, 0),
             lambda: other.chmod(0),
@@ -143,11 +150,15 @@ def test_a_room_can_do_nothing_to_others(host: HostHome, user: int) -> None:
             lambda: os.open(f"/proc/{gateway.pid}/mem", os.O_RDONLY),
             lambda: os.setuid(0),
         ]
-        assert [place for place, deed in enumerate(deeds) if not refused(users[0], deed)] == []
-        assert not refused(users[0], (mine / "folkmoot.db").read_bytes)
+        assert [index for index, attempt in enumerate(attempts) if not is_denied(users[0], attempt)] == []
+        assert not is_denied(users[0], (mine / "folkmoot.db").read_bytes)
 
-        assert [about(one)["CapPrm"] for one in rooms] == ["0" * 16] * 2
-        assert int(about(gateway.pid)["CapPrm"], 16) == 1 << 10, "it may open port 443, and not change users"
-        assert [about(one)["Uid"].split() for one in (*rooms, gateway.pid)] == [[str(user)] * 4 for user in users]
+        assert [read_process_status(one)["CapPrm"] for one in rooms] == ["0" * 16] * 2
+        assert int(read_process_status(gateway.pid)["CapPrm"], 16) == 1 << 10, (
+            "it may open port 443, and not change users"
+        )
+        assert [read_process_status(one)["Uid"].split() for one in (*rooms, gateway.pid)] == [
+            [str(user)] * 4 for user in users
+        ]
         scores = [int(Path(f"/proc/{one}/oom_score_adj").read_text()) for one in (*rooms, gateway.pid, launcher)]
         assert min(scores[:2]) > max(scores[2:]), "when memory runs out, rooms end before the host"

@@ -1,6 +1,4 @@
-"""Test in which a farm and two councils below it plan a season: delegates must promise what the people of their
-councils can give.
-"""
+"""Test in which a farm and two member councils plan a season: delegates must pledge what their people offered."""
 
 import json
 from pathlib import Path
@@ -12,42 +10,42 @@ from tests.two_computers import SECONDS, SPANS, WAIT, sits, until, valley_of
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 SEASON = ("The season", "--need", "Euros a month=680", "--need", "Hours a month=60", "--openly")
-SAID = {
+ANSWERS = {
     "mill": {"ana": "100, 120; 5", "ben": "150, 160, 200; 4, 6", "cleo": "80; 0, 2, 8"},
     "hill": {"verano": "90, 110; 10, 15", "veradis": "60, 70, 100; 8, 12, 16"},
 }
 FARMER = "100, 150, 250; 10, 12, 14"
 
 
-def amounts(said: str) -> list[list[int]]:
-    """Return the three amounts that someone can promise of each thing. said: the amounts as people type them."""
-    typed = [list(map(int, one.split(","))) for one in said.split(";")]
+def parse_amounts(answer: str) -> list[list[int]]:
+    """Parse an answer as people type it, and return its three amounts for each thing that is needed."""
+    typed = [list(map(int, one.split(","))) for one in answer.split(";")]
     return [[*one, *[one[-1]] * (3 - len(one))] for one in typed]
 
 
-def together(said: list[str]) -> list[list[int]]:
-    """Return what people promise together: three amounts of each thing. said: each person's answer as typed."""
-    everybody = [amounts(one) for one in said]
-    return [[sum(one[thing][place] for one in everybody) for place in range(3)] for thing in range(2)]
+def sum_amounts(answers: list[str]) -> list[list[int]]:
+    """Add up typed answers, and return the three totals for each thing that is needed."""
+    parsed = [parse_amounts(one) for one in answers]
+    return [[sum(one[thing][level] for one in parsed) for level in range(3)] for thing in range(2)]
 
 
 @pytest.mark.exhaustive
-def test_a_farm_and_two_councils_below_it_plan_a_season(tmp_path: Path) -> None:
+def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> None:
     with valley_of(tmp_path) as valley:
         valley.mandate("ben")
-        for name in SAID["hill"]:
+        for name in ANSWERS["hill"]:
             valley.above.person(name)
         valley.sign("verano", "council", "found", "--name", "Hill", "--min", "2", "--reason", "few", *SPANS)
         ticket = valley.sign("verano", "invite", "--json", "-c", "hill").json["ticket"]
         valley.sign("veradis", "join", ticket)
         valley.sign("verano", "admit", "veradis", "-c", "hill", *WAIT)
-        sits(valley, "hill", "valley", tmp_path, *SAID["hill"])
+        sits(valley, "hill", "valley", tmp_path, *ANSWERS["hill"])
         valley.asks(*SEASON, runs="6h")
-        for council, people in SAID.items():
+        for council, people in ANSWERS.items():
             first, *others = people
             valley.sign(first, "ballot", "open", *SEASON, "--in", "5m", *WAIT, "-c", council)
-            for who, said in people.items():
-                valley.sign(who, "ballot", "cast", "The season", said, "-c", council)
+            for who, answer in people.items():
+                valley.sign(who, "ballot", "cast", "The season", answer, "-c", council)
             home = valley.mill if council == "mill" else valley.above
             with valley.clock.hurrying():
                 home.moot("ballot", "show", "The season", "-c", council, "--wait", "final", *SECONDS, "--as", first)
@@ -57,16 +55,20 @@ def test_a_farm_and_two_councils_below_it_plan_a_season(tmp_path: Path) -> None:
         lower = valley.sign("ben", "ballot", "cast", "The season", "1; 1", "-c", "valley").out
         assert "no effect" in lower
         valley.sign("vera", "ballot", "cast", "The season", FARMER, "-c", "valley")
-        until(valley.above, lambda: all("which counts as its vote" in " ".join(one) for one in votes(valley)))
+        until(
+            valley.above, lambda: all("which counts as its vote" in " ".join(one) for one in fetch_seat_votes(valley))
+        )
         valley.clock.reach(
             json.loads(valley.look("ballot", "show", "The season", "-c", "valley", "--json"))["deadline"]
         )
-        given = valley.final("The season")["brief"]["given"]
-        assert [one["sums"] for one in given] == together([FARMER, *SAID["mill"].values(), *SAID["hill"].values()])
-        assert [one["enough"] for one in given] == [1, 2]
+        totals = valley.final("The season")["brief"]["given"]
+        assert [one["sums"] for one in totals] == sum_amounts(
+            [FARMER, *ANSWERS["mill"].values(), *ANSWERS["hill"].values()]
+        )
+        assert [one["enough"] for one in totals] == [1, 2]
 
 
-def votes(valley) -> list[list[str]]:
+def fetch_seat_votes(valley) -> list[list[str]]:
     """Return the sentences that tell people how each member council votes in the farm's ballot."""
     shown = valley.above.moot("--as", "vera", "ballot", "show", "The season", "-c", "valley", "--json").json
     return [one["seat"]["words"] for one in shown["votes"] if one["seat"] is not None]

@@ -1,6 +1,4 @@
-"""Test of secret ballots on separate processes: thirty voters, every counting rule, and a teller that is killed before
-the result.
-"""
+"""Test of secret ballots on separate processes: thirty voters, every kind of counting rule, and a killed teller."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -39,13 +37,13 @@ PEOPLE = tuple(Person(f"voter {number}") for number in range(30))
 OPTIONS = ["Oak", "Elm", "Ash", "Yew", "Fir"]
 OPEN_FOR = 300_000
 """The time in ms that people have to vote: enough for about 600 votes on any computer."""
-LONG = 1_200.0
+COUNT_TIMEOUT = 1_200.0
 """The time in seconds after which the count of the ballots is considered stuck. Three nodes on one computer count
 twenty ballots at once.
 """
 
 
-def village() -> Street:
+def build_council() -> Street:
     """Return a council of thirty people and three tellers, one of whom may be absent."""
     size = {"min": 1, "max": 50, "reason": "a test"}
     terms = {"notice": 0, "discussion": 0, "grace": 1, "extension": 2}
@@ -62,17 +60,19 @@ def village() -> Street:
 
 @pytest.fixture
 def hall(tmp_path: Path, village_clock: Clock) -> Iterator[Hall]:
-    hall = Hall(tmp_path, village())
+    hall = Hall(tmp_path, build_council())
     try:
         for teller in TELLERS:
             hall.start(teller.name, NodeKeys(seed("node", teller.name), teller.seed))
         hall.start("member", NodeKeys(PEOPLE[1].node_seed, seed("no teller")))
         for home in hall.homes.values():
             home.wait_until_ready()
-        founding, *said = [envelope.encode() for envelope in hall.world.said]
+        founding, *envelopes = [envelope.encode() for envelope in hall.world.said]
         for home in hall.homes.values():
             home.client().send("/v1/operations", founding, Outcome)
-            assert home.client().send(f"{hall.path}/operations", encode(said), BundleTaken).accepted == len(said)
+            assert home.client().send(f"{hall.path}/operations", encode(envelopes), BundleTaken).accepted == len(
+                envelopes
+            )
         hall.introduce()
         yield hall
     finally:
@@ -80,7 +80,7 @@ def hall(tmp_path: Path, village_clock: Clock) -> Iterator[Hall]:
             home.stop()
 
 
-def question_by(rule: CountingRule) -> BallotQuestion:
+def build_question(rule: CountingRule) -> BallotQuestion:
     """Return a question whose votes are counted by this rule."""
     settings: dict[str, Any] = {}
     if rule.answers:
@@ -93,29 +93,29 @@ def question_by(rule: CountingRule) -> BallotQuestion:
     return BallotQuestion(rule.name, OPTIONS, settings=settings)
 
 
-def choice_by(question: BallotQuestion, chance: Random) -> Any:
+def pick_random_choice(question: BallotQuestion, chance: Random) -> Any:
     """Return a random valid vote for this question."""
-    sort, answers, options = get_choice_format(question)
-    some = chance.sample(range(options), chance.randint(0, options)) if options else []
-    if sort == "question":
+    kind, answers, options = get_choice_format(question)
+    picked = chance.sample(range(options), chance.randint(0, options)) if options else []
+    if kind == "question":
         return chance.choice(answers)
-    if sort == "approvals":
-        return sorted(some)
-    if sort == "grades":
+    if kind == "approvals":
+        return sorted(picked)
+    if kind == "grades":
         return [chance.choice((None, *range(6))) for _ in range(options)]
-    if sort == "budget":
-        return [[option, chance.randint(1, 9)] for option in sorted(some)]
-    return [[option] for option in some]
+    if kind == "budget":
+        return [[option, chance.randint(1, 9)] for option in sorted(picked)]
+    return [[option] for option in picked]
 
 
 def vote(hall: Hall, ballot: str, question: BallotQuestion, chance: Random) -> list[Any]:
     """Cast a random vote for everyone, encrypted as their own programs do; return these votes in order.
 
-    hall: the running nodes of the council. chance: the source of randomness.
+    hall: the running nodes of the council.
     """
     client = hall.homes["north"].client()
-    place = client.post(f"{hall.path}/draft", DraftAsked(needs=[ballot]), DraftAnswer)
-    chosen, said, members = [], [], hall.world.council.head.persons()
+    heads = client.post(f"{hall.path}/draft", DraftAsked(needs=[ballot]), DraftAnswer)
+    chosen, envelopes, members = [], [], hall.world.council.head.persons()
     asked = CastAsked(membership=format_operation_id(members[PEOPLE[0].key]))
     draft = client.post(f"{hall.path}/ballots/{ballot}/draft", asked, CastDraft)
     assert draft.secret is not None
@@ -123,27 +123,27 @@ def vote(hall: Hall, ballot: str, question: BallotQuestion, chance: Random) -> l
     id = parse_operation_id(ballot)
     assert bytes.fromhex(draft.secret.context) == id + members[PEOPLE[0].key]
     for person in PEOPLE:
-        choice = choice_by(question, chance)
+        choice = pick_random_choice(question, chance)
         part = seal_vote(
             encode_secret_choice(*get_choice_format(question), choice), keys, id + members[person.key], randbelow
         )
         body = {"ballot": id, "revision": 0, "choice": None, "sealed": 0}
-        deps = tuple(parse_operation_id(dep) for dep in place.deps)
+        deps = tuple(parse_operation_id(dep) for dep in heads.deps)
         operation = Draft(
             hall.world.council.id,
             person.device(),
-            place.depth,
+            heads.depth,
             deps,
             now_ms(),
             "ballot.cast",
             body,
             (Content(b"", part),),
         )
-        said.append(operation.signed(person.device_seed()).encode())
+        envelopes.append(operation.signed(person.device_seed()).encode())
         chosen.append(choice)
-    for at in range(0, len(said), 10):
-        came = client.send(f"{hall.path}/operations", encode(said[at : at + 10]), BundleTaken)
-        assert (came.accepted, came.in_vain) == (10, [])
+    for start in range(0, len(envelopes), 10):
+        outcome = client.send(f"{hall.path}/operations", encode(envelopes[start : start + 10]), BundleTaken)
+        assert (outcome.accepted, outcome.in_vain) == (10, [])
     return chosen
 
 
@@ -158,7 +158,7 @@ def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: Hall, vil
     deadline = now_ms() + OPEN_FOR
     forms = {get_choice_type(rule): rule for rule in COUNTING_RULES.values()}
     for rule in (rule for form, rule in forms.items() if form is not None):
-        question = question_by(rule)
+        question = build_question(rule)
         assert check_question(question, len(PEOPLE)) is None, rule.name
         keys = client.get(f"{hall.path}/secrecy", SecrecyAnswer).keys
         opening = {"question": msgspec.to_builtins(question), "title": 0, "deadline": deadline}
@@ -171,7 +171,7 @@ def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: Hall, vil
     last = next(reversed(votes))
     east = hall.homes["east"].client()
     with village_clock.hurrying():
-        east.wait(hall.council, lambda: hall.ballot("east", last).instances[0].closes > 0 or None, LONG)
+        east.wait(hall.council, lambda: hall.ballot("east", last).instances[0].closes > 0 or None, COUNT_TIMEOUT)
     hall.homes["south"].kill()
     member = hall.homes["member"].client()
 
@@ -180,7 +180,7 @@ def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: Hall, vil
         epochs = member.get(f"{hall.path}/epochs", list[EpochAnswer])
         return sum(effect.kind == "decision" for epoch in epochs for effect in epoch.effects) == len(votes) or None
 
-    member.wait(hall.council, decided, LONG)
+    member.wait(hall.council, decided, COUNT_TIMEOUT)
     for ballot, (question, chosen) in votes.items():
         answer: BallotAnswer = hall.ballot("member", ballot)
         assert answer.result is not None

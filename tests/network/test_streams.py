@@ -65,7 +65,7 @@ async def test_reset_is_not_reported_as_a_normal_end() -> None:
                 await stream.receive(100)
 
 
-async def test_the_end_of_the_connection_is_no_end_of_the_stream() -> None:
+async def test_lost_connection_is_reported_as_a_reset() -> None:
     async with pair() as (server, client), await client.open(server.peer, ECHO) as stream:
         await stream.send(b"x")
         assert await stream.receive(100) == b"x"
@@ -76,14 +76,14 @@ async def test_the_end_of_the_connection_is_no_end_of_the_stream() -> None:
 
 
 async def test_an_end_within_a_frame_is_an_error() -> None:
-    met: list[BaseException] = []
+    errors: list[BaseException] = []
     done = trio.Event()
 
     async def read(stream: Stream) -> None:
         try:
             await stream.receive(100)
         except FrameRejected as error:
-            met.append(error)
+            errors.append(error)
         done.set()
 
     async with hosts(settings(1)) as (server,):
@@ -94,25 +94,25 @@ async def test_an_end_within_a_frame_is_an_error() -> None:
                 await stream.close()
                 await done.wait()
             done = trio.Event()
-    assert [str(error) for error in met] == ["The stream ended within a frame."] * 3
+    assert [str(error) for error in errors] == ["The stream ended within a frame."] * 3
 
 
 async def test_a_frame_over_the_limit_is_refused_before_it_is_read() -> None:
-    met = trio.Event()
+    rejected = trio.Event()
 
     async def read(stream: Stream) -> None:
         with pytest.raises(FrameRejected, match="over the limit of 100 bytes"):
             await stream.receive(100)
-        met.set()
+        rejected.set()
 
     async with hosts(settings(1)) as (server,):
         server.handle("/test/read/1", read)
         async with intruder(server) as muxer:
             await say(muxer, "/test/read/1", b"\xff\xff\xff\xff")
-            await met.wait()
+            await rejected.wait()
 
 
-async def test_our_own_frame_over_the_limit_is_our_fault() -> None:
+async def test_sending_an_oversized_frame_raises_and_keeps_the_stream_open() -> None:
     async with pair() as (server, client), await client.open(server.peer, ECHO) as stream:
         with pytest.raises(MessageTooLarge):
             await stream.send(bytes(MAX_FRAME + 1))
@@ -120,7 +120,7 @@ async def test_our_own_frame_over_the_limit_is_our_fault() -> None:
         assert await stream.receive(100) == b"the stream goes on"
 
 
-async def test_waiting_has_a_limit() -> None:
+async def test_receive_times_out() -> None:
     async def silent(stream: Stream) -> None:
         await stream.receive(1, timeout=math.inf)
 
@@ -131,7 +131,7 @@ async def test_waiting_has_a_limit() -> None:
                 await stream.receive(100, timeout=0.01)
 
 
-async def test_a_peer_that_does_not_read_is_given_up_and_others_are_served() -> None:
+async def test_send_to_a_stalled_reader_times_out_and_other_streams_work() -> None:
     async def unread(stream: Stream) -> None:
         await trio.sleep_forever()
 
@@ -143,7 +143,7 @@ async def test_a_peer_that_does_not_read_is_given_up_and_others_are_served() -> 
         assert await ask(client, server.peer) == b"are you there?"
 
 
-async def used_up(stream: Stream) -> None:
+async def wait_until_window_is_full(stream: Stream) -> None:
     """Wait until the stream can send nothing more because the other side does not read."""
     channel = stream._channel
     assert isinstance(channel, StreamChannel)
@@ -151,10 +151,8 @@ async def used_up(stream: Stream) -> None:
         await trio.lowlevel.checkpoint()
 
 
-async def test_a_reader_may_pause(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The unpatched libp2p library abandons a writer after 5 s if the reader accepts nothing, so a writer must never
-    wait there.
-    """
+async def test_transfer_completes_after_the_reader_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Unpatched libp2p abandons a writer after 5 s if the reader accepts nothing, so a writer must never wait there."""
     waited = []
     write = MuxedStream.write
 
@@ -181,7 +179,7 @@ async def test_a_reader_may_pause(monkeypatch: pytest.MonkeyPatch) -> None:
                     await stream.send(bytes(1 << 18))
 
             nursery.start_soon(send)
-            await used_up(stream)
+            await wait_until_window_is_full(stream)
             go_on.set()
             assert await stream.receive(100) == b"all"
     assert waited
@@ -201,26 +199,24 @@ async def test_waiting_writer_learns_that_the_peer_is_gone() -> None:
                     await stream.send(bytes(4 << 20))
 
             nursery.start_soon(send)
-            await used_up(stream)
+            await wait_until_window_is_full(stream)
             await server.disconnect(client.peer)
 
 
 async def test_slow_connection_gets_small_pieces(monkeypatch: pytest.MonkeyPatch, mock_clock: MockClock) -> None:
-    """Attachments are sent in pieces. A vote waits behind data that was sent before it, so this must be only a small
-    part of a picture.
-    """
-    given: list[int] = []
+    """A vote waits behind the data that was sent before it, so each piece of an attachment must be small."""
+    sizes: list[int] = []
     write = MuxedStream.write
 
     async def slowly(self: MuxedStream, data: bytes) -> None:
-        given.append(len(data))
+        sizes.append(len(data))
         mock_clock.jump(len(data) / 20_000)
         await write(self, data)
 
     async with pair() as (server, client), await client.open(server.peer, ECHO) as stream:
         monkeypatch.setattr(MuxedStream, "write", slowly)
         await stream.send(bytes(1 << 16))
-        assert max(given) <= 4096
+        assert max(sizes) <= 4096
 
 
 async def test_waiting_writer_learns_of_a_reset() -> None:
@@ -242,13 +238,12 @@ async def test_waiting_writer_learns_of_a_reset() -> None:
                     await stream.send(bytes(MAX_FRAME), timeout=math.inf)
 
             nursery.start_soon(send)
-            await used_up(stream)
+            await wait_until_window_is_full(stream)
             go_on.set()
 
 
 async def test_no_unnecessary_messages_are_sent(monkeypatch: pytest.MonkeyPatch, mock_clock: MockClock) -> None:
-    """The unpatched libp2p library answers each read with a message, and its pieces are slightly too long for one
-    message of Noise, the encryption.
+    """Unpatched libp2p answers each read with a message, and its pieces are slightly too long for one Noise message.
 
     No time passes in this test, so the connection seems fast, and gets full-sized pieces after some smaller ones.
     """
@@ -306,7 +301,7 @@ async def test_a_handler_that_raises_ends_its_stream_only(caplog: pytest.LogCapt
     assert sum("An error ended one task" in record.message for record in caplog.records) == 3
 
 
-async def test_a_peer_that_breaks_off_is_no_fault(caplog: pytest.LogCaptureFixture) -> None:
+async def test_reset_by_a_peer_is_not_logged_as_an_error(caplog: pytest.LogCaptureFixture) -> None:
     over = trio.Event()
 
     async def listens(stream: Stream) -> None:
@@ -325,7 +320,7 @@ async def test_a_peer_that_breaks_off_is_no_fault(caplog: pytest.LogCaptureFixtu
         assert [record for record in caplog.records if record.levelno >= logging.ERROR] == []
 
 
-async def test_a_handler_has_its_time() -> None:
+async def test_stream_is_reset_when_its_handler_times_out() -> None:
     async def for_ever(stream: Stream) -> None:
         await trio.sleep_forever()
 
@@ -384,7 +379,7 @@ async def test_last_message_of_a_handler_arrives_with_a_normal_end() -> None:
             await stream.finish()
 
 
-async def test_one_peer_has_only_so_many_streams() -> None:
+async def test_streams_per_peer_are_limited() -> None:
     async with pair(max_streams_per_peer=3) as (server, client):
         streams = [await client.open(server.peer, ECHO) for _ in range(3)]
         with pytest.raises(StreamReset):
@@ -397,7 +392,7 @@ async def test_one_peer_has_only_so_many_streams() -> None:
             assert await ask(client, server.peer)
 
 
-async def test_a_frozen_peer_does_not_delay_others() -> None:
+async def test_opening_a_stream_to_a_frozen_peer_times_out() -> None:
     """In the unpatched libp2p library, opening a stream to such a peer takes forever."""
     async with hosts(settings(1)) as (server,), intruder(server):
         await until(server.events(), Connected, INTRUDER)

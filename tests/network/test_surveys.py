@@ -33,7 +33,7 @@ STATEMENTS = ["The last bus waits for the train", "Bicycles ride free", "The bus
 PROGRAM = Path(__file__).parents[1] / "interop" / "villages.mjs"
 
 
-def valley(*people: int) -> Assembly:
+def build_valley(*people: int) -> Assembly:
     """Return a federation of villages with these numbers of people; all operations are an hour old."""
     below = [hamlet(f"village {number}", count) for number, count in enumerate(people)]
     few = ["at_least", 1, 12]  # so that the four people of the valley can let in twelve villages
@@ -43,74 +43,84 @@ def valley(*people: int) -> Assembly:
     return Assembly(parent, VALLEY, below)
 
 
-async def vote_at_home(place: int, node: Node, child: Assembly, above: Assembly, ask: bytes) -> None:
+async def vote_at_home(index: int, node: Node, child: Assembly, above: Assembly, ask: bytes) -> None:
     """Let a village vote on the survey `ask`, once its node has received it, and send the certified result.
 
-    place: the village's number in the federation. child: the village. above: the federation.
+    index: the village's number in the federation.
+    child: the village.
+    above: the federation.
     """
     parent, council = council_at(node, above.id), council_at(node, child.id)
     await settled(node, lambda: parent.surveys.survey(ask) is not None)
-    asked = read_statements(node.service, parent, get_survey(parent, ask))
-    assert asked is not None
-    terms: dict[str, Any] = {"question": build_survey_question(asked), "title": 0, "deadline": read_clock() + OPEN_FOR}
+    statements = read_statements(node.service, parent, get_survey(parent, ask))
+    assert statements is not None
+    terms: dict[str, Any] = {
+        "question": build_survey_question(statements),
+        "title": 0,
+        "deadline": read_clock() + OPEN_FOR,
+    }
     terms["epoch"] = council.head.digest
-    ballot = await say(node, child.people[0], child.id, "ballot.open", terms, texts=(asked.title,))
+    ballot = await say(node, child.people[0], child.id, "ballot.open", terms, texts=(statements.title,))
     await settled(node, lambda: council.box.ballots[ballot].accepted())
     for number, person in enumerate(child.people):
-        choice = [2, (number + place) % 3, 2 * (number % (place + 2) == 0)]
+        choice = [2, (number + index) % 3, 2 * (number % (index + 2) == 0)]
         await say(node, person, child.id, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, (ballot,))
     await settled(node, lambda: bool(council.box.ballots[ballot].certified))
-    proof = build_proof(node.service, council, council.box.ballots[ballot], asked)
+    proof = build_proof(node.service, council, council.box.ballots[ballot], statements)
     assert (proof is None) == (len(child.people) < 5), "only larger villages publish their sums"
     if proof is not None:
-        body = {"ask": ask, "seat": above.seats[place], **{name: at for at, name in enumerate(SumProof._fields)}}
+        body = {"ask": ask, "seat": above.seats[index], **{name: at for at, name in enumerate(SumProof._fields)}}
         files = tuple(Content(b"", part) for part in proof)
         await say(node, VALLEY[1], above.id, "survey.sum", body, (ask,), files=files)
 
 
-def export(node: Node, council: Council, file: Path) -> None:
+def export_log(node: Node, council: Council, file: Path) -> None:
     """Write a council's log to a file as `moot export` does. node: the node that holds it."""
-    said = [node.service.find_envelope(council.id, council.dag.ids[row]) for row in council.dag.kept_rows()]
-    kept = [(one, []) for one in said if one is not None]
+    envelopes = [node.service.find_envelope(council.id, council.dag.ids[row]) for row in council.dag.kept_rows()]
+    kept = [(one, []) for one in envelopes if one is not None]
     file.write_bytes(b"".join(pack_log(LogHead(council.id, len(kept), council.digest()), kept)))
 
 
-def compute_outside(log: Path) -> list[dict[str, Any]]:
+def compute_in_javascript(log: Path) -> list[dict[str, Any]]:
     """Return what the JavaScript program computes for each survey in an exported log."""
     node = shutil.which("node") or "node"
     done = subprocess.run([node, PROGRAM, log], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr[-3000:]
-    found: list[dict[str, Any]] = json.loads(done.stdout)
-    return found
+    results: list[dict[str, Any]] = json.loads(done.stdout)
+    return results
 
 
 @pytest.mark.parametrize(
     "people", [(5, 6, 4), pytest.param((5,) * 11 + (4,), id="twelve", marks=pytest.mark.exhaustive)]
 )
-async def test_all_nodes_find_the_same_common_ground(tmp_path: Path, clock: Clock, people: tuple[int, ...]) -> None:
-    above = valley(*people)
+async def test_all_nodes_compute_the_same_survey_result(tmp_path: Path, clock: Clock, people: tuple[int, ...]) -> None:
+    above = build_valley(*people)
     with trio.fail_after(HASTE * GUARD * 2):
         async with halls(tmp_path, above) as (hall, nodes):
             body = {"title": 0, "statements": STATEMENTS, "until": read_clock() + 100 * OPEN_FOR}
             ask = await say(hall, VALLEY[1], above.id, "survey.ask", body, texts=("What about the bus?",))
             with clock.hurrying():
                 async with trio.open_nursery() as nursery:
-                    for place, (node, child) in enumerate(zip(nodes, above.below, strict=True)):
-                        nursery.start_soon(partial(vote_at_home, place, node, child, above, ask))
+                    for index, (node, child) in enumerate(zip(nodes, above.below, strict=True)):
+                        nursery.start_soon(partial(vote_at_home, index, node, child, above, ask))
                 large = sum(count >= 5 for count in people)
-                found = []
+                results = []
                 for node in (hall, *nodes):
                     council = council_at(node, above.id)
                     survey = partial(get_survey, council, ask)
                     await settled(node, lambda survey=survey: len(survey().sums) == large)  # type: ignore[misc]  # mypy rejects lambda defaults
-                    found.append(build_survey(node.service, council, survey()))
+                    results.append(build_survey(node.service, council, survey()))
             assert all(
-                (one.order, one.differ, one.councils) == (found[0].order, found[0].differ, found[0].councils)
-                for one in found
+                (one.order, one.differ, one.councils) == (results[0].order, results[0].differ, results[0].councils)
+                for one in results
             )
-            assert (found[0].order[0], len(found[0].councils), len(found[0].missing)) == (0, large, len(people) - large)
-            assert found[0].statements[0].lowest == (1, 1)
-            export(hall, council_at(hall, above.id), tmp_path / "valley.log")
-    (outside,) = compute_outside(tmp_path / "valley.log")
-    assert (outside["order"], outside["differ"]) == (found[0].order, found[0].differ)
-    assert outside["sums"] == {one.seat: [list(row) for row in one.sums] for one in found[0].councils}
+            assert (results[0].order[0], len(results[0].councils), len(results[0].missing)) == (
+                0,
+                large,
+                len(people) - large,
+            )
+            assert results[0].statements[0].lowest == (1, 1)
+            export_log(hall, council_at(hall, above.id), tmp_path / "valley.log")
+    (outside,) = compute_in_javascript(tmp_path / "valley.log")
+    assert (outside["order"], outside["differ"]) == (results[0].order, results[0].differ)
+    assert outside["sums"] == {one.seat: [list(row) for row in one.sums] for one in results[0].councils}

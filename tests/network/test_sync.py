@@ -1,6 +1,4 @@
-"""Tests of the synchronisation of whole nodes over real libp2p: members' nodes get each other's operations, and no
-others do.
-"""
+"""Tests of sync between whole nodes over real libp2p: members' nodes get each other's operations, strangers' do not."""
 
 from dataclasses import replace
 from functools import partial
@@ -59,7 +57,7 @@ async def test_a_fresh_node_gets_everything(tmp_path: Path) -> None:
             ]
 
 
-async def test_nodes_that_were_apart_sync_again(tmp_path: Path) -> None:
+async def test_nodes_sync_after_a_partition(tmp_path: Path) -> None:
     world = council_of(ADA, BEN)
     id = world.council.id
     with trio.fail_after(GUARD):
@@ -88,7 +86,7 @@ async def test_new_operations_reach_all_connected_nodes(tmp_path: Path) -> None:
                 await hold_the_same(id, ada, ben, cleo, operations=before + n + 1)
 
 
-async def test_a_large_attachment_follows_by_itself(tmp_path: Path) -> None:
+async def test_large_attachment_is_fetched_after_its_operation(tmp_path: Path) -> None:
     world = council_of(ADA, BEN)
     id = world.council.id
     plan = Content(b"s" * 16, bytes(range(256)) * 4000)
@@ -112,12 +110,12 @@ async def test_erased_content_is_deleted_on_every_node(tmp_path: Path) -> None:
             for node in (ada, ben):
                 await submit(node, everything(world))
             await meet((ben, ada))
-            said = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("in anger",))
+            comment = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("in anger",))
             await hold_the_same(id, ada, ben)
-            assert ben.service.find_attachment(id, said, 0) is not None
-            await say(ada, ADA, id, "talk.erase", {"operation": said, "attachments": [0]}, (said,))
+            assert ben.service.find_attachment(id, comment, 0) is not None
+            await say(ada, ADA, id, "talk.erase", {"operation": comment, "attachments": [0]}, (comment,))
             await hold_the_same(id, ada, ben)
-            assert ben.service.find_attachment(id, said, 0) is None
+            assert ben.service.find_attachment(id, comment, 0) is None
 
 
 async def test_a_founding_operation_reaches_its_teller_which_returns_the_epochs(tmp_path: Path) -> None:
@@ -187,12 +185,12 @@ async def test_removed_member_gets_no_later_operations(tmp_path: Path) -> None:
             # Her own node receives the removal, but none of the operations written afterwards.
             for node in (ada, cleo):
                 await settled(node, partial(is_off, node, id, CLEO))
-            said = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",))
+            comment = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("among us",))
             await hold_the_same(id, ada, hall)
             for peer in (ADA.node, HALL.node):
                 assert await refused(cleo, peer, id) == "closed"
             assert len(council_at(cleo, id)) == len(world.said) + 3
-            assert said not in council_at(cleo, id)
+            assert comment not in council_at(cleo, id)
 
 
 async def test_removed_member_gets_the_removal_even_after_later_epochs(tmp_path: Path) -> None:
@@ -201,12 +199,12 @@ async def test_removed_member_gets_the_removal_even_after_later_epochs(tmp_path:
     id, before = world.council.id, everything(world)
     world.move(ADA, {"kind": "remove", "membership": world.council.head.persons()[BEN.key]})
     assert world.epoch() is not None
-    until = len(world.said)
+    log_length = len(world.said)
     world.say(ADA, "member.absent", {})
     assert world.epoch() is not None
-    still = replace(QUICK, every=1e9)
+    no_polling = replace(QUICK, every=1e9)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL, pace=still) as hall, home(tmp_path, BEN, pace=still) as ben:
+        async with home(tmp_path, HALL, pace=no_polling) as hall, home(tmp_path, BEN, pace=no_polling) as ben:
             for node in (hall, ben):
                 await submit(node, before)
             await meet((ben, hall))
@@ -218,7 +216,7 @@ async def test_removed_member_gets_the_removal_even_after_later_epochs(tmp_path:
                 await trio.lowlevel.checkpoint()
             await submit(hall, everything(world))
             await settled(ben, partial(is_off, ben, id, BEN))
-            assert len(council_at(ben, id)) == until
+            assert len(council_at(ben, id)) == log_length
 
 
 def is_off(node: Node, council: bytes, who: Person) -> bool:
@@ -267,9 +265,7 @@ async def test_stranger_who_names_an_epoch_learns_nothing(tmp_path: Path) -> Non
 
 
 async def test_a_new_member_sends_the_epoch_that_lists_her(tmp_path: Path) -> None:
-    """Cleo was admitted while Ben was offline. His node treats her as a member once hers has sent him the signed state
-    that lists her.
-    """
+    """Cleo was admitted while Ben was offline. His node treats her as a member once hers has sent it that epoch."""
     world = council_of(ADA, BEN)
     before = everything(world)
     world.admit(CLEO, ADA, BEN)
@@ -288,7 +284,8 @@ def request_of(
 ) -> Envelope:
     """Return a request of `who` to join a council, signed with the key in the invitation code, or with `seed` instead.
 
-    time: ms. device: the number of the device with which she asks.
+    time: its time, in ms.
+    device: the number of the device with which she asks.
     """
     seed = seed or invitation.seed
     body = {**who.enrolment(invitation.id, device), **who.listing(invitation.id)}
@@ -299,32 +296,30 @@ def request_of(
 
 
 async def test_applicant_with_a_ticket_is_admitted_and_gets_the_log(tmp_path: Path) -> None:
-    """The whole process of joining: invitation code, request, admission by the teller, and the council on the new
-    member's node.
+    """Cover the whole process of joining: ticket, request, admission, and the log on the new member's node.
 
-    His node asks once it is connected, and does not repeat that by itself: the teller's node informs it of his
-    admission.
+    Ben's node asks only once, when it connects. The teller's node must inform it of the admission.
     """
-    still = replace(QUICK, every=1e9, ask=1e9)
+    no_polling = replace(QUICK, every=1e9, ask=1e9)
     world = World(founder=ADA)
     request = request_of(BEN, world, world.invite(ADA))
-    id, asked = world.council.id, request.operation.id
+    id, request_id = world.council.id, request.operation.id
     with trio.fail_after(GUARD):
-        async with home(tmp_path, HALL) as hall, home(tmp_path, BEN, pace=still) as ben:
+        async with home(tmp_path, HALL) as hall, home(tmp_path, BEN, pace=no_polling) as ben:
             await submit(hall, everything(world))
             await ben.service.request_join(
                 request.encode(), [(HALL.node, tuple(hall.peer_connections.list_own_addresses()))]
             )
-            await settled(hall, lambda: asked in council_at(hall, id))
+            await settled(hall, lambda: request_id in council_at(hall, id))
             assert id not in ben.service.councils
-            await say(hall, ADA, id, "motion.move", {"effect": {"kind": "admit", "request": asked}}, (asked,))
+            await say(hall, ADA, id, "motion.move", {"effect": {"kind": "admit", "request": request_id}}, (request_id,))
             await hold_the_same(id, hall, ben)
             assert [pending.state for pending in ben.service.list_pending_joins()] == ["admitted"]
-            said = await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",))
-            await settled(hall, lambda: said in council_at(hall, id))
+            comment = await say(ben, BEN, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("Here I am.",))
+            await settled(hall, lambda: comment in council_at(hall, id))
 
 
-async def test_a_request_that_its_ticket_does_not_cover_is_refused(tmp_path: Path) -> None:
+async def test_request_signed_with_the_wrong_key_is_refused(tmp_path: Path) -> None:
     world = World(founder=ADA)
     wrong = request_of(BEN, world, world.invite(ADA), seed=b"w" * 32)
     with trio.fail_after(GUARD):
@@ -347,10 +342,10 @@ async def test_a_node_that_stopped_catches_up(tmp_path: Path) -> None:
             async with home(tmp_path, BEN) as ben:
                 await submit(ben, everything(world))
                 await meet((ben, ada))
-            said = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("meanwhile",))
+            comment = await say(ada, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=("meanwhile",))
             async with home(tmp_path, BEN) as ben:
                 # No one tells it Ada's address again: it has stored it.
-                await settled(ben, lambda: said in council_at(ben, id))
+                await settled(ben, lambda: comment in council_at(ben, id))
                 outcomes = await ben.service.submit(everything(world))
                 assert not any(isinstance(outcome, Accepted) for outcome in outcomes)
 
@@ -382,8 +377,8 @@ async def test_branches_exchange_proofs_and_stay_separate_until_one_switches(tmp
     for world in (ours, theirs):
         world.admit(BEN, ADA)
     request = ours.request(ours.invite(ADA), CLEO)
-    for said in ours.said[-2:]:
-        theirs.insert(said)
+    for envelope in ours.said[-2:]:
+        theirs.insert(envelope)
     theirs.say(ADA, "merge", {"only": "there"})
     for world in (ours, theirs):
         motion = world.move(ADA, {"kind": "admit", "request": request}, (request,))
@@ -393,8 +388,8 @@ async def test_branches_exchange_proofs_and_stay_separate_until_one_switches(tmp
     id = ours.council.id
     assert ours.council.head.digest != theirs.council.head.digest
     with trio.fail_after(GUARD):
-        still = replace(QUICK, every=1e9)
-        async with home(tmp_path, ADA, pace=still) as ada, home(tmp_path, BEN, pace=still) as ben:
+        no_polling = replace(QUICK, every=1e9)
+        async with home(tmp_path, ADA, pace=no_polling) as ada, home(tmp_path, BEN, pace=no_polling) as ben:
             await submit(ada, everything(ours))
             await submit(ben, everything(theirs))
             await meet((ada, ben))
@@ -451,8 +446,9 @@ async def test_quiet_peers_are_asked_less_and_less_often(tmp_path: Path) -> None
 
 
 async def test_operations_that_cannot_be_inserted_are_not_requested_repeatedly(tmp_path: Path) -> None:
-    """Ben's program rejects an operation on which all later ones depend. A program that does not support a council's
-    new rules does the same.
+    """Ben's program rejects an operation on which all later ones depend.
+
+    A program that does not support a council's new rules does the same.
     """
     world = council_of(ADA, BEN)
     id, before = world.council.id, everything(world)
@@ -467,22 +463,22 @@ async def test_operations_that_cannot_be_inserted_are_not_requested_repeatedly(t
             while BEN.node not in ada.syncer._peers or ADA.node not in ben.syncer._peers:
                 await trio.lowlevel.checkpoint()
             ada.syncer._peers[BEN.node].scope.cancel()
-            here = ben.syncer._peers[ADA.node]
-            here.scope.cancel()  # from now on he asks only when the test calls `sync_now`
+            peer_state = ben.syncer._peers[ADA.node]
+            peer_state.scope.cancel()  # from now on he asks only when the test calls `sync_now`
             await ben.syncer.sync_now(ADA.node, id)
-            for said in (None, world.proposal(ADA)):
-                if said is not None:
+            for proposal in (None, world.proposal(ADA)):
+                if proposal is not None:
                     await submit(ada, everything(world)[-1:])
                 await trio.testing.wait_all_tasks_blocked(0.01)
-                asked = 0
-                while asked == 0 or here.due:
-                    here.due.clear()
+                syncs = 0
+                while syncs == 0 or peer_state.due:
+                    peer_state.due.clear()
                     report = await ben.syncer.sync_now(ADA.node, id)
                     assert report is not None
                     assert report.complete
-                    assert report.received <= 1 + (said is not None), "what waits here already does not come again"
-                    asked += 1
-                    assert asked <= 2, "once more, since it may have come there during the first question"
+                    assert report.received <= 1 + (proposal is not None), "what waits here already does not come again"
+                    syncs += 1
+                    assert syncs <= 2, "once more, since it may have come there during the first question"
             ben.service._failed_operations.clear()
             await ben.syncer.sync_now(ADA.node, id)
             await hold_the_same(id, ada, ben)
@@ -497,9 +493,9 @@ async def test_operations_written_during_a_comparison_are_requested_afterwards(
     """
     world = council_of(ADA, BEN)
     id, before = world.council.id, everything(world)
-    still = replace(QUICK, every=1e9)
+    no_polling = replace(QUICK, every=1e9)
     with trio.fail_after(GUARD):
-        async with home(tmp_path, ADA, pace=still) as ada, home(tmp_path, BEN, pace=still) as ben:
+        async with home(tmp_path, ADA, pace=no_polling) as ada, home(tmp_path, BEN, pace=no_polling) as ben:
             for node in (ada, ben):
                 await submit(node, before)
             await meet((ben, ada))

@@ -18,6 +18,6 @@ def test_offered_teller_fetches_the_log_once_it_is_chosen(tmp_path: Path) -> Non
         home.sign("motion", "tellers", offer, "--wait", "--seconds", PATIENCE)
         home.sign("propose", "A bench", "--text", "Of larch.", "--move")
         assert home.moot("show", "A bench", "--wait", "adopted", "--seconds", PATIENCE).code == 0
-        (there,) = offering.moot("council", "list", "--json").json["councils"]
-        assert (there["council"], there["current"]) == (council, True)
+        (listed,) = offering.moot("council", "list", "--json").json["councils"]
+        assert (listed["council"], listed["current"]) == (council, True)
         assert "has no data of this council" not in home.moot("doctor").out

@@ -1,6 +1,4 @@
-"""Tests of three tiers of councils on real nodes: the highest one's decisions reach the communes, which can trace their
-votes in them.
-"""
+"""Test of three tiers of councils on real nodes: top-level decisions reach the communes, which can trace them."""
 
 from collections.abc import Iterator
 from functools import partial
@@ -19,23 +17,21 @@ FINAL = ("--wait", "final", "--seconds", "200")
 
 
 class Tiers:
-    """Councils on three tiers: Mill and Barn are members of the Valley, and the Valley and Coast are members of the
-    Region.
-    """
+    """Councils on three tiers: Mill and Barn belong to the Valley, and the Valley and Coast belong to the Region."""
 
     def __init__(self, village: Village) -> None:
         self.village = village
         village.build(list(PEOPLE))
-        run_in_parallel(PEOPLE, self._begin)
-        self.valley, way = self._found("Valley", "Mill", "Ana")
-        run_in_parallel(("Mill", "Barn"), partial(self._belong, way))
-        self._let_in("Valley", "Mill", ("Ana", "Ben"), ("Mill", "Barn"))
-        self.region, way = self._found("Region", "Coast", "Eva")
-        self._belong(way, "Coast")
-        self.above("seat", "join", way)
+        run_in_parallel(PEOPLE, self._found_commune)
+        self.valley, address = self._found_federation("Valley", "Mill", "Ana")
+        run_in_parallel(("Mill", "Barn"), partial(self._join_federation, address))
+        self._grant_seats("Valley", "Mill", ("Ana", "Ben"), ("Mill", "Barn"))
+        self.region, address = self._found_federation("Region", "Coast", "Eva")
+        self._join_federation(address, "Coast")
+        self.above("seat", "join", address)
         offer = village["Mill"].moot_as("Ben", "mandate", "stand", "-c", "Valley")["offer"]
         self.above("mandate", "give", offer, "--for", "180d")
-        self._let_in("Region", "Coast", ("Eva", "Finn"), ("Coast", "Valley"))
+        self._grant_seats("Region", "Coast", ("Eva", "Finn"), ("Coast", "Valley"))
 
     def decide(self, commune: str, *words: str) -> Any:
         """Let both members of a commune agree to something. words: the `moot` command that starts the motion."""
@@ -57,7 +53,7 @@ class Tiers:
         self.village.wait_until_synced(self.region, ("Mill", "Coast"))
         self.village.wait_until_synced(self.valley, ("Mill", "Barn"))
 
-    def _begin(self, commune: str) -> None:
+    def _found_commune(self, commune: str) -> None:
         hall, (first, second) = self.village[commune], PEOPLE[commune]
         for person in PEOPLE[commune]:
             hall.moot("key", "new", person)
@@ -65,18 +61,18 @@ class Tiers:
         hall.moot_as(second, "join", hall.moot_as(first, "invite")["ticket"])
         hall.moot_as(first, "admit", second, "--wait")
 
-    def _found(self, name: str, at: str, founder: str) -> tuple[str, str]:
+    def _found_federation(self, name: str, at: str, founder: str) -> tuple[str, str]:
         rules = ("--endorsement", "more_than:1/2", "--endorsement-notice", "0")
         words = ("--name", name, "--template", "federation", "--min", "2", *rules, *QUICK)
         council = self.village[at].moot_as(founder, "council", "found", *words)["council"]
         return str(council), str(self.village[at].moot_unsigned("seat", "invite", "-c", name)["way"])
 
-    def _belong(self, way: str, commune: str) -> None:
-        self.decide(commune, "seat", "join", way)
+    def _join_federation(self, address: str, commune: str) -> None:
+        self.decide(commune, "seat", "join", address)
         offer = self.village[commune].moot_as(PEOPLE[commune][1], "mandate", "stand", "-c", commune)["offer"]
         self.decide(commune, "mandate", "give", offer, "--for", "180d")
 
-    def _let_in(self, council: str, at: str, people: tuple[str, str], children: tuple[str, str]) -> None:
+    def _grant_seats(self, council: str, at: str, people: tuple[str, str], children: tuple[str, str]) -> None:
         hall, (founder, delegate) = self.village[at], people
         for child in children:
             home = self.village["Mill" if child == "Valley" else child]
@@ -107,8 +103,8 @@ def tiers(tmp_path: Path, village_clock: Clock) -> Iterator[Tiers]:
 def test_decision_of_the_highest_council_reaches_the_communes(tiers: Tiers, village_clock: Clock) -> None:
     mill, barn, coast = (tiers.village[name] for name in PEOPLE)
     coast.moot_as("Finn", "propose", "A railway", "--text", "From the coast to the mill.", "-c", "Region")
-    asked = ("Shall we build it?", "--proposal", "A railway", "--adopt", "--in", "1m", "--wait")
-    ballot = coast.moot_as("Finn", "ballot", "open", *asked, "-c", "Region")["ballot"]
+    options = ("Shall we build it?", "--proposal", "A railway", "--adopt", "--in", "1m", "--wait")
+    ballot = coast.moot_as("Finn", "ballot", "open", *options, "-c", "Region")["ballot"]
     tiers.meet()
     coast.moot_as("Finn", "ballot", "cast", ballot, "yes", "-c", "Region")
     mill.moot_as("Ben", "ballot", "cast", ballot, "yes", "-c", "Region")
@@ -122,14 +118,14 @@ def test_decision_of_the_highest_council_reaches_the_communes(tiers: Tiers, vill
     mill.moot_as("Ben", "endorse", "A railway", "yes", "--in", "2m", "--wait", "-c", "Valley")
     tiers.meet()
     run_in_parallel(("Mill", "Barn"), lambda name: tiers.decide(name, "endorse", "A railway", "yes"))
-    waits = mill.moot_unsigned("endorse", "show", "A railway", "-c", "Region")
-    assert waits["state"] == "asked", "the Valley has not answered yet"
+    pending = mill.moot_unsigned("endorse", "show", "A railway", "-c", "Region")
+    assert pending["state"] == "asked", "the Valley has not answered yet"
     with village_clock.hurrying():
         mill.moot_unsigned("ballot", "show", endorsing, *FINAL, "-c", "Region")
     tiers.meet()
-    stands = mill.moot_unsigned("endorse", "show", "A railway", "-c", "Region")
-    assert stands["state"] == "in force"
-    below = {one["name"]: [(kid["name"], kid["state"]) for kid in one["councils"]] for one in stands["councils"]}
+    endorsement = mill.moot_unsigned("endorse", "show", "A railway", "-c", "Region")
+    assert endorsement["state"] == "in force"
+    below = {one["name"]: [(kid["name"], kid["state"]) for kid in one["councils"]] for one in endorsement["councils"]}
     assert below == {"Coast": [], "Valley": [("Barn", "yes"), ("Mill", "yes")]}
 
     # Barn cannot read the Region; the decision arrived with its proof.

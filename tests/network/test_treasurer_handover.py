@@ -17,33 +17,33 @@ HEAD = "Buchungstag;Name Zahlungsbeteiligter;Verwendungszweck;Betrag;Waehrung\n"
 HOMES = ("flat 01", "flat 02", "flat 03")
 
 
-def bank(month: int) -> str:
+def build_bank_file(month: int) -> str:
     """Return a bank's file with the payments of a month and of the month before it, as people often download them."""
     rows = []
-    for one in (month - 1, month):
-        if one:
-            rows += [f"03.{one:02}.2027;P. {home[-1]};{home} month {one};50,00;EUR" for home in HOMES]
-            rows.append(f"14.{one:02}.2027;Sure Insurance;policy;-{30 + one},00;EUR")
+    for number in (month - 1, month):
+        if number:
+            rows += [f"03.{number:02}.2027;P. {home[-1]};{home} month {number};50,00;EUR" for home in HOMES]
+            rows.append(f"14.{number:02}.2027;Sure Insurance;policy;-{30 + number},00;EUR")
     return HEAD + "\n".join(rows) + "\n"
 
 
-def asks(home: Home, answer: type[T], path: str) -> T:
+def query_council(home: Home, answer: type[T], path: str) -> T:
     (council,) = home.client().get("/v1/councils", list[CouncilLine])
     return home.client().get(f"/v1/councils/{council.council}/{path}", answer)
 
 
-def test_a_year_is_kept_closed_and_handed_over(tmp_path: Path) -> None:
+def test_treasurer_imports_payments_closes_the_year_and_hands_over(tmp_path: Path) -> None:
     homes, file = tmp_path / "homes.csv", tmp_path / "bank.csv"
     homes.write_text("".join(f"{home};50\n" for home in HOMES))
     with two_members(tmp_path, "--min", "2", "--notice", "0", "--discussion", "0", "--grace", "1s") as (ana, ben):
         ana.sign("year", "due", str(homes), "--unit", "EUR", "--for", "house", "--write")
         for month in range(1, 5):
-            file.write_text(bank(month), encoding="cp1252")
-            whose = ("--is", "Sure Insurance=ours:house") if month == 1 else ()
-            assert "Whose is this?" not in ana.sign("year", "bank", str(file), *whose, "--write").out
+            file.write_text(build_bank_file(month), encoding="cp1252")
+            assignment = ("--is", "Sure Insurance=ours:house") if month == 1 else ()
+            assert "Whose is this?" not in ana.sign("year", "bank", str(file), *assignment, "--write").out
             if month > 1:
                 ana.sign("year", "due", "--write")
-        sums = asks(ana, YearAnswer, "year")
+        sums = query_council(ana, YearAnswer, "year")
         assert (sums.start, sums.end, sums.owed, sums.owing) == (0, 4 * 15000 - 13000, 0, 0)
 
         closed = ana.sign("year", "close", "Spring 2027", "--json").json
@@ -52,21 +52,21 @@ def test_a_year_is_kept_closed_and_handed_over(tmp_path: Path) -> None:
         assert ben.moot("show", closed["proposal"], "--wait", "moved", "--seconds", PATIENCE).code == 0
         ben.sign("assent", closed["proposal"], "--wait", "--seconds", PATIENCE)
         assert ana.moot("show", closed["proposal"], "--wait", "adopted", "--seconds", PATIENCE).code == 0
-        (period,) = asks(ana, ClosingAnswer, "year/closing").closed
+        (period,) = query_council(ana, ClosingAnswer, "year/closing").closed
         assert (period.title, period.entries) == ("Spring 2027", 20)
-        assert asks(ana, YearAnswer, "year").start == sums.end, "what is told next begins where that has ended"
+        assert query_council(ana, YearAnswer, "year").start == sums.end, "what is told next begins where that has ended"
 
         office = ana.sign("motion", "office", "treasurer", "ben", "--json").json["motion"]
         assert ben.moot("show", office, "--wait", "moved", "--seconds", PATIENCE).code == 0
         ben.sign("assent", office, "--wait", "--seconds", PATIENCE)
-        file.write_text(bank(5).replace("P. 1;flat 01 month 5", "P. 1;May"))
+        file.write_text(build_bank_file(5).replace("P. 1;flat 01 month 5", "P. 1;May"))
         forgotten = ana.sign("year", "bank", str(file), "--write").out
         assert "P. 1: flat 01" in forgotten, "the bank's name for a payer is remembered"
-        assert asks(ana, YearAnswer, "year").end == sums.end, (
+        assert query_council(ana, YearAnswer, "year").end == sums.end, (
             "what the last treasurer still brings waits for the next one's yes"
         )
-        here = asks(ana, HeadsAnswer, "heads")
-        ben.client().wait(None, lambda: asks(ben, HeadsAnswer, "heads") == here or None, int(PATIENCE))
-        told = ben.sign("year", "bank", str(file), "--write").out
-        assert "8 lines are already in the accounts." in told, "four of April, and the four that wait for a yes"
-        assert asks(ben, YearAnswer, "year").end == sums.end + 15000 - 3500
+        heads = query_council(ana, HeadsAnswer, "heads")
+        ben.client().wait(None, lambda: query_council(ben, HeadsAnswer, "heads") == heads or None, int(PATIENCE))
+        output = ben.sign("year", "bank", str(file), "--write").out
+        assert "8 lines are already in the accounts." in output, "four of April, and the four that wait for a yes"
+        assert query_council(ben, YearAnswer, "year").end == sums.end + 15000 - 3500

@@ -10,7 +10,7 @@ import json
 import sys
 from typing import Any
 
-# The three are installed only where this runs, never beside the project.
+# These libraries are installed only in the environment that runs this file, not in the project's own.
 from abcvoting import abcrules  # type: ignore[import-not-found]
 from abcvoting.preferences import Profile as Approvals  # type: ignore[import-not-found]
 from pabutools.election import ApprovalBallot, ApprovalProfile, Cardinality_Sat, Cost_Sat, Instance, Project  # type: ignore[import-not-found]
@@ -24,10 +24,10 @@ from pref_voting.profiles_with_ties import ProfileWithTies  # type: ignore[impor
 from pref_voting.proportional_methods import stv_scottish  # type: ignore[import-not-found]
 
 
-def ranked(case: dict[str, Any]) -> dict[str, Any]:
-    places = [{c: place for place, tier in enumerate(ranking) for c in tier} for _, ranking in case["ballots"]]
+def count_ranked(case: dict[str, Any]) -> dict[str, Any]:
+    ranks = [{c: rank for rank, tier in enumerate(ranking) for c in tier} for _, ranking in case["ballots"]]
     counts = [weight for weight, _ in case["ballots"]]
-    profile = ProfileWithTies(places, rcounts=counts, candidates=list(range(case["candidates"])))
+    profile = ProfileWithTies(ranks, rcounts=counts, candidates=list(range(case["candidates"])))
     answers = {
         "schulze-margins/1": sorted(map(int, beat_path(profile))),
         "schulze-winning/1": sorted(map(int, beat_path(profile, strength_function=profile.support))),
@@ -42,7 +42,7 @@ def ranked(case: dict[str, Any]) -> dict[str, Any]:
     return answers
 
 
-def graded(case: dict[str, Any]) -> dict[str, Any]:
+def count_graded(case: dict[str, Any]) -> dict[str, Any]:
     counts = [weight for weight, _ in case["ballots"]]
     maps = [dict(enumerate(grades)) for _, grades in case["ballots"]]
     profile = GradeProfile(maps, list(range(case["best"] + 1)), gcounts=counts)
@@ -52,7 +52,7 @@ def graded(case: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def approved(case: dict[str, Any]) -> dict[str, Any]:
+def count_approved(case: dict[str, Any]) -> dict[str, Any]:
     profile = Approvals(num_cand=case["candidates"])
     profile.add_voters([set(ballot) for ballot in case["ballots"]])
     seats = case["seats"]
@@ -66,18 +66,18 @@ def approved(case: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def budget(case: dict[str, Any]) -> dict[str, Any]:
+def count_budget(case: dict[str, Any]) -> dict[str, Any]:
     projects = [Project(str(number), cost) for number, cost in enumerate(case["costs"])]
     instance = Instance(projects, budget_limit=case["budget"])
     ballots = [ApprovalBallot([projects[number] for number in ballot]) for ballot in case["ballots"]]
     profile = ApprovalProfile(ballots, instance=instance)
     answers = {}
-    for rule, worth in (("equal-shares-cost/1", Cost_Sat), ("equal-shares-cardinality/1", Cardinality_Sat)):
-        outcomes = method_of_equal_shares(instance, profile, sat_class=worth, resoluteness=False)
+    for rule, satisfaction in (("equal-shares-cost/1", Cost_Sat), ("equal-shares-cardinality/1", Cardinality_Sat)):
+        outcomes = method_of_equal_shares(instance, profile, sat_class=satisfaction, resoluteness=False)
         answers[rule] = sorted({tuple(sorted(int(project.name) for project in outcome)) for outcome in outcomes})
     return answers
 
 
 if __name__ == "__main__":
-    kinds = {"ranked": ranked, "graded": graded, "approved": approved, "budget": budget}
+    kinds = {"ranked": count_ranked, "graded": count_graded, "approved": count_approved, "budget": count_budget}
     json.dump([kinds[case["kind"]](case) for case in json.load(sys.stdin)], sys.stdout)

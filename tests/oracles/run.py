@@ -1,5 +1,6 @@
-"""Compare the program's counting rules with the libraries pref_voting, abcvoting and pabutools: `python
-tests/oracles/run.py [N]`.
+"""Compare the counting rules with the libraries pref_voting, abcvoting and pabutools.
+
+Usage: `python tests/oracles/run.py [N]`.
 
 It creates an environment for them in `.venv-oracles` at the first run, draws N elections of each kind from a fixed seed
 (100 unless stated), counts them with both sides, and prints how many results agree. The exit code is 1 if any differ.
@@ -57,7 +58,7 @@ def cases(number: int) -> Iterator[Case]:
     """Yield random elections of every kind, which are the same each time. number: how many of each kind."""
     chance = Random("folkmoot")
     for index in range(number):
-        yield ranked_case(chance, strict=index % 2 == 0, complete=index % 4 == 0)
+        yield generate_ranked_case(chance, strict=index % 2 == 0, complete=index % 4 == 0)
         size, best = chance.randint(2, 6), chance.randint(1, 6)
         ballots = [
             [chance.randint(1, 4), [chance.randint(0, best) for _ in range(size)]] for _ in range(chance.randint(1, 20))
@@ -70,7 +71,7 @@ def cases(number: int) -> Iterator[Case]:
         yield {"kind": "budget", "costs": costs, "budget": max(costs) + chance.randint(0, 40), "ballots": approvals}
 
 
-def ranked_case(chance: Random, *, strict: bool, complete: bool) -> Case:
+def generate_ranked_case(chance: Random, *, strict: bool, complete: bool) -> Case:
     size = chance.randint(3, 8)
     ballots: list[list[Any]] = []
     for _ in range(chance.randint(3, 40)):
@@ -109,7 +110,9 @@ def compare(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bool]]:
         return
     names = tuple(map(str, range(case.get("candidates", 0))))
     if case["kind"] == "graded":
-        grades = ScoreElection(names, tuple((weight, tuple(given)) for weight, given in case["ballots"]), case["best"])
+        grades = ScoreElection(
+            names, tuple((weight, tuple(scores)) for weight, scores in case["ballots"]), case["best"]
+        )
         yield "score/1", list(score(grades).ranking[0]) == theirs["score/1"]
         medians = list(majority_judgement(grades).rounds[0].medians)
         yield "majority-judgement/1 (medians)", medians == theirs["medians"]
@@ -131,11 +134,11 @@ def compare(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bool]]:
 def compare_ranked(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bool]]:
     ballots = tuple((weight, tuple(map(tuple, ranking))) for weight, ranking in case["ballots"])
     names = tuple(map(str, range(case["candidates"])))
-    one = RankedElection(names, ballots)
+    election = RankedElection(names, ballots)
     for rule in (schulze_margins, schulze_winning):
-        result = rule(one)
+        result = rule(election)
         yield result.rule, list(result.ranking[0]) == theirs[result.rule]
-    winners = {outcome[0] for outcome in outcomes(instant_run_off(one, all_ties=True))}
+    winners = {outcome[0] for outcome in outcomes(instant_run_off(election, all_ties=True))}
     yield "irv/1", winners <= set(theirs["irv/1"])
     if case["strict"]:
         elected = stv_scottish(RankedElection(names, ballots, case["seats"]))
@@ -146,7 +149,7 @@ def compare_ranked(case: Case, theirs: dict[str, Any]) -> Iterator[tuple[str, bo
 def main(number: int) -> int:
     python = environment()
     drawn = list(cases(number))
-    asked = subprocess.run(
+    process = subprocess.run(
         [python, Path(__file__).with_name("other_libraries.py")],
         input=json.dumps(drawn),
         stdout=subprocess.PIPE,
@@ -155,7 +158,7 @@ def main(number: int) -> int:
     )
     agreed: Counter[str] = Counter()
     counted: Counter[str] = Counter()
-    for case, theirs in zip(drawn, json.loads(asked.stdout), strict=True):
+    for case, theirs in zip(drawn, json.loads(process.stdout), strict=True):
         for rule, same in compare(case, theirs):
             counted[rule] += 1
             agreed[rule] += same

@@ -22,7 +22,7 @@ BUDGETS = sorted((DATA / "pabulib").glob("*.pb"))
 Count = Callable[..., dict[str, object]]
 
 
-def few(files: list[Path]) -> list[object]:
+def mark_most_as_long(files: list[Path]) -> list[object]:
     """Return all files as parameters of a test, most of them marked as long, so that `make test` counts only a few.
 
     `test_published_counts` counts all of them without the command.
@@ -38,66 +38,66 @@ def count(capsys: pytest.CaptureFixture[str]) -> Count:
     def run(file: Path, rule: str, *options: str) -> dict[str, object]:
         with pytest.raises(SystemExit) as end:
             cli.main(["count", str(file), "--rule", rule, "--json", *options])
-        shown = capsys.readouterr()
-        assert (end.value.code, shown.err) == (0, "")
-        found = json.loads(shown.out)
-        assert isinstance(found, dict)
-        return found
+        output = capsys.readouterr()
+        assert (end.value.code, output.err) == (0, "")
+        result = json.loads(output.out)
+        assert isinstance(result, dict)
+        return result
 
     return run
 
 
-def expected(file: Path) -> dict[str, object]:
-    found = json.loads(file.with_suffix(".json").read_text("utf-8"))
-    assert isinstance(found, dict)
-    return found
+def load_expected(file: Path) -> dict[str, object]:
+    result = json.loads(file.with_suffix(".json").read_text("utf-8"))
+    assert isinstance(result, dict)
+    return result
 
 
 @pytest.mark.skipif(not WARDS, reason=f"no Scottish wards in {DATA}")
-@pytest.mark.parametrize("ward", few(WARDS))
+@pytest.mark.parametrize("ward", mark_most_as_long(WARDS))
 def test_ward_has_its_published_winners(ward: Path, count: Count) -> None:
-    published, found = expected(ward), count(ward, "stv-scottish/1")
-    assert isinstance(found["elected"], list)
-    assert sorted(found["elected"]) == published["elected"]
-    assert found["ties"] is None
-    assert isinstance(found["rounds"], list)
+    published, result = load_expected(ward), count(ward, "stv-scottish/1")
+    assert isinstance(result["elected"], list)
+    assert sorted(result["elected"]) == published["elected"]
+    assert result["ties"] is None
+    assert isinstance(result["rounds"], list)
     assert isinstance(published["stages"], list)
-    odd = 0
-    for stage, row in zip(found["rounds"], published["stages"], strict=True):
-        for votes, said in zip(stage, row, strict=True):
+    deviations = 0
+    for stage, row in zip(result["rounds"], published["stages"], strict=True):
+        for votes, text in zip(stage, row, strict=True):
             assert len(votes.partition(".")[2]) == 5
-            places = len(said.partition(".")[2])
-            odd += abs(Decimal(votes) - Decimal(said)) * 2 > Decimal(1).scaleb(-places)
+            places = len(text.partition(".")[2])
+            deviations += abs(Decimal(votes) - Decimal(text)) * 2 > Decimal(1).scaleb(-places)
     # One published figure lacks its last digit; `test_published_counts` names it.
-    assert odd == (1 if ward.stem == "glasgow_2017_ward11" else 0)
+    assert deviations == (1 if ward.stem == "glasgow_2017_ward11" else 0)
 
 
 @pytest.mark.skipif(not TIDEMAN, reason=f"no Tideman elections in {DATA}")
 @pytest.mark.parametrize("unranked", ["implicit", "explicit"])
-@pytest.mark.parametrize("file", few(TIDEMAN))
+@pytest.mark.parametrize("file", mark_most_as_long(TIDEMAN))
 def test_schulze_ranking_is_the_published_one(file: Path, unranked: str, count: Count, tmp_path: Path) -> None:
     text = file.read_text("utf-8")
-    said = "#/Implicit Ranking: true"
-    assert said in text
+    header = "#/Implicit Ranking: true"
+    assert header in text
     copy = tmp_path / file.name
-    copy.write_text(text.replace(said, said if unranked == "implicit" else "#/Implicit Ranking: false"), "utf-8")
+    copy.write_text(text.replace(header, header if unranked == "implicit" else "#/Implicit Ranking: false"), "utf-8")
     for method, rule in (("Winning", "schulze-winning/1"), ("Margin", "schulze-margins/1")):
-        ranking = expected(file)[f"Schulze {method}/{unranked}"]
+        ranking = load_expected(file)[f"Schulze {method}/{unranked}"]
         assert isinstance(ranking, str)
-        found = count(copy, rule)["ranking"]
-        assert isinstance(found, list)
-        assert [sorted(tier) for tier in found] == [sorted(tier.split(" = ")) for tier in ranking.split(" > ")]
+        tiers = count(copy, rule)["ranking"]
+        assert isinstance(tiers, list)
+        assert [sorted(tier) for tier in tiers] == [sorted(tier.split(" = ")) for tier in ranking.split(" > ")]
 
 
 @pytest.mark.skipif(not BUDGETS, reason=f"no Pabulib budgets in {DATA}")
 @pytest.mark.parametrize("utility", ["cost", "cardinality"])
 @pytest.mark.parametrize("file", BUDGETS, ids=lambda path: path.stem)
-def test_equal_shares(file: Path, utility: str, count: Count) -> None:
-    outcomes = expected(file)[f"equal shares, {utility} utility: every tied outcome"]
+def test_equal_shares_finds_every_expected_tied_outcome(file: Path, utility: str, count: Count) -> None:
+    outcomes = load_expected(file)[f"equal shares, {utility} utility: every tied outcome"]
     assert isinstance(outcomes, list)
-    found = count(file, f"equal-shares-{utility}/1", "--all-ties")
-    assert isinstance(found["ties"], dict)
-    assert found["ties"]["complete"]
-    assert sorted(found["ties"]["outcomes"]) == sorted(sorted(outcome) for outcome in outcomes)
-    assert isinstance(found["elected"], list)
-    assert sorted(found["elected"]) in found["ties"]["outcomes"]
+    result = count(file, f"equal-shares-{utility}/1", "--all-ties")
+    assert isinstance(result["ties"], dict)
+    assert result["ties"]["complete"]
+    assert sorted(result["ties"]["outcomes"]) == sorted(sorted(outcome) for outcome in outcomes)
+    assert isinstance(result["elected"], list)
+    assert sorted(result["elected"]) in result["ties"]["outcomes"]

@@ -27,7 +27,7 @@ DEVIATIONS = {
 }
 
 
-def ranked(path: Path) -> RankedElection:
+def read_ranked_election(path: Path) -> RankedElection:
     (election, *_) = read_election(path).elections
     assert isinstance(election, RankedElection)
     return election
@@ -37,26 +37,26 @@ def ranked(path: Path) -> RankedElection:
 @pytest.mark.parametrize("ward", WARDS, ids=lambda path: path.stem)
 def test_every_stage_of_a_ward_has_its_published_votes(ward: Path) -> None:
     published = json.loads(ward.with_suffix(".json").read_text("utf-8"))
-    result = stv_scottish(ranked(ward), all_ties=True)
+    result = stv_scottish(read_ranked_election(ward), all_ties=True)
     assert sorted(result.elected) == sorted(published["elected"])
     assert result.ties is None
     assert len(result.rounds) == len(published["stages"])
-    odd: dict[tuple[str, int, int], tuple[str, str]] = {}
+    deviations: dict[tuple[str, int, int], tuple[str, str]] = {}
     for number, (stage, row) in enumerate(zip(result.rounds, published["stages"], strict=True)):
         for candidate, (units, text) in enumerate(zip(stage.votes, row, strict=True)):
             places = len(text.partition(".")[2])
             if abs(Fraction(units, VOTE_UNIT) - Fraction(text)) * 2 > Fraction(1, 10**places):
-                odd[ward.stem, number, candidate] = (format_votes(units), text)
-    assert odd == {where: what for where, what in DEVIATIONS.items() if where[0] == ward.stem}
+                deviations[ward.stem, number, candidate] = (format_votes(units), text)
+    assert deviations == {where: what for where, what in DEVIATIONS.items() if where[0] == ward.stem}
 
 
 @pytest.mark.skipif(not TIDEMAN, reason=f"no Tideman elections in {DATA}")
 @pytest.mark.parametrize("path", TIDEMAN, ids=lambda path: path.stem)
 def test_schulze_rankings_are_the_published_ones(path: Path) -> None:
-    election = ranked(path)
+    election = read_ranked_election(path)
     for key, expected in json.loads(path.with_suffix(".json").read_text("utf-8")).items():
         method, unranked = key.split("/")
         counted = election.unranked_last() if unranked == "implicit" else election
         rule = {"Schulze Winning": schulze_winning, "Schulze Margin": schulze_margins}[method]
-        found = [{election.candidates[c] for c in tier} for tier in rule(counted).ranking]
-        assert found == [set(tier.split(" = ")) for tier in expected.split(" > ")], key
+        tiers = [{election.candidates[c] for c in tier} for tier in rule(counted).ranking]
+        assert tiers == [set(tier.split(" = ")) for tier in expected.split(" > ")], key

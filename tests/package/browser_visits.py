@@ -1,7 +1,7 @@
-"""What people do in the browser of a computer with the Debian package: `python -m tests.package.browser_visits NAME
-...`.
+"""Simulate what people do in the browser of a computer with the Debian package.
 
-Each NAME is a function of this module, followed by its arguments if it has any.
+Usage: `python -m tests.package.browser_visits NAME ...`. NAME is a function of this module, followed by its arguments
+if it has any.
 """
 
 import re
@@ -24,9 +24,9 @@ def decide(phones: Phones) -> None:
     ana.get_by_role("button", name="Start", exact=True).click()
     words = ana.locator("#words li")
     expect(words).to_have_count(24)
-    asked = ana.get_by_label(re.compile("what is word"))
-    which = int(re.findall(r"\d+", asked.evaluate("field => field.labels[0].textContent"))[-1])
-    asked.fill(words.nth(which - 1).inner_text())
+    field = ana.get_by_label(re.compile("what is word"))
+    word_number = int(re.findall(r"\d+", field.evaluate("field => field.labels[0].textContent"))[-1])
+    field.fill(words.nth(word_number - 1).inner_text())
     ana.get_by_role("button", name="Yes, I have").click()
     ana.get_by_role("link", name="Create an invitation").click()
     ana.get_by_role("button", name="Create an invitation").click()
@@ -60,9 +60,9 @@ def take(phones: Phones, file: str) -> None:
     ana.goto(f"{URL}/keeper")
     expect(ana.get_by_text("It stores the records of Mill Street.")).to_be_visible()
     assert barriers(ana) == []
-    with ana.expect_download() as coming:
+    with ana.expect_download() as download:
         ana.get_by_role("button", name="Make a backup").click()
-    coming.value.save_as(file)
+    download.value.save_as(file)
     expect(ana.get_by_text("It is in your downloads")).to_be_visible()
 
 

@@ -1,8 +1,7 @@
-"""Create a disposable copy of this computer for tests: what is installed, written or started there changes nothing
-here.
+"""Create a disposable copy of this computer for tests, in which installs, writes and processes stay isolated.
 
-It can contain another system, such as a newer Debian, which uses the same network: then the package is installed there,
-and the browser stays here.
+It can contain another system, such as a newer Debian, which uses the same network. The package is then installed in
+that system, and the browser stays outside it.
 """
 
 import contextlib
@@ -21,7 +20,7 @@ from tests.child_processes import child
 __all__ = ["Computer", "computer"]
 
 ROOT = Path(__file__).parents[2]
-_MADE = """
+_SETUP_SCRIPT = """
 set -e
 mount -t tmpfs none "$0"
 mkdir "$0/new" "$0/work" "$0/all"
@@ -39,7 +38,7 @@ with socket.socket() as one:
 # Only from within, or whoever is quick still finds this computer itself.
 exec chroot "$0/all" sh -c "echo there; exec sleep infinity"
 """
-_OTHER = """
+_OTHER_SYSTEM_SCRIPT = """
 mkdir "$0/other" "$0/between" "$0/all/system"
 mount -t overlay overlay -o "lowerdir=%s,upperdir=$0/other,workdir=$0/between" "$0/all/system"
 for place in /dev /proc /run "$@"; do mkdir -p "$0/all/system$place"; mount --rbind "$0/all$place" "$0/all/system$place"; done
@@ -47,9 +46,7 @@ for place in /dev /proc /run "$@"; do mkdir -p "$0/all/system$place"; mount --rb
 
 
 class Computer:
-    """An isolated copy of this computer, on which commands run as root or as another user, with a loopback network
-    only.
-    """
+    """An isolated copy of this computer with only a loopback network, on which commands run as any user."""
 
     def __init__(self, process: int, other: bool = False) -> None:
         self._inside = ["nsenter", f"--target={process}", "--mount", "--pid", "--root", "--wd"]
@@ -58,8 +55,10 @@ class Computer:
     def run(self, *words: str | Path, user: str = "", line: bool = False, copy: bool = False, **how: Any) -> str:
         """Run a command on the copy, which must succeed, and return its output.
 
-        user: the user who runs it, by default root. line: use this computer's network, to install Debian packages.
-        copy: run it outside the other system, if there is one. how: more arguments of `subprocess.run`.
+        user: the user who runs it, by default root.
+        line: use this computer's network, to install Debian packages.
+        copy: run it outside the other system, if there is one.
+        how: more arguments of `subprocess.run`.
         """
         command = self.words(*words, user=user, line=line, copy=copy)
         done = subprocess.run(command, capture_output=True, text=True, check=False, **how)
@@ -68,8 +67,14 @@ class Computer:
 
     def words(self, *words: str | Path, user: str = "", line: bool = False, copy: bool = False) -> list[str]:
         """Return the command that runs these words on the isolated copy. The arguments are those of `run`."""
-        whose = ["runuser", "-u", user, "--"] if user else []
-        return [*self._inside, *([] if line else ["--net"]), *([] if copy else self._system), *whose, *map(str, words)]
+        as_user = ["runuser", "-u", user, "--"] if user else []
+        return [
+            *self._inside,
+            *([] if line else ["--net"]),
+            *([] if copy else self._system),
+            *as_user,
+            *map(str, words),
+        ]
 
 
 @contextlib.contextmanager
@@ -86,17 +91,17 @@ def computer(folder: Path, system: Path | None = None) -> Iterator[Computer]:
     (folder / "copy").mkdir()
     # Other disks are not part of the copy.
     disks = [
-        str(place) for place in (ROOT, Path(sys.base_prefix), folder) if place.stat().st_dev != Path("/").stat().st_dev
+        str(path) for path in (ROOT, Path(sys.base_prefix), folder) if path.stat().st_dev != Path("/").stat().st_dev
     ]
-    apart = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--propagation=private"]
-    script = _MADE % (shlex.quote(sys.executable), "" if system is None else _OTHER % system)
-    shared = [] if system is None else [str(place) for place in (ROOT, folder) if str(place) not in disks]
-    made = [*apart, "sh", "-c", script, str(folder / "copy"), *disks, *shared]
-    with child(made, stdout=subprocess.PIPE) as process:
+    unshare = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--propagation=private"]
+    script = _SETUP_SCRIPT % (shlex.quote(sys.executable), "" if system is None else _OTHER_SYSTEM_SCRIPT % system)
+    shared = [] if system is None else [str(path) for path in (ROOT, folder) if str(path) not in disks]
+    command = [*unshare, "sh", "-c", script, str(folder / "copy"), *disks, *shared]
+    with child(command, stdout=subprocess.PIPE) as process:
         try:
             assert process.stdout is not None
             assert process.stdout.readline() == "there\n"
-            inside = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
-            yield Computer(int(inside[0]), other=system is not None)
+            children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+            yield Computer(int(children[0]), other=system is not None)
         finally:
             process.kill()  # the process ignores other signals; everything that runs there ends with it

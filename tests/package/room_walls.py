@@ -14,8 +14,9 @@ from node.hosting.privileges import become_user
 
 
 def main(home: Path, own: str, other: str) -> None:
-    """Try everything that a program in the process of the council `own` could do to the council `other` and to the
-    server, and print what is possible. home: the server's data folder.
+    """As the user of the council `own`, try to access the council `other` and the server; print what succeeds.
+
+    home: the server's data folder.
     """
     mine, theirs = home / "rooms" / own, home / "rooms" / other
     user, host = mine.stat().st_uid, home.stat().st_uid

@@ -24,7 +24,7 @@ from tests.child_processes import child
 __all__ = ["SystemdComputer"]
 
 _ENTER_GROUP = 'mkdir "$1"; echo $$ >"$1/cgroup.procs"; shift; exec "$@"'
-_START = """
+_START_SCRIPT = """
 set -e
 cd "$0"
 mount -t overlay overlay -o "lowerdir=$1,upperdir=$0/new,workdir=$0/work" all
@@ -41,17 +41,21 @@ touch all/started
 mount --bind started all/started
 exec env -i container=test NOTIFY_SOCKET=/started PATH=/usr/sbin:/usr/bin:/sbin:/bin chroot all /sbin/init
 """
-_SPACES = ("--mount", "--net", "--pid", "--ipc", "--uts", "--cgroup")
-_NEW_NET = 0x40000000
+_NAMESPACES = ("--mount", "--net", "--pid", "--ipc", "--uts", "--cgroup")
+_CLONE_NEWNET = 0x40000000
 T = TypeVar("T")
 
 
 class SystemdComputer:
-    """A computer whose programs systemd starts. folder: where it keeps what was written; system: its fresh system."""
+    """A computer whose programs systemd starts.
+
+    folder: where it keeps what was written.
+    system: the folder of its fresh system.
+    """
 
     def __init__(self, folder: Path, system: Path) -> None:
         self._folder, self._system = folder, system
-        self._group = _find_groups() / f"folkmoot-test-{os.getpid()}"
+        self._group = _find_cgroup_root() / f"folkmoot-test-{os.getpid()}"
         self._init = 0
         for name in ("new", "work", "all"):
             (folder / name).mkdir(parents=True, exist_ok=True)
@@ -59,19 +63,19 @@ class SystemdComputer:
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
         """Start the computer, and wait until all its services have started. Cut its power when the block ends."""
-        place = self._folder / "started"
-        place.unlink(missing_ok=True)
-        apart = ["unshare", "--mount", "--net", "--pid", "--ipc", "--uts", "--cgroup", "--fork", "--kill-child"]
-        start = [*apart, "--propagation=private", "sh", "-c", _START, self._folder, self._system]
+        notify_path = self._folder / "started"
+        notify_path.unlink(missing_ok=True)
+        unshare = ["unshare", "--mount", "--net", "--pid", "--ipc", "--uts", "--cgroup", "--fork", "--kill-child"]
+        start = [*unshare, "--propagation=private", "sh", "-c", _START_SCRIPT, self._folder, self._system]
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as started:
-            started.bind(str(place))
+            started.bind(str(notify_path))
             with child(["sh", "-c", _ENTER_GROUP, "sh", self._group, *start]) as process:
                 ended = os.pidfd_open(process.pid)
-                while ended not in (heard := select.select([started, ended], [], [])[0]):
+                while ended not in (readable := select.select([started, ended], [], [])[0]):
                     if b"READY=1" in started.recv(4096):
                         break
                 os.close(ended)
-                assert ended not in heard, "the computer does not start: its messages are above"
+                assert ended not in readable, "the computer does not start: its messages are above"
                 started.close()  # systemd would wait until someone reads its next message
                 self._init = int(Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text())
                 try:
@@ -83,7 +87,7 @@ class SystemdComputer:
 
     def run(self, *words: str | Path, text: str | None = None) -> str:
         """Run a command there as root, which must succeed, and return its output. text: its standard input."""
-        enter = ["nsenter", f"--target={self._init}", *_SPACES, "--root"]
+        enter = ["nsenter", f"--target={self._init}", *_NAMESPACES, "--root"]
         command = [
             *enter,
             "env",
@@ -108,30 +112,30 @@ class SystemdComputer:
 
     def visit(self, work: Callable[[], T]) -> T:
         """Do something with the network of this computer, such as opening its pages, and return the result."""
-        found: list[T] = []
-        failed: list[BaseException] = []
+        results: list[T] = []
+        errors: list[BaseException] = []
 
-        def stand_there() -> None:
+        def run_in_namespace() -> None:
             try:
-                with Path(f"/proc/{self._init}/ns/net").open() as space:
-                    if ctypes.CDLL(None, use_errno=True).setns(space.fileno(), _NEW_NET):
+                with Path(f"/proc/{self._init}/ns/net").open() as namespace:
+                    if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), _CLONE_NEWNET):
                         raise OSError(ctypes.get_errno(), "cannot enter the network")
-                found.append(work())
+                results.append(work())
             except BaseException as error:  # noqa: BLE001  # it is raised where the caller sees it
-                failed.append(error)
+                errors.append(error)
 
-        thread = threading.Thread(target=stand_there)
+        thread = threading.Thread(target=run_in_namespace)
         thread.start()
         thread.join()
-        if failed:
-            raise failed[0]
-        return found[0]
+        if errors:
+            raise errors[0]
+        return results[0]
 
 
-def _find_groups() -> Path:
+def _find_cgroup_root() -> Path:
     """Return the folder of the control groups that systemd needs."""
     mounts = [line.split() for line in Path("/proc/mounts").read_text().splitlines()]
-    for _, place, kind, *_ in mounts:
-        if kind == "cgroup2" and os.access(place, os.W_OK):
-            return Path(place)
+    for _, mount_point, kind, *_ in mounts:
+        if kind == "cgroup2" and os.access(mount_point, os.W_OK):
+            return Path(mount_point)
     pytest.skip("systemd needs control groups (cgroup2), which this computer does not offer")
